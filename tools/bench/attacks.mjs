@@ -25,7 +25,7 @@ const rate = 500;
 const steadily = ['linger.ms=0', 'socket.nagle.disable=true', `rate=${rate}`];
 
 /** Creates a user who may write to the topic `own`, and returns the credentials. */
-async function hostileUser(node, folder, { requestPercentage }) {
+async function hostileUser(node, directory, { requestPercentage }) {
   const address = node.at.CLIENTS;
   const user = 'mallory';
   const topic = 'own';
@@ -33,20 +33,20 @@ async function hostileUser(node, folder, { requestPercentage }) {
   await node.admin(`acl allow ${user} WRITE topic ${topic}`);
   if (requestPercentage !== undefined) {
     const quota = ['--alter', '--user', user, '--add-config', `request_percentage=${requestPercentage}`];
-    await kafkaTool('kafka-configs', address, '--command-config', folder.file('admin.properties'), ...quota);
+    await kafkaTool('kafka-configs', address, '--command-config', directory.file('admin.properties'), ...quota);
   }
-  return { address, ca: folder.file('ca.crt'), mechanism: 'scram-sha-512', user, password, topic };
+  return { address, ca: directory.file('ca.crt'), mechanism: 'scram-sha-512', user, password, topic };
 }
 
 /** Measures one attack on a fresh node. The attack starts together with the workload. */
-async function measure(name, folder) {
-  const node = await startSecuredNode(folder);
+async function measure(name, directory) {
+  const node = await startSecuredNode(directory);
   try {
-    const clientKeys = Object.entries(folder.admin).map((each) => each.join('='));
+    const clientKeys = Object.entries(directory.admin).map((each) => each.join('='));
     const peer = new Peer('Milena', { bootstrap: node.at.CLIENTS, pids: [node.pid], clientKeys });
     await produce(peer, 'steady', { count: 20_000, set: ['batch.num.messages=1'] });
     await produce(peer, 'own', { count: 1 });
-    const login = await hostileUser(node, folder, attacks[name]);
+    const login = await hostileUser(node, directory, attacks[name]);
     // SCHED_IDLE yields the CPU at once, as if the attacker had its own machine; `nice` would hold it for milliseconds.
     const child = spawn('chrt', ['--idle', '0', ...attacks[name].argv(login)]);
     const count = text(child.stdout);
@@ -69,15 +69,15 @@ async function measure(name, folder) {
 export async function run(print) {
   const missing = await unmet(['recordClient', 'kafkaTools']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
-  const folder = await makeSecurityDirectory();
+  const directory = await makeSecurityDirectory();
   const wanted = Object.keys(attacks).filter((name) => name === 'nobody' || name.includes(only));
   /** @type {Map<string, Awaited<ReturnType<typeof measure>>[]>} */
   const measured = new Map(wanted.map((name) => [name, []]));
   try {
     for (let round = 0; round < rounds; round += 1)
-      for (const [name, all] of measured) all.push(await measure(name, folder));
+      for (const [name, all] of measured) all.push(await measure(name, directory));
   } finally {
-    folder.remove();
+    directory.remove();
   }
   const p99Of = (name) => median(measured.get(name)?.map((each) => each['p99 ms']));
   for (const [name, all] of measured) {

@@ -61,7 +61,7 @@ export async function run(print) {
   }
 }
 
-/** What a reader needs to judge and repeat a measurement that starts now. */
+/** What a reader needs to assess and repeat a measurement that starts now. */
 async function describeConditions() {
   const output = async (command, ...args) => (await runCommand(command, args, { cwd: root })).stdout;
   return {

@@ -40,8 +40,8 @@ export async function run(print) {
   try {
     cluster.signal('broker', 1, 'SIGTERM');
     await cluster.exited('broker', 1, 20_000);
-    await outside.ask('brokers', { count: 3 });
-    if (partitions > 0) await outside.ask('load', { partitions, width });
+    await outside.run('brokers', { count: 3 });
+    if (partitions > 0) await outside.run('load', { partitions, width });
     for (const how of disturbances) {
       const times = [];
       for (let done = 0; done < rounds; done += 1) {

@@ -70,7 +70,7 @@ export async function run(print) {
     // The real broker is assigned no replicas while it is stopped.
     cluster.signal('broker', 1, 'SIGTERM');
     await cluster.exited('broker', 1, 20_000);
-    await outside.ask('brokers', { count: brokers });
+    await outside.run('brokers', { count: brokers });
     await load(bench);
     await failOver(bench);
     await startBroker(bench);
@@ -85,8 +85,8 @@ export async function run(print) {
 async function load(bench) {
   const { outside, print } = bench;
   const started = performance.now();
-  await outside.ask('load', { partitions, width, replicationFactor: 3 });
-  await outside.ask('seen', { partitions });
+  await outside.run('load', { partitions, width, replicationFactor: 3 });
+  await outside.run('seen', { partitions });
   const seconds = (performance.now() - started) / 1000;
   print(
     `created in ${seconds.toFixed(1)} s, ${Math.round(partitions / seconds)} partitions/s, until an observer has all`,
@@ -136,11 +136,11 @@ async function weigh(bench, empty) {
 }
 
 async function loseBrokers({ outside, print }) {
-  const stopped = await outside.ask('shutDown', { brokerId: 1001 });
+  const stopped = await outside.run('shutDown', { brokerId: 1001 });
   print(
     `controlled shutdown of a broker with ${stopped.leaderships} leaderships: all moved after ${text(stopped.movedMs)}, it may stop after ${text(stopped.mayStopMs)}`,
   );
-  const crashed = await outside.ask('crash', { brokerId: 1002 });
+  const crashed = await outside.run('crash', { brokerId: 1002 });
   print(
     `a silent broker with ${crashed.leaderships} leaderships: noticed after ${text(crashed.noticedMs)}, then all moved within ${text(crashed.movedMs)}`,
   );

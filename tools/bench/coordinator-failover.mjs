@@ -29,7 +29,7 @@ function memory(cluster) {
 async function failOver(cluster, brokers, round) {
   const coordinator = await brokers.coordinator();
   const others = cluster.ids('broker').filter((id) => id !== coordinator);
-  await Promise.all(others.map((id) => brokers.at(id).ask('ApiVersions', 0)));
+  await Promise.all(others.map((id) => brokers.at(id).request('ApiVersions', 0)));
   const began = performance.now();
   cluster.signal('broker', coordinator, 'SIGKILL');
   await brokers.fetched(others, (round * 997) % groups);

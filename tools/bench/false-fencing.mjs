@@ -51,13 +51,21 @@ export async function run(print) {
   const missing = await unmet(['kcat', 'python']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const cluster = await startCombinedNodes();
-  const { bootstrap, data: folder } = cluster;
+  const { bootstrap, data: directory } = cluster;
   const busyLoops = [];
   let load;
   try {
     const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
     await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
-    load = await startLoad({ bootstrap, topic, partitions, rate, keyBytes: 200, folder, seconds: 60 * (minutes + 5) });
+    load = await startLoad({
+      bootstrap,
+      topic,
+      partitions,
+      rate,
+      keyBytes: 200,
+      directory,
+      seconds: 60 * (minutes + 5),
+    });
     await untilFastFencingAllowed(cluster);
     // A loop ends by itself if this process is killed.
     const loop = ['-n', nice, 'sh', '-c', `while kill -0 ${process.pid}; do :; done`];

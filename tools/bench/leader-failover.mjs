@@ -43,7 +43,7 @@ async function measureAcks(acks, print) {
     const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
     await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
     const set = { acks, 'enable.idempotence': acks === 'all', 'socket.timeout.ms': 1_000, 'request.timeout.ms': 1_000 };
-    load = await startLoad({ bootstrap, topic, partitions, rate: 150, set, folder: cluster.data });
+    load = await startLoad({ bootstrap, topic, partitions, rate: 150, set, directory: cluster.data });
     for (const signal of ['SIGKILL', 'SIGSTOP'])
       for (const controller of ['standby', 'active'])
         print(

@@ -11,12 +11,12 @@ export const title =
   'the image with 1,000,000 partitions, replication factor 3, 10 brokers; times are CPU time of the process';
 
 const shapes = ['wide', 'mixed', 'single'];
-const folder = join(root, 'dist', 'bench');
+const directory = join(root, 'dist', 'bench');
 
 /** Makes one CommonJS file of the lib with the codec, and returns its path. */
 async function bundle() {
-  mkdirSync(folder, { recursive: true });
-  const outfile = join(folder, 'metadata.cjs');
+  mkdirSync(directory, { recursive: true });
+  const outfile = join(directory, 'metadata.cjs');
   await build({
     entryPoints: [join(root, 'libs', 'core', 'metadata', 'src', 'index.ts')],
     outfile,

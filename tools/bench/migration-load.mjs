@@ -24,7 +24,7 @@ const withinMs = 600_000;
 
 export const title = `load of ${partitions} partitions from ZooKeeper, ${width} per topic, three replicas, ${rounds} rounds`;
 
-function controllerProperties({ port, folder, zookeeper }) {
+function controllerProperties({ port, directory, zookeeper }) {
   return {
     'process.roles': 'controller',
     'node.id': '3000',
@@ -33,7 +33,7 @@ function controllerProperties({ port, folder, zookeeper }) {
     'controller.quorum.voters': `3000@127.0.0.1:${port}`,
     'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,INTERNAL:PLAINTEXT',
     'inter.broker.listener.name': 'INTERNAL',
-    'log.dirs': join(folder, 'metadata'),
+    'log.dirs': join(directory, 'metadata'),
     'zookeeper.metadata.migration.enable': 'true',
     'zookeeper.connect': zookeeper,
   };
@@ -41,10 +41,10 @@ function controllerProperties({ port, folder, zookeeper }) {
 
 /** Migrates the cluster with a new controller, and kills it as soon as the load is committed. Returns milliseconds. */
 async function timeLoad(controller, cluster) {
-  const folder = mkdtempSync(join(tmpdir(), 'migration-load-'));
+  const directory = mkdtempSync(join(tmpdir(), 'migration-load-'));
   const port = await reservePort();
-  const config = join(folder, 'controller.properties');
-  writeProperties(config, controllerProperties({ port, folder, zookeeper: cluster.address }));
+  const config = join(directory, 'controller.properties');
+  writeProperties(config, controllerProperties({ port, directory, zookeeper: cluster.address }));
   await runCommand(controller.program, controller.formatArgs(config, cluster.id), { timeoutMs: withinMs });
   const child = spawn(controller.program, controller.startArgs(config), { stdio: ['ignore', 'pipe', 'pipe'] });
   const exited = once(child, 'exit');
@@ -69,7 +69,7 @@ async function timeLoad(controller, cluster) {
     stopAnnouncing();
     child.kill('SIGKILL');
     await exited;
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

@@ -14,9 +14,9 @@ const seeds = process.env.SIMULATION_SEEDS ?? '10';
 export const title = `simulated seconds per second of one process, seeds 1 to ${seeds} of each profile`;
 
 async function bundle() {
-  const folder = join(root, 'dist', 'bench');
-  mkdirSync(folder, { recursive: true });
-  return bundleSimulation(join(folder, 'simulation.cjs'));
+  const directory = join(root, 'dist', 'bench');
+  mkdirSync(directory, { recursive: true });
+  return bundleSimulation(join(directory, 'simulation.cjs'));
 }
 
 export async function run(print) {

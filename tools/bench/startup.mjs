@@ -1,9 +1,9 @@
-// Time from spawning `milena dev --json` on an empty data folder to its ready line, and memory per process then.
+// Time from spawning `milena dev --json` on an empty data directory to its ready line, and memory per process then.
 import { readFileSync } from 'node:fs';
 import { startCluster } from '../conformance/harness/cluster.mjs';
 import { capture, expect, median } from '../conformance/harness/process.mjs';
 
-export const title = 'start-up: spawn of `milena dev --json` to ready, empty data folder';
+export const title = 'start-up: spawn of `milena dev --json` to ready, empty data directory';
 
 const shapes = [
   { name: 'one process', controllers: 1, brokers: 1 },

@@ -23,21 +23,21 @@ async function createAll(bootstrap) {
   const kafka = new kafkajs.Kafka({ brokers: bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING });
   const admin = kafka.admin();
   await admin.connect();
-  const answered = [];
+  const acknowledged = [];
   const led = [];
   for (let index = 0; index <= topics; index += 1) {
     const began = performance.now();
     const topic = `many-${index}`;
     await admin.createTopics({ topics: [{ topic, numPartitions, replicationFactor: 3 }], waitForLeaders: false });
-    answered.push(performance.now() - began);
+    acknowledged.push(performance.now() - began);
     await until('a leader of each partition', ledWithinMs, () => isLed(admin, topic));
     led.push(performance.now() - began);
   }
   await admin.disconnect();
   const total = (took) => Math.round(took.slice(1).reduce((sum, each) => sum + each, 0));
   return [
-    `${topics * numPartitions} partitions: answered in ${total(answered)} ms, led after ${total(led)} ms`,
-    `a topic answered: ${spread(answered.slice(1))}; led: ${spread(led.slice(1))}`,
+    `${topics * numPartitions} partitions: acknowledged in ${total(acknowledged)} ms, led after ${total(led)} ms`,
+    `a topic acknowledged: ${spread(acknowledged.slice(1))}; led: ${spread(led.slice(1))}`,
   ];
 }
 

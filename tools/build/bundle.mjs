@@ -67,11 +67,11 @@ const leaveApart = (used) => ({
 });
 
 /** Bundles one package of apartPackages into a file, which loads several times faster than its hundreds of modules. */
-function bundleApart(name, folder) {
+function bundleApart(name, directory) {
   return build({
     absWorkingDir: root,
     stdin: { contents: `export * from '${name}';`, resolveDir: root },
-    outfile: join(folder, fileOfApart(name)),
+    outfile: join(directory, fileOfApart(name)),
     bundle: true,
     platform: 'node',
     target: 'node24',
@@ -106,15 +106,15 @@ async function writeConsole(directory) {
 
 async function bundle(projectRoot) {
   const name = basename(projectRoot);
-  const folder = join('dist', 'apps', name);
-  mkdirSync(join(root, folder), { recursive: true });
+  const directory = join('dist', 'apps', name);
+  mkdirSync(join(root, directory), { recursive: true });
   rmSync(stampOf(projectRoot), { force: true });
   const inputs = inputHash();
   const apart = new Set();
   const { metafile, outputFiles } = await build({
     absWorkingDir: root,
     entryPoints: [join(projectRoot, 'src', 'main.ts')],
-    outfile: join(folder, 'program.js'),
+    outfile: join(directory, 'program.js'),
     bundle: true,
     platform: 'node',
     target: 'node24',
@@ -131,26 +131,26 @@ async function bundle(projectRoot) {
   const forbidden = [...FORBIDDEN, ...(FORBIDDEN_BY_APP[name] ?? [])];
   const strays = Object.keys(metafile.inputs).filter((input) => forbidden.some((pattern) => pattern.test(input)));
   if (strays.length > 0) throw new Error(`${name}: does not belong into a bundle: ${strays.join(', ')}`);
-  const apartBuilds = await Promise.all([...apart].map((each) => bundleApart(each, folder)));
+  const apartBuilds = await Promise.all([...apart].map((each) => bundleApart(each, directory)));
   const metafiles = [metafile, ...apartBuilds.map((each) => each.metafile)];
-  if (APPS_WITH_CONSOLE.includes(name)) metafiles.push(await writeConsole(join(root, folder, 'console')));
-  const packages = writeLicenseFiles(join(root, folder), metafiles);
+  if (APPS_WITH_CONSOLE.includes(name)) metafiles.push(await writeConsole(join(root, directory, 'console')));
+  const packages = writeLicenseFiles(join(root, directory), metafiles);
   // `npm start` on a fresh clone builds without the devDependencies.
   const locked = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages;
   const devOnly = packages.filter((each) => locked[each]?.dev === true);
   if (devOnly.length > 0) throw new Error(`${name}: bundles devDependencies: ${devOnly.join(', ')}`);
   const outputs = [...apartBuilds.flatMap((each) => each.outputFiles), ...outputFiles];
   for (const { path, contents } of outputs) replaceFile(path, contents);
-  replaceFile(join(root, folder, 'main.js'), mainScript(name));
-  replaceFile(join(root, folder, '.packages'), JSON.stringify(packages));
+  replaceFile(join(root, directory, 'main.js'), mainScript(name));
+  replaceFile(join(root, directory, '.packages'), JSON.stringify(packages));
   replaceFile(stampOf(projectRoot), inputs); // last, so that a broken build is tried again
-  const bytes = metafile.outputs[join(folder, 'program.js')]?.bytes ?? 0;
-  console.error(`milena: built ${folder}/main.js (${Math.round(bytes / 1024)} KiB)`);
+  const bytes = metafile.outputs[join(directory, 'program.js')]?.bytes ?? 0;
+  console.error(`milena: built ${directory}/main.js (${Math.round(bytes / 1024)} KiB)`);
 }
 
 const projects = process.argv.slice(2);
 if (projects.length === 0) {
-  console.error('usage: node tools/build/bundle.mjs <project folder> ...');
+  console.error('usage: node tools/build/bundle.mjs <project directory> ...');
   process.exit(2);
 }
 try {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { root } from './input-hash.mjs';
 
 const INTRODUCTION = `Milena includes the third-party software below. The text of the Apache License 2.0 is in the file LICENSE.
-Packages that are loaded from node_modules at run time are not listed; see their own folders.`;
+Packages that are loaded from node_modules at run time are not listed; see their own directories.`;
 /** Code generated from the protos of Google and gRPC. */
 const GENERATED = 'libs/format/proto/src/gen/{google,grpc,health}/**/*.ts';
 const ISC = `Permission to use, copy, modify, and/or distribute this software for any purpose with or without fee is hereby
@@ -31,37 +31,37 @@ function copyrightHeaders(files) {
 
 /**
  * The notice of one package: its licence and NOTICE files, or else the headers of its bundled sources. Throws without any.
- * @param {string} folder
+ * @param {string} directory
  * @param {string[]} bundledFiles
  */
-function packageNotice(folder, bundledFiles) {
-  const { name, version, license, author } = JSON.parse(read(folder, 'package.json'));
-  const files = readdirSync(join(root, folder)).filter((file) => /^(licen[cs]e|copying|notice)/i.test(file));
-  const texts = files.length > 0 ? files.sort().map((file) => read(folder, file)) : copyrightHeaders(bundledFiles);
+function packageNotice(directory, bundledFiles) {
+  const { name, version, license, author } = JSON.parse(read(directory, 'package.json'));
+  const files = readdirSync(join(root, directory)).filter((file) => /^(licen[cs]e|copying|notice)/i.test(file));
+  const texts = files.length > 0 ? files.sort().map((file) => read(directory, file)) : copyrightHeaders(bundledFiles);
   // lz4js names its licence and its author in package.json only.
   if (texts.length === 0 && license === 'ISC' && typeof author === 'string') texts.push(`Copyright (c) ${author}`, ISC);
   if (texts.length === 0 && license === 'Unlicense') texts.push('Released into the public domain.');
-  if (texts.length === 0) throw new Error(`failed to find the licence text of ${name} in ${folder}`);
+  if (texts.length === 0) throw new Error(`failed to find the licence text of ${name} in ${directory}`);
   return [`${name} ${version}: ${license}`, ...texts];
 }
 
 /**
  * Writes Milena's licence and the notices of all third-party code in the bundles.
- * @param {string} folder absolute path of the folder that holds the bundles
+ * @param {string} directory absolute path of the directory that holds the bundles
  * @param {import('esbuild').Metafile[]} metafiles of builds whose working directory is the repository
  * @returns {string[]} the directories of the bundled packages, relative to the repository
  */
-export function writeLicenseFiles(folder, metafiles) {
+export function writeLicenseFiles(directory, metafiles) {
   const outputs = metafiles.flatMap((metafile) => Object.values(metafile.outputs));
   const files = [...new Set(outputs.flatMap(({ inputs }) => Object.keys(inputs)))];
-  const folderOf = (/** @type {string} */ file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0];
-  const packages = [...new Set(files.flatMap((file) => folderOf(file) ?? []))].sort();
+  const directoryOf = (/** @type {string} */ file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0];
+  const packages = [...new Set(files.flatMap((file) => directoryOf(file) ?? []))].sort();
   const notices = [
     [INTRODUCTION],
     ...packages.map((each) =>
       packageNotice(
         each,
-        files.filter((file) => folderOf(file) === each),
+        files.filter((file) => directoryOf(file) === each),
       ),
     ),
     [
@@ -70,7 +70,7 @@ export function writeLicenseFiles(folder, metafiles) {
     ],
   ];
   const text = notices.map((parts) => parts.map((part) => part.trimEnd()).join('\n\n')).join('\n\n---\n\n');
-  writeFileSync(join(folder, 'THIRD-PARTY-NOTICES.txt'), `${text}\n`);
-  copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
+  writeFileSync(join(directory, 'THIRD-PARTY-NOTICES.txt'), `${text}\n`);
+  copyFileSync(join(root, 'LICENSE'), join(directory, 'LICENSE'));
   return packages;
 }

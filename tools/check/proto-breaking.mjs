@@ -1,5 +1,5 @@
 // Fails when proto/ is incompatible with the last release, by the `breaking` rules of buf.yaml.
-//   node tools/check/proto-breaking.mjs [FOLDER]    checks the buf workspace in FOLDER (default: this repository)
+//   node tools/check/proto-breaking.mjs [DIRECTORY]    checks the buf workspace in DIRECTORY (default: this repository)
 //   node tools/check/proto-breaking.mjs --update    makes the current proto/ the baseline; a step of RELEASING.md
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

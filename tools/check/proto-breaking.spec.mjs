@@ -10,14 +10,14 @@ const root = join(__dirname, '..', '..');
  * @param {string} replacement
  */
 function checkWithRackField(replacement) {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-proto-'));
+  const directory = mkdtempSync(join(tmpdir(), 'milena-proto-'));
   try {
-    for (const name of ['buf.yaml', 'proto']) cpSync(join(root, name), join(folder, name), { recursive: true });
-    const file = join(folder, 'proto', 'milena', 'admin', 'v1', 'broker.proto');
+    for (const name of ['buf.yaml', 'proto']) cpSync(join(root, name), join(directory, name), { recursive: true });
+    const file = join(directory, 'proto', 'milena', 'admin', 'v1', 'broker.proto');
     writeFileSync(file, readFileSync(file, 'utf8').replace('string rack = 6;', replacement));
-    return spawnSync(process.execPath, [join(__dirname, 'proto-breaking.mjs'), folder], { encoding: 'utf8' });
+    return spawnSync(process.execPath, [join(__dirname, 'proto-breaking.mjs'), directory], { encoding: 'utf8' });
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

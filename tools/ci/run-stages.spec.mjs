@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runStages } from './run-stages.mjs';
 
-const folder = mkdtempSync(join(tmpdir(), 'milena-ci-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'milena-ci-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 let files = 0;
 
 /** A step that writes `text` as its report and exits with `code`. */
 function reporting(text, code) {
-  const script = join(folder, `${(files += 1)}.sh`);
-  const report = join(folder, `${files}.report`);
+  const script = join(directory, `${(files += 1)}.sh`);
+  const report = join(directory, `${files}.report`);
   writeFileSync(script, `cat > ${report} <<'END'\n${text}\nEND\nexit ${code}`);
   return { command: `sh ${script}`, report };
 }
@@ -35,7 +35,7 @@ it('adds up Jest reports, JUnit reports and steps without a report', () => {
 it.each([
   ['exits with an error, like a simulation that finds a violation', () => ({ command: 'false' })],
   ['cannot be started', () => ({ command: 'no-such-program' })],
-  ['writes no report', () => ({ command: 'true', report: join(folder, 'missing') })],
+  ['writes no report', () => ({ command: 'true', report: join(directory, 'missing') })],
   ['writes half a report', () => reporting('{"numPassedTests": 5', 0)],
   ['fails although its report shows no failure', () => reporting(jestReport({ numPassedTests: 0 }), 1)],
   [
@@ -48,17 +48,17 @@ it.each([
 });
 
 it('does not count the report of an earlier run', () => {
-  const report = join(folder, 'earlier');
+  const report = join(directory, 'earlier');
   writeFileSync(report, jestReport({ numPassedTests: 7 }));
   expect(run({ name: 'all', steps: [{ command: 'true', report }] }).closingLine).toBe('0 passed, 1 failed, 0 skipped');
 });
 
 it('runs nothing after a failure in a fail-fast stage', () => {
-  const touch = { command: `touch ${join(folder, 'ran')}` };
+  const touch = { command: `touch ${join(directory, 'ran')}` };
   const outcome = run(
     { name: 'quick', failFast: true, steps: [{ command: 'false' }, touch] },
     { name: 'slow', steps: [touch] },
   );
   expect(outcome).toEqual({ isGreen: false, closingLine: '0 passed, 1 failed, 2 skipped' });
-  expect(existsSync(join(folder, 'ran'))).toBe(false);
+  expect(existsSync(join(directory, 'ran'))).toBe(false);
 });

@@ -22,7 +22,7 @@ import { runStep, waitForClients } from './run-step.mjs';
 import { sleepSeconds, waitFor } from './wait-for.mjs';
 
 const options = JSON.parse(process.argv[2]);
-const { release, steps, folder, out } = options;
+const { release, steps, directory, out } = options;
 const system = options.system === 'kafka' ? apacheKafkaSystem : milenaSystem(release);
 const historyFile = openSync(join(out, 'history.ndjson'), 'w');
 const history = new History((entry) => writeSync(historyFile, `${JSON.stringify(entry)}\n`));
@@ -83,7 +83,7 @@ async function runSchedule(run) {
 async function exercise() {
   const exporters = await startTraceCollector();
   print(`starting ${system.name}`);
-  const cluster = await startCluster({ system, cliCommand: release.cli.command, folder, history, logs });
+  const cluster = await startCluster({ system, cliCommand: release.cli.command, directory, history, logs });
   await cluster.operator.setUpApplication();
   startObservers({ cluster, history, logs });
   print('starting the clients');
@@ -134,7 +134,7 @@ function conclude(clusterFindings) {
 // The kernel cannot end a process that waits for a frozen file system.
 process.on('exit', () => {
   for (const [, mountPoint] of readFileSync('/proc/self/mounts', 'utf8').matchAll(/^\S+ (\S+) xfs /gm))
-    if (mountPoint.startsWith(folder)) spawnSync('fsfreeze', ['--unfreeze', mountPoint]);
+    if (mountPoint.startsWith(directory)) spawnSync('fsfreeze', ['--unfreeze', mountPoint]);
 });
 for (const signal of ['SIGINT', 'SIGTERM'])
   process.on(signal, () => conclude([{ message: `interrupted by ${signal}` }]));

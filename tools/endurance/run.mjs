@@ -65,11 +65,11 @@ function readOptions() {
   }
 }
 
-/** Unpacks the archives into `folder`, and builds them first unless `archives` names a directory that has them. */
-async function prepareRelease(archives, folder) {
-  const from = archives ?? join(folder, 'archives');
+/** Unpacks the archives into `directory`, and builds them first unless `archives` names a directory that has them. */
+async function prepareRelease(archives, directory) {
+  const from = archives ?? join(directory, 'archives');
   if (archives === undefined) await buildArchives(from);
-  const release = await unpackArchives(from, join(folder, 'release'));
+  const release = await unpackArchives(from, join(directory, 'release'));
   const missing = ['cli', 'controller-quorum', 'broker', 'admin-gateway', 'zookeeper-shim'].filter(
     (name) => !release[name],
   );
@@ -81,7 +81,7 @@ async function prepareRelease(archives, folder) {
  * Runs the schedule in namespaces of its own, and returns the exit code.
  * @param {ReturnType<typeof readOptions>} options
  */
-async function runIsolated({ minutes, seed, system, only, archives, out: wantedOut }, steps, folder) {
+async function runIsolated({ minutes, seed, system, only, archives, out: wantedOut }, steps, directory) {
   const out = resolve(wantedOut ?? join(root, 'dist', 'endurance', `${system}-${seed}`));
   mkdirSync(out, { recursive: true });
   const command = [
@@ -91,11 +91,11 @@ async function runIsolated({ minutes, seed, system, only, archives, out: wantedO
     ...(archives === undefined ? [] : [`--archives ${archives}`]),
   ].join(' ');
   console.log(command);
-  const release = await prepareRelease(archives, folder);
+  const release = await prepareRelease(archives, directory);
   const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child=SIGTERM', '--mount-proc'];
   const script = [process.execPath, '--max-old-space-size=6144', join(import.meta.dirname, 'isolated-run.mjs')];
-  const argument = JSON.stringify({ system, steps, release, folder, out, command });
-  const env = { ...process.env, TMPDIR: folder };
+  const argument = JSON.stringify({ system, steps, release, directory, out, command });
+  const env = { ...process.env, TMPDIR: directory };
   const child = spawn('unshare', [...namespaces, ...script, argument], { stdio: 'inherit', env });
   // Ctrl-C reaches the run itself, which writes its report. unshare ignores SIGTERM, and passes on its own death.
   process.on('SIGINT', () => {}).on('SIGTERM', () => child.kill('SIGKILL'));
@@ -112,7 +112,7 @@ else if (options.list)
 else {
   const problem = await installPrerequisites().catch((error) => error.message);
   if (problem !== undefined) exitWithUsageError(`the test cannot run here: ${problem}`);
-  const folder = mkdtempSync(join(tmpdir(), 'milena-endurance-'));
-  process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
-  process.exitCode = await runIsolated(options, steps, folder).catch((error) => exitWithUsageError(error.message));
+  const directory = mkdtempSync(join(tmpdir(), 'milena-endurance-'));
+  process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
+  process.exitCode = await runIsolated(options, steps, directory).catch((error) => exitWithUsageError(error.message));
 }

@@ -25,13 +25,13 @@ function run(...args) {
   if (status !== 0) process.exit(status ?? 1);
 }
 
-/** Content of every file below a folder, by path relative to it. */
-function contents(folder) {
-  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+/** Content of every file below a directory, by path relative to it. */
+function contents(directory) {
+  const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   return new Map(
     files.map((entry) => {
       const path = join(entry.parentPath, entry.name);
-      return [path.slice(folder.length + 1), readFileSync(path, 'utf8')];
+      return [path.slice(directory.length + 1), readFileSync(path, 'utf8')];
     }),
   );
 }

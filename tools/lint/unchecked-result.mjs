@@ -35,7 +35,7 @@ function create(context) {
     );
   }
 
-  function judge(expression) {
+  function check(expression) {
     const call = callOf(expression);
     if (call !== undefined && mayRefuse(call)) {
       context.report({ node: call, messageId: 'ignored', data: { name: nameOf(call) } });
@@ -43,18 +43,18 @@ function create(context) {
   }
 
   /** Whether an arrow function is passed where its return value is discarded. */
-  function isAnswerUnused(arrow) {
+  function isResultUnused(arrow) {
     const signatures = types.getContextualType(nodes.get(arrow))?.getCallSignatures() ?? [];
     return signatures.length > 0 && signatures.every((each) => text(each.getReturnType()) === 'void');
   }
 
   return {
-    ExpressionStatement: ({ expression }) => judge(expression),
+    ExpressionStatement: ({ expression }) => check(expression),
     'UnaryExpression[operator="void"]'(node) {
-      if (node.parent.type !== 'ExpressionStatement') judge(node);
+      if (node.parent.type !== 'ExpressionStatement') check(node);
     },
     'ArrowFunctionExpression[body.type!="BlockStatement"]'(arrow) {
-      if (arrow.body.type !== 'UnaryExpression' && isAnswerUnused(arrow)) judge(arrow.body);
+      if (arrow.body.type !== 'UnaryExpression' && isResultUnused(arrow)) check(arrow.body);
     },
   };
 }
@@ -64,7 +64,7 @@ export const uncheckedResult = {
   meta: {
     type: 'problem',
     schema: [],
-    messages: { ignored: '`{{name}}` may refuse: look at its answer.' },
+    messages: { ignored: '`{{name}}` may reject: check its return value.' },
   },
   create,
 };

@@ -35,10 +35,10 @@ class Worker {
   #child;
 
   /** Runs a task and returns its result, or undefined on timeout. */
-  async ask(task, withinMs) {
+  async run(task, withinMs) {
     const child = (this.#child ??= fork(join(import.meta.dirname, 'worker.mjs'), [bundle]));
     const timer = setTimeout(() => child.kill('SIGKILL'), withinMs);
-    const answer = await new Promise((settle) =>
+    const result = await new Promise((settle) =>
       child
         .once('message', settle)
         .once('exit', () => settle(undefined))
@@ -46,9 +46,9 @@ class Worker {
     );
     clearTimeout(timer);
     child.removeAllListeners('exit');
-    if (answer === undefined) this.#child = undefined;
-    if (answer?.problem !== undefined) throw new Error(answer.problem);
-    return answer;
+    if (result === undefined) this.#child = undefined;
+    if (result?.problem !== undefined) throw new Error(result.problem);
+    return result;
   }
 
   end() {
@@ -57,9 +57,9 @@ class Worker {
 }
 
 /** The tests that reach a mutant: specs, fastest first, then the seeds with the highest coverage. */
-function panelOf({ id }, judges) {
+function panelOf({ id }, tests) {
   const { spec = [], simulation = [] } = Object.groupBy(
-    judges.filter(({ reached }) => reached.includes(id)),
+    tests.filter(({ reached }) => reached.includes(id)),
     ({ kind }) => kind,
   );
   spec.sort((left, right) => left.ms - right.ms);
@@ -68,52 +68,52 @@ function panelOf({ id }, judges) {
 }
 
 /** The mutants, each with its `fate`. */
-async function judgeAll(mutants, workers) {
-  const { judges } = await workers[0].ask({}, 600_000);
+async function testAll(mutants, workers) {
+  const { tests } = await workers[0].run({}, 600_000);
   const queue = mutants.values();
-  const judged = [];
+  const tested = [];
   const work = async (worker) => {
     for (const mutant of queue) {
-      const panel = panelOf(mutant, judges);
+      const panel = panelOf(mutant, tests);
       const withinMs = TIMEOUT.msMin + TIMEOUT.factor * panel.reduce((sum, { ms }) => sum + ms, 0);
-      const answer = await worker.ask({ mutant: mutant.id, panel }, withinMs);
-      const fate = answer === undefined ? 'hung' : (answer.killedBy ?? 'survived');
-      judged.push({ ...mutant, fate, isReached: panel.length > 0 });
+      const result = await worker.run({ mutant: mutant.id, panel }, withinMs);
+      const fate = result === undefined ? 'hung' : (result.killedBy ?? 'survived');
+      tested.push({ ...mutant, fate, isReached: panel.length > 0 });
     }
   };
   await Promise.all(workers.map(work));
-  return judged.sort((left, right) => left.id - right.id);
+  return tested.sort((left, right) => left.id - right.id);
 }
 
 /** Prints the outcome and returns whether the run passed. */
-function tell(judged) {
-  const { spec = [], simulation = [], hung = [], survived = [] } = Object.groupBy(judged, ({ fate }) => fate);
+function tell(tested) {
+  const { spec = [], simulation = [], hung = [], survived = [] } = Object.groupBy(tested, ({ fate }) => fate);
   const lines = readFileSync(join(import.meta.dirname, 'survivors.txt'), 'utf8').split('\n');
   const listed = lines.filter((line) => line !== '' && !line.startsWith('#'));
   const isAmong = (mutants, name) => mutants.some((mutant) => mutant.name === name);
   const unexplained = survived.filter(({ name }) => !listed.includes(name));
-  const stale = listed.filter((name) => !isAmong(survived, name) && (!isPartial || isAmong(judged, name)));
+  const stale = listed.filter((name) => !isAmong(survived, name) && (!isPartial || isAmong(tested, name)));
   for (const { path, line, name } of unexplained) console.log(`SURVIVED ${path}:${line}\n${name}`);
   for (const name of stale) console.log(`LISTED, but no survivor: ${name}`);
-  const score = 1 - survived.length / judged.length;
+  const score = 1 - survived.length / tested.length;
   console.log(
-    `${judged.length} mutants: ${spec.length} killed by specs, ${simulation.length} by the simulation, ${hung.length} hung, ` +
+    `${tested.length} mutants: ${spec.length} killed by specs, ${simulation.length} by the simulation, ${hung.length} hung, ` +
       `${survived.length} survived; score ${(100 * score).toFixed(1)} %`,
   );
   return (score >= SCORE_MIN || isPartial) && unexplained.length + stale.length === 0;
 }
 
 /** Prints the outcome of `--simulation`. Many survivors change only an error code or a limit, so no score is required. */
-function reportSimulation(judged) {
-  const survived = judged.filter(({ fate }) => fate === 'survived');
+function reportSimulation(tested) {
+  const survived = tested.filter(({ fate }) => fate === 'survived');
   for (const { path, line, name, isReached } of survived) {
     console.log(`${isReached ? 'SURVIVED' : 'NOT REACHED'} ${path}:${line}\n${name}`);
   }
-  const killed = judged.length - survived.length;
+  const killed = tested.length - survived.length;
   const unreached = survived.filter(({ isReached }) => !isReached).length;
   console.log(
-    `${judged.length} mutants: ${killed} killed by the simulation, ${survived.length - unreached} survived, ` +
-      `${unreached} not reached; score ${((100 * killed) / judged.length).toFixed(1)} %`,
+    `${tested.length} mutants: ${killed} killed by the simulation, ${survived.length - unreached} survived, ` +
+      `${unreached} not reached; score ${((100 * killed) / tested.length).toFixed(1)} %`,
   );
 }
 
@@ -131,9 +131,9 @@ function select(mutants) {
 const workers = Array.from({ length: Number(flags.workers) }, () => new Worker());
 try {
   const mutants = select(await bundleTests(bundle, { simulationOnly: flags.simulation }));
-  const judged = await judgeAll(mutants, workers);
-  if (flags.simulation) reportSimulation(judged);
-  else process.exitCode = tell(judged) ? 0 : 1;
+  const tested = await testAll(mutants, workers);
+  if (flags.simulation) reportSimulation(tested);
+  else process.exitCode = tell(tested) ? 0 : 1;
 } finally {
   for (const worker of workers) worker.end();
   rmSync(bundle, { force: true });

@@ -11,7 +11,7 @@ import { SEEDS } from './rules.mjs';
 const STEPS_FACTOR = 100;
 const STEPS_MIN = 100_000;
 
-const judges = [];
+const tests = [];
 /** @type {{ mutant: number, steps: number, stepsMax: number, reached?: Set<number>, error?: unknown }} */
 const trial = { mutant: -1, steps: 0, stepsMax: Infinity, reached: undefined, error: undefined };
 
@@ -28,13 +28,13 @@ function isMutant(id) {
   return id === trial.mutant;
 }
 
-const it = withEach((name, run) => judges.push({ kind: 'spec', name, run }));
+const it = withEach((name, run) => tests.push({ kind: 'spec', name, run }));
 Object.assign(globalThis, { expect, it, test: it, describe: withEach((_, declare) => declare()), isMutant });
 const { runSeed } = createRequire(import.meta.url)(process.argv[2]);
 for (const [profile, count] of Object.entries(SEEDS)) {
   for (let seed = 1; seed <= count; seed += 1) {
     const run = async () => expect((await runSeed(profile, seed)).violation).toBeUndefined();
-    judges.push({ kind: 'simulation', name: `${profile} seed ${seed}`, run });
+    tests.push({ kind: 'simulation', name: `${profile} seed ${seed}`, run });
   }
 }
 
@@ -48,7 +48,7 @@ async function passes(
 ) {
   Object.assign(trial, { mutant, steps: 0, stepsMax, reached, error: undefined });
   try {
-    await judges[index].run();
+    await tests[index].run();
   } catch (error) {
     trial.error = error;
   }
@@ -60,19 +60,19 @@ async function passes(
 /** Runs every test without a mutant, to record its coverage and cost. */
 async function survey() {
   const found = [];
-  for (const [index, { kind, name }] of judges.entries()) {
+  for (const [index, { kind, name }] of tests.entries()) {
     const reached = new Set();
     const began = performance.now();
     if (!(await passes(index, { reached }))) return { problem: `${name} fails without a mutant: ${trial.error}` };
     found.push({ index, kind, ms: performance.now() - began, steps: trial.steps, reached: [...reached] });
   }
-  return { judges: found };
+  return { tests: found };
 }
 
-async function judge({ mutant, panel }) {
+async function testMutant({ mutant, panel }) {
   for (const { index, steps } of panel) {
     if (await passes(index, { mutant, stepsMax: STEPS_MIN + STEPS_FACTOR * steps })) continue;
-    const { kind, name } = judges[index];
+    const { kind, name } = tests[index];
     if (kind === 'simulation') return { killedBy: kind };
     // A spec that fails because of state left by its earlier run has not killed the mutant.
     return (await passes(index)) ? { killedBy: kind } : { problem: `${name} cannot be repeated: ${trial.error}` };
@@ -81,7 +81,7 @@ async function judge({ mutant, panel }) {
 }
 
 async function runTask(task) {
-  process.send?.(await (task.panel === undefined ? survey() : judge(task)));
+  process.send?.(await (task.panel === undefined ? survey() : testMutant(task)));
 }
 
 process.on('unhandledRejection', (error) => (trial.error = error));

@@ -5,9 +5,9 @@ const { basename, dirname } = require('node:path');
 /** The adapters that may import core libs. eslint.config.mjs has the rule for their tag. */
 const SECURITY_ADAPTERS = ['libs/adapter/authentication', 'libs/adapter/audit-log'];
 
-const tagOf = (folder) => {
-  if (SECURITY_ADAPTERS.includes(folder)) return 'layer:security-adapter';
-  const [group, layer] = folder.split('/');
+const tagOf = (directory) => {
+  if (SECURITY_ADAPTERS.includes(directory)) return 'layer:security-adapter';
+  const [group, layer] = directory.split('/');
   return `layer:${group === 'apps' ? 'app' : layer}`;
 };
 

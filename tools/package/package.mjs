@@ -1,4 +1,4 @@
-// `npm run package`: makes the npm package milena-kafka in dist/milena-kafka, or in the folder that is named. It publishes nothing.
+// `npm run package`: makes the npm package milena-kafka in dist/milena-kafka, or in the directory that is named. It publishes nothing.
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
@@ -8,14 +8,14 @@ import { writeLicenseFiles } from '../build/license-files.mjs';
 
 const app = join(root, 'apps', 'milena-kafka');
 const [, , elsewhere] = process.argv;
-const folder = elsewhere ?? join(root, 'dist', 'milena-kafka');
+const directory = elsewhere ?? join(root, 'dist', 'milena-kafka');
 /** The modules that the public type declarations refer to. */
 const declared = ['index', 'start-kafka', 'use-kafka', 'api/faults', 'api/kafka', 'api/options', 'api/protocol-names'];
 const read = (...path) => readFileSync(join(...path), 'utf8');
 
 function write(name, text) {
-  mkdirSync(dirname(join(folder, name)), { recursive: true });
-  writeFileSync(join(folder, name), text);
+  mkdirSync(dirname(join(directory, name)), { recursive: true });
+  writeFileSync(join(directory, name), text);
 }
 
 /** Marks Milena's modules as free of side effects, so that unused ones and their imports are left out. */
@@ -29,11 +29,11 @@ const withoutSideEffects = {
   },
 };
 
-if (elsewhere === undefined) rmSync(folder, { recursive: true, force: true });
+if (elsewhere === undefined) rmSync(directory, { recursive: true, force: true });
 const { metafile } = await build({
   absWorkingDir: root,
   entryPoints: { index: `${app}/src/index.ts`, main: `${app}/src/main.ts`, server: `${app}/src/server/main.ts` },
-  outdir: folder,
+  outdir: directory,
   bundle: true,
   platform: 'node',
   target: 'node20',
@@ -43,11 +43,11 @@ const { metafile } = await build({
   metafile: true,
   logLevel: 'warning',
 });
-write('main.js', `#!/usr/bin/env node\n${read(folder, 'main.js')}`);
+write('main.js', `#!/usr/bin/env node\n${read(directory, 'main.js')}`);
 for (const name of declared)
   write(`${name}.d.ts`, typescript.transpileDeclaration(read(app, 'src', `${name}.ts`), {}).outputText);
-cpSync(join(app, 'published'), folder, { recursive: true, filter: (path) => !path.endsWith('manifest.json') });
+cpSync(join(app, 'published'), directory, { recursive: true, filter: (path) => !path.endsWith('manifest.json') });
 const { version } = JSON.parse(read(root, 'package.json'));
 write('package.json', JSON.stringify({ version, ...JSON.parse(read(app, 'published', 'manifest.json')) }, null, 2));
-writeLicenseFiles(folder, [metafile]);
-console.log(`milena-kafka ${version} is in ${folder}`);
+writeLicenseFiles(directory, [metafile]);
+console.log(`milena-kafka ${version} is in ${directory}`);

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { root } from '../build/input-hash.mjs';
 import { version } from './archives.mjs';
 
-/** @param {string} folder */
-function component(folder) {
-  const { name, version, license } = JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
+/** @param {string} directory */
+function component(directory) {
+  const { name, version, license } = JSON.parse(readFileSync(join(root, directory, 'package.json'), 'utf8'));
   return {
     type: 'library',
     name,

@@ -9,7 +9,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '..', '..');
-const folder = join(root, 'dist', 'release');
+const directory = join(root, 'dist', 'release');
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
 /**
@@ -41,18 +41,18 @@ function releaseNotes() {
 }
 
 function build() {
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
   run(process.execPath, 'tools/package/package.mjs');
-  run('npm', 'pack', './dist/milena-kafka', '--pack-destination', folder, '--loglevel=warn');
-  writeFileSync(join(folder, `milena-${version}.cdx.json`), run(process.execPath, 'tools/check/sbom.mjs'));
+  run('npm', 'pack', './dist/milena-kafka', '--pack-destination', directory, '--loglevel=warn');
+  writeFileSync(join(directory, `milena-${version}.cdx.json`), run(process.execPath, 'tools/check/sbom.mjs'));
   // Last, because its SHA256SUMS covers all files in the directory.
   process.stdout.write(run(process.execPath, 'tools/release/release.mjs'));
 }
 
 /** @param {string} notes */
 function publish(notes) {
-  const files = readdirSync(folder).map((name) => join(folder, name));
+  const files = readdirSync(directory).map((name) => join(directory, name));
   const flags = ['--verify-tag', `--title=Milena ${version}`, `--notes=${notes}`];
   if (version.includes('-')) flags.push('--prerelease');
   process.stdout.write(run('gh', 'release', 'create', `v${version}`, ...flags, ...files));

@@ -8,15 +8,15 @@ import { join } from 'node:path';
  * @param {{ tag: string, changelog: string }} release
  */
 function check({ tag, changelog }) {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-release-'));
+  const directory = mkdtempSync(join(tmpdir(), 'milena-release-'));
   try {
-    const script = join(folder, 'tools', 'release', 'github-release.mjs');
+    const script = join(directory, 'tools', 'release', 'github-release.mjs');
     cpSync(join(__dirname, 'github-release.mjs'), script);
-    writeFileSync(join(folder, 'package.json'), '{ "version": "1.2.0" }');
-    writeFileSync(join(folder, 'CHANGELOG.md'), changelog);
+    writeFileSync(join(directory, 'package.json'), '{ "version": "1.2.0" }');
+    writeFileSync(join(directory, 'CHANGELOG.md'), changelog);
     return spawnSync(process.execPath, [script, 'check', tag], { encoding: 'utf8' });
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

@@ -5,22 +5,22 @@ import { join } from 'node:path';
 import { launcher } from './launcher.mjs';
 
 describe('launcher', () => {
-  let folder = '';
+  let directory = '';
 
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'milena-launcher-'));
-    const home = join(folder, 'an archive');
+    directory = mkdtempSync(join(tmpdir(), 'milena-launcher-'));
+    const home = join(directory, 'an archive');
     for (const path of ['bin', 'runtime/bin', 'lib/app']) mkdirSync(join(home, path), { recursive: true });
     writeFileSync(join(home, 'bin/app'), launcher('app'), { mode: 0o755 });
     writeFileSync(join(home, 'lib/app/main.js'), 'process.stdout.write(process.argv[2]);');
     symlinkSync(process.execPath, join(home, 'runtime/bin/node'));
-    symlinkSync(join(home, 'bin/app'), join(folder, 'linked-file'));
-    symlinkSync(join(home, 'bin'), join(folder, 'linked-bin'));
+    symlinkSync(join(home, 'bin/app'), join(directory, 'linked-file'));
+    symlinkSync(join(home, 'bin'), join(directory, 'linked-bin'));
   });
 
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   it.each(['an archive/bin/app', './linked-file', 'linked-bin/app'])('runs the archive as %s', (command) => {
-    expect(execFileSync(command, ['an argument'], { cwd: folder, encoding: 'utf8' })).toBe('an argument');
+    expect(execFileSync(command, ['an argument'], { cwd: directory, encoding: 'utf8' })).toBe('an argument');
   });
 });

@@ -12,21 +12,21 @@ import { dirname, join } from 'node:path';
 export function packageClosure(root, names) {
   const found = new Set();
   const locate = (name, from) => {
-    const folder = join(from, 'node_modules', name);
-    if (existsSync(join(root, folder, 'package.json'))) return folder;
+    const directory = join(from, 'node_modules', name);
+    if (existsSync(join(root, directory, 'package.json'))) return directory;
     return from === '.' ? undefined : locate(name, dirname(from));
   };
   const visit = (name, from, isOptional) => {
     if (name.startsWith('@types/')) return;
-    const folder = locate(name, from);
-    if (folder === undefined && !isOptional) throw new Error(`package ${name}, needed in ${from}, is not installed`);
-    if (folder === undefined || found.has(folder)) return;
-    found.add(folder);
-    const manifest = JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
+    const directory = locate(name, from);
+    if (directory === undefined && !isOptional) throw new Error(`package ${name}, needed in ${from}, is not installed`);
+    if (directory === undefined || found.has(directory)) return;
+    found.add(directory);
+    const manifest = JSON.parse(readFileSync(join(root, directory, 'package.json'), 'utf8'));
     const { dependencies, optionalDependencies = {}, peerDependencies = {}, peerDependenciesMeta = {} } = manifest;
     const peers = Object.keys(peerDependencies).filter((peer) => peerDependenciesMeta[peer]?.optional !== true);
     for (const each of [...Object.keys({ ...dependencies, ...optionalDependencies }), ...peers])
-      visit(each, folder, each in optionalDependencies);
+      visit(each, directory, each in optionalDependencies);
   };
   for (const name of names) visit(name, '.', false);
   return [...found].sort();

@@ -7,11 +7,11 @@ import { packageClosure } from './package-closure.mjs';
 function closureOfA(manifests) {
   const root = mkdtempSync(join(tmpdir(), 'milena-closure-'));
   try {
-    for (const [folder, manifest] of Object.entries(manifests)) {
-      mkdirSync(join(root, 'node_modules', folder), { recursive: true });
-      writeFileSync(join(root, 'node_modules', folder, 'package.json'), JSON.stringify(manifest));
+    for (const [directory, manifest] of Object.entries(manifests)) {
+      mkdirSync(join(root, 'node_modules', directory), { recursive: true });
+      writeFileSync(join(root, 'node_modules', directory, 'package.json'), JSON.stringify(manifest));
     }
-    return packageClosure(root, ['a']).map((folder) => folder.slice('node_modules/'.length));
+    return packageClosure(root, ['a']).map((directory) => directory.slice('node_modules/'.length));
   } finally {
     rmSync(root, { recursive: true, force: true });
   }

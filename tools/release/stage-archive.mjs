@@ -42,28 +42,32 @@ function loadedPackages(app) {
 /**
  * Writes the content of an archive, from bundles that are up to date. The runtime is the Node that runs this function.
  * @param {import('./archives.mjs').Archive} archive
- * @param {string} folder A directory that does not exist yet.
+ * @param {string} directory A directory that does not exist yet.
  */
-export function stageArchive({ service, command, apps, unused }, folder) {
-  mkdirSync(join(folder, 'bin'), { recursive: true });
-  writeFileSync(join(folder, 'bin', command), launcher(apps[0]), { mode: 0o755 });
-  cpSync(join(import.meta.dirname, 'config', `${service}.properties`), join(folder, 'config', `${service}.properties`));
-  cpSync(process.execPath, join(folder, 'runtime', 'bin', 'node'));
-  cpSync(join(dirname(process.execPath), '..', 'LICENSE'), join(folder, 'runtime', 'LICENSE'));
-  for (const file of ['LICENSE', 'THIRD-PARTY-NOTICES.txt']) cpSync(join(bundleOf(apps[0]), file), join(folder, file));
+export function stageArchive({ service, command, apps, unused }, directory) {
+  mkdirSync(join(directory, 'bin'), { recursive: true });
+  writeFileSync(join(directory, 'bin', command), launcher(apps[0]), { mode: 0o755 });
+  cpSync(
+    join(import.meta.dirname, 'config', `${service}.properties`),
+    join(directory, 'config', `${service}.properties`),
+  );
+  cpSync(process.execPath, join(directory, 'runtime', 'bin', 'node'));
+  cpSync(join(dirname(process.execPath), '..', 'LICENSE'), join(directory, 'runtime', 'LICENSE'));
+  for (const file of ['LICENSE', 'THIRD-PARTY-NOTICES.txt'])
+    cpSync(join(bundleOf(apps[0]), file), join(directory, file));
   for (const app of apps) {
     const files = readdirSync(bundleOf(app)).filter((file) => /\.(js|map|txt)$|^console$/.test(file));
-    for (const file of files) cpSync(join(bundleOf(app), file), join(folder, 'lib', app, file), { recursive: true });
+    for (const file of files) cpSync(join(bundleOf(app), file), join(directory, 'lib', app, file), { recursive: true });
   }
   // Without this file, a package.json with "type": "module" above the unpacked archive would apply to the bundles.
-  writeFileSync(join(folder, 'lib', 'package.json'), '{ "type": "commonjs" }\n');
+  writeFileSync(join(directory, 'lib', 'package.json'), '{ "type": "commonjs" }\n');
   const loaded = apps.flatMap(loadedPackages).filter((name) => !unused.includes(name));
   const copied = packageClosure(root, loaded);
   for (const each of copied) {
     const source = join(root, each);
     const filter = (path) => LICENCE_FILE.test(basename(path)) || !NOT_LOADED.test(relative(source, path));
-    cpSync(source, join(folder, 'lib', each), { recursive: true, filter });
+    cpSync(source, join(directory, 'lib', each), { recursive: true, filter });
   }
   const bundled = apps.flatMap((app) => JSON.parse(readFileSync(join(bundleOf(app), '.packages'), 'utf8')));
-  writeFileSync(join(folder, 'sbom.cdx.json'), archiveSbom(service, [...bundled, ...copied]));
+  writeFileSync(join(directory, 'sbom.cdx.json'), archiveSbom(service, [...bundled, ...copied]));
 }

@@ -4,18 +4,18 @@ import { join } from 'node:path';
 
 /**
  * Writes SHA256SUMS, in the format of `sha256sum`, for the release files in a directory. Returns its text.
- * @param {string} folder
+ * @param {string} directory
  */
-export function writeChecksums(folder) {
-  const names = readdirSync(folder).filter((name) => name.startsWith('milena-'));
+export function writeChecksums(directory) {
+  const names = readdirSync(directory).filter((name) => name.startsWith('milena-'));
   const hashOf = (name) =>
     createHash('sha256')
-      .update(readFileSync(join(folder, name)))
+      .update(readFileSync(join(directory, name)))
       .digest('hex');
   const checksums = names
     .sort()
     .map((name) => `${hashOf(name)}  ${name}\n`)
     .join('');
-  writeFileSync(join(folder, 'SHA256SUMS'), checksums);
+  writeFileSync(join(directory, 'SHA256SUMS'), checksums);
   return checksums;
 }

@@ -8,14 +8,14 @@ import { fileURLToPath } from 'node:url';
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const manifest = join(root, 'tools', 'runtime');
-const runtimeFolder = join(root, '.runtime');
+const runtimeDirectory = join(root, '.runtime');
 const pinned = JSON.parse(readFileSync(join(manifest, 'package.json'), 'utf8')).optionalDependencies;
 const packageName = `node-${process.platform}-${process.arch}`;
 const pinnedVersion = pinned[packageName];
 
 /** Path of the Node every script runs with: the pinned one where a package exists, else the caller's if it is 24 or later. */
 export function runtimeNode() {
-  if (pinnedVersion !== undefined) return join(runtimeFolder, 'node_modules', packageName, 'bin', 'node');
+  if (pinnedVersion !== undefined) return join(runtimeDirectory, 'node_modules', packageName, 'bin', 'node');
   if (Number(process.versions.node.split('.')[0]) >= 24) return process.execPath;
   console.error(
     `milena: no pinned Node for ${process.platform}-${process.arch}; install Node 24 or later (this is ${process.version})`,
@@ -28,8 +28,8 @@ const FREES_MEMORY = { MALLOC_TRIM_THRESHOLD_: '131072' };
 
 /** Environment in which `node` and `npm` resolve to the pinned runtime and to the project's binaries. */
 export function runtimeEnvironment() {
-  const folders = [dirname(runtimeNode()), join(root, 'node_modules', '.bin'), process.env.PATH ?? ''];
-  return { ...FREES_MEMORY, ...process.env, PATH: folders.join(delimiter) };
+  const directories = [dirname(runtimeNode()), join(root, 'node_modules', '.bin'), process.env.PATH ?? ''];
+  return { ...FREES_MEMORY, ...process.env, PATH: directories.join(delimiter) };
 }
 
 class InstallFailed extends Error {
@@ -39,23 +39,23 @@ class InstallFailed extends Error {
   }
 }
 
-function npmCi(node, folder, omitsDev) {
+function npmCi(node, directory, omitsDev) {
   const flags = ['ci', '--ignore-scripts', '--no-audit', '--no-fund', omitsDev ? '--omit=dev' : '--include=dev'];
   const npm = process.env.npm_execpath;
   const env = { ...process.env, PATH: `${dirname(node)}${delimiter}${process.env.PATH ?? ''}` };
   // npm hands its own settings to the scripts it runs; a nested npm must not take the outer one's prefix for its own.
   for (const key of Object.keys(env)) if (/^npm_config_(local_)?prefix$/i.test(key)) delete env[key];
   const outcome = npm?.endsWith('.js')
-    ? spawnSync(node, [npm, ...flags], { cwd: folder, stdio: ['ignore', 2, 2], env })
-    : spawnSync('npm', flags, { cwd: folder, stdio: ['ignore', 2, 2], env });
+    ? spawnSync(node, [npm, ...flags], { cwd: directory, stdio: ['ignore', 2, 2], env })
+    : spawnSync('npm', flags, { cwd: directory, stdio: ['ignore', 2, 2], env });
   if (outcome.status !== 0) throw new InstallFailed(outcome.status ?? 1);
 }
 
 /** Runs `install` while no other process of this clone installs: two at once would empty each other's node_modules. */
 function alone(install) {
-  mkdirSync(runtimeFolder, { recursive: true });
-  const mine = join(runtimeFolder, `.installing-${process.pid}`);
-  const lock = join(runtimeFolder, '.installing');
+  mkdirSync(runtimeDirectory, { recursive: true });
+  const mine = join(runtimeDirectory, `.installing-${process.pid}`);
+  const lock = join(runtimeDirectory, '.installing');
   writeFileSync(mine, `${process.pid}`);
   try {
     for (let isTold = false; !takes(lock, mine); isTold = true) {
@@ -85,18 +85,18 @@ function takes(lock, mine) {
   return false;
 }
 
-function installOnce(folder, node, fingerprint, { prepare = () => {}, omitsDev = false }) {
-  const stamp = join(folder, 'node_modules', '.install-stamp');
+function installOnce(directory, node, fingerprint, { prepare = () => {}, omitsDev = false }) {
+  const stamp = join(directory, 'node_modules', '.install-stamp');
   const wanted = omitsDev ? `${fingerprint} without dev` : fingerprint;
   // A complete installation serves every command.
   const isInstalled = () => existsSync(stamp) && [fingerprint, wanted].includes(readFileSync(stamp, 'utf8'));
   if (isInstalled()) return;
   alone(() => {
     if (isInstalled()) return;
-    console.error(`milena: installing ${folder === root ? 'dependencies' : `Node ${pinnedVersion}`}`);
+    console.error(`milena: installing ${directory === root ? 'dependencies' : `Node ${pinnedVersion}`}`);
     rmSync(stamp, { force: true });
     prepare();
-    npmCi(node, folder, omitsDev);
+    npmCi(node, directory, omitsDev);
     writeFileSync(stamp, wanted); // last, so that a broken install is tried again
   });
 }
@@ -119,10 +119,11 @@ export function bootstrap({ omitsDev }) {
 function installAll(omitsDev) {
   if (pinnedVersion !== undefined) {
     const prepare = () => {
-      mkdirSync(runtimeFolder, { recursive: true });
-      for (const name of ['package.json', 'package-lock.json']) cpSync(join(manifest, name), join(runtimeFolder, name));
+      mkdirSync(runtimeDirectory, { recursive: true });
+      for (const name of ['package.json', 'package-lock.json'])
+        cpSync(join(manifest, name), join(runtimeDirectory, name));
     };
-    installOnce(runtimeFolder, process.execPath, hashOf(join(manifest, 'package-lock.json')), { prepare });
+    installOnce(runtimeDirectory, process.execPath, hashOf(join(manifest, 'package-lock.json')), { prepare });
   }
   const lock = hashOf(join(root, 'package-lock.json'));
   installOnce(root, runtimeNode(), `${lock} ${pinnedVersion ?? 'own'}`, { omitsDev });

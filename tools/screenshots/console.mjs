@@ -53,12 +53,13 @@ async function addExamples(cluster) {
   }
   const session = new ZookeeperSession(cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER'));
   await session.begin();
-  const pings = setInterval(() => void session.ask('ping'), 2_000).unref();
+  const pings = setInterval(() => void session.request('ping'), 2_000).unref();
   const acl = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
-  for (const path of ['/services', '/services/billing']) await session.ask('create', { path, data: '', acl, flags: 0 });
+  for (const path of ['/services', '/services/billing'])
+    await session.request('create', { path, data: '', acl, flags: 0 });
   const leader = { path: '/services/billing/leader', data: '{"host":"billing-2","port":8443}' };
-  await session.ask('create', { ...leader, acl, flags: 1 });
-  await session.ask('getData', { path: leader.path, watch: 1 });
+  await session.request('create', { ...leader, acl, flags: 1 });
+  await session.request('getData', { path: leader.path, watch: 1 });
   return () => {
     clearInterval(pings);
     session.drop();

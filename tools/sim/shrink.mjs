@@ -66,10 +66,10 @@ export async function shrinkSeed({ simulation, startWorker, task, seeds, seconds
     const took = passed();
     const scenario = { ...task, seed: run.seed, invariant: run.violation.invariant, script };
     const { log = [] } = await player.play({ ...scenario, log: 'info' });
-    const folder = join(root, 'dist', 'sim-shrunk');
-    mkdirSync(folder, { recursive: true });
+    const directory = join(root, 'dist', 'sim-shrunk');
+    mkdirSync(directory, { recursive: true });
     const name = `${task.profile}-${failed.seed}-${task.plantedBug ?? 'found'}`.replaceAll(/[^a-z0-9]+/gi, '-');
-    const file = join(folder, `${name}.json`);
+    const file = join(directory, `${name}.json`);
     writeFileSync(file, formatScenario(scenario));
     printShrunk({ scenario, run, story: formatActions(script), log, file: relative(root, file), commit });
     console.log(

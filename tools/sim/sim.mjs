@@ -35,8 +35,8 @@ import { createWorkers } from './workers.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 // Each run builds its own, because several may run at once.
-const folder = join(root, 'dist', 'sim', String(process.pid));
-const bundle = join(folder, 'simulation.cjs');
+const directory = join(root, 'dist', 'sim', String(process.pid));
+const bundle = join(directory, 'simulation.cjs');
 const library = join(root, 'libs', 'harness', 'simulation');
 /** Seeds that a scenario with a planted bug may try, because its random choices change with the code. */
 const LUCKS = 10;
@@ -265,9 +265,9 @@ async function runCrashPoints(scenarios) {
 
 async function oneTask(task) {
   /** @type {any} The report comes from a worker process; its shape depends on the task. */
-  let answer;
-  await runAll([task], (_, report) => (answer = report));
-  return answer;
+  let result;
+  await runAll([task], (_, report) => (result = report));
+  return result;
 }
 
 /** What to run seeds for: each profile, or with --bug each selected bug. */
@@ -341,10 +341,10 @@ async function main() {
   return (await runSeeds(seedsToRun(profiles), RARE_STATES)) ? 0 : 1;
 }
 
-mkdirSync(folder, { recursive: true });
+mkdirSync(directory, { recursive: true });
 try {
   process.exitCode = await main();
 } finally {
   endAll();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }

@@ -18,7 +18,7 @@ export function createWorkers(bundle, count) {
       execArgv: WORKER_FLAGS,
     });
     let pending;
-    child.on('message', (answer) => pending?.resolve(answer));
+    child.on('message', (result) => pending?.resolve(result));
     child.on('exit', (code, signal) =>
       pending?.reject(
         new Error(`a simulation process ended with ${code ?? signal} in ${JSON.stringify(pending.task)}`),

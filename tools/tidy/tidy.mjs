@@ -40,9 +40,9 @@ const packages = new Map(
 
 function checkFiles() {
   for (const path of tracked) {
-    const folders = dirname(path).split('/');
-    for (const folder of folders)
-      if (drawers.has(folder)) report(path, `folder named '${folder}' says nothing: name the concept`);
+    const directories = dirname(path).split('/');
+    for (const directory of directories)
+      if (drawers.has(directory)) report(path, `directory named '${directory}' says nothing: name the concept`);
     if (statSync(join(root, path)).size > blobBytesMax && path !== 'package-lock.json')
       report(path, 'larger than 1 MiB');
   }
@@ -55,26 +55,27 @@ function checkFiles() {
   }
 }
 
-function checkLibFolders() {
-  for (const [folder] of packages) {
-    if (!existsSync(join(root, folder, 'README.md'))) report(folder, 'has no README.md');
-    const entry = folder.startsWith('libs/') ? 'src/index.ts' : 'src/main.ts';
-    if (![entry, `${entry}x`].some((each) => isLibSource.has(`${folder}/${each}`))) report(folder, `has no ${entry}`);
+function checkLibDirectories() {
+  for (const [directory] of packages) {
+    if (!existsSync(join(root, directory, 'README.md'))) report(directory, 'has no README.md');
+    const entry = directory.startsWith('libs/') ? 'src/index.ts' : 'src/main.ts';
+    if (![entry, `${entry}x`].some((each) => isLibSource.has(`${directory}/${each}`)))
+      report(directory, `has no ${entry}`);
   }
-  for (const [folder] of packages) {
-    const floor = `${dirname(folder)}/README.md`;
-    if (folder.startsWith('libs/') && !read(floor).includes(`(${basename(folder)}/README.md)`))
-      report(floor, `does not list ${basename(folder)}`);
+  for (const [directory] of packages) {
+    const floor = `${dirname(directory)}/README.md`;
+    if (directory.startsWith('libs/') && !read(floor).includes(`(${basename(directory)}/README.md)`))
+      report(floor, `does not list ${basename(directory)}`);
   }
 }
 
-const folderOf = new Map([...packages].map(([folder, { name }]) => [name, folder]));
+const directoryOf = new Map([...packages].map(([directory, { name }]) => [name, directory]));
 
 /** Every import is declared in the workspace's package.json and tsconfig references. knip reports unused dependencies. */
 function checkDependencies() {
-  for (const [folder, manifest] of packages) {
+  for (const [directory, manifest] of packages) {
     const used = new Set();
-    const inside = tracked.filter((path) => path.startsWith(`${folder}/`) && /\.tsx?$/.test(path));
+    const inside = tracked.filter((path) => path.startsWith(`${directory}/`) && /\.tsx?$/.test(path));
     for (const name of inside.flatMap((path) => importsOf(read(path)))) {
       if (name.startsWith('.') || name.startsWith('node:')) continue;
       used.add(
@@ -86,19 +87,19 @@ function checkDependencies() {
     }
     const declared = new Set(Object.keys(manifest.dependencies ?? {}));
     const references = new Set(
-      JSON.parse(read(`${folder}/tsconfig.json`)).references.map(({ path }) => normalize(join(folder, path))),
+      JSON.parse(read(`${directory}/tsconfig.json`)).references.map(({ path }) => normalize(join(directory, path))),
     );
     for (const name of used) {
       if (name.startsWith('@milena/')) {
-        const target = folderOf.get(name);
-        if (target === undefined) report(folder, `imports ${name}, which is not a lib`);
-        else if (!references.has(target)) report(`${folder}/tsconfig.json`, `lacks a reference to ${target}`);
+        const target = directoryOf.get(name);
+        if (target === undefined) report(directory, `imports ${name}, which is not a lib`);
+        else if (!references.has(target)) report(`${directory}/tsconfig.json`, `lacks a reference to ${target}`);
       }
-      if (!declared.has(name) && !isTool(name)) report(`${folder}/package.json`, `does not declare ${name}`);
+      if (!declared.has(name) && !isTool(name)) report(`${directory}/package.json`, `does not declare ${name}`);
     }
     for (const target of references) {
       if (!used.has(packages.get(target)?.name))
-        report(`${folder}/tsconfig.json`, `references ${target} but never imports it`);
+        report(`${directory}/tsconfig.json`, `references ${target} but never imports it`);
     }
   }
   const rootManifest = JSON.parse(read('package.json'));
@@ -113,11 +114,11 @@ function checkDependencies() {
 
 /** A copied tsconfig.json that keeps its output paths overwrites the declarations of the lib that it was copied from. */
 function checkOutputDirectories() {
-  for (const folder of packages.keys()) {
-    const { outDir, tsBuildInfoFile } = JSON.parse(read(`${folder}/tsconfig.json`)).compilerOptions;
-    const expected = `dist/types/${folder}`;
-    if (join(folder, outDir) !== expected || dirname(join(folder, tsBuildInfoFile)) !== expected)
-      report(`${folder}/tsconfig.json`, `must write its output to ${expected}`);
+  for (const directory of packages.keys()) {
+    const { outDir, tsBuildInfoFile } = JSON.parse(read(`${directory}/tsconfig.json`)).compilerOptions;
+    const expected = `dist/types/${directory}`;
+    if (join(directory, outDir) !== expected || dirname(join(directory, tsBuildInfoFile)) !== expected)
+      report(`${directory}/tsconfig.json`, `must write its output to ${expected}`);
   }
 }
 
@@ -177,8 +178,8 @@ function exportedDeclarations(path, names) {
  * lib's `*Options` types are exempt: their fields hold the information.
  */
 function checkDocstrings() {
-  const entryPoints = [...packages].flatMap(([folder, { exports = {} }]) =>
-    Object.values(exports).map((entry) => join(folder, entry['@milena/source'] ?? '')),
+  const entryPoints = [...packages].flatMap(([directory, { exports = {} }]) =>
+    Object.values(exports).map((entry) => join(directory, entry['@milena/source'] ?? '')),
   );
   for (const entryPoint of [...entryPoints, 'apps/milena-kafka/src/index.ts'].filter((each) => isLibSource.has(each))) {
     for (const { path, name, textBefore } of exportedDeclarations(entryPoint)) {
@@ -215,8 +216,8 @@ function checkVersion() {
   };
   for (const [path, copy] of Object.entries(copies))
     if (copy !== version) report(path, `has version ${copy}, but package.json has ${version}`);
-  for (const [folder, manifest] of packages)
-    if (manifest.version !== '0.0.0') report(`${folder}/package.json`, 'version must be 0.0.0; see RELEASING.md');
+  for (const [directory, manifest] of packages)
+    if (manifest.version !== '0.0.0') report(`${directory}/package.json`, 'version must be 0.0.0; see RELEASING.md');
 }
 
 function checkLinks() {
@@ -226,7 +227,7 @@ function checkLinks() {
 }
 
 checkFiles();
-checkLibFolders();
+checkLibDirectories();
 checkDependencies();
 checkOutputDirectories();
 checkCycles();

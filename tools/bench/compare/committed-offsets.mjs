@@ -15,22 +15,22 @@ const offsetOf = (group, partition) => group * offsetsPerGroup + partition;
 
 /** Connections to the brokers by ID, each opened on first use after a start. */
 export class Brokers {
-  #asked = new Map();
+  #clients = new Map();
 
   constructor(cluster) {
     this.cluster = cluster;
   }
 
   at(id) {
-    if (!this.#asked.has(id))
-      this.#asked.set(id, new RecordingKafkaClient(this.cluster.listener('broker', id, 'PLAINTEXT'), ''));
-    return this.#asked.get(id);
+    if (!this.#clients.has(id))
+      this.#clients.set(id, new RecordingKafkaClient(this.cluster.listener('broker', id, 'PLAINTEXT'), ''));
+    return this.#clients.get(id);
   }
 
   async coordinator() {
     return until('a coordinator', 60_000, async () => {
       const request = { CoordinatorType: 0, CoordinatorKeys: [nameOf(0)] };
-      const { Coordinators } = await this.at(this.cluster.ids('broker')[0]).ask('FindCoordinator', 4, request);
+      const { Coordinators } = await this.at(this.cluster.ids('broker')[0]).request('FindCoordinator', 4, request);
       return Coordinators?.[0]?.ErrorCode === 0 ? Coordinators[0].NodeID : undefined;
     });
   }
@@ -40,7 +40,10 @@ export class Brokers {
     const wanted = [{ Topic: topic, Partitions: [offsetsPerGroup - 1] }];
     for (;;) {
       for (const id of ids) {
-        const { ErrorCode, Topics } = await this.at(id).ask('OffsetFetch', 7, { Group: nameOf(group), Topics: wanted });
+        const { ErrorCode, Topics } = await this.at(id).request('OffsetFetch', 7, {
+          Group: nameOf(group),
+          Topics: wanted,
+        });
         if (ErrorCode !== 0) continue;
         const { Offset } = Topics[0].Partitions[0];
         if (Offset === offsetOf(group, offsetsPerGroup - 1)) return;
@@ -51,8 +54,8 @@ export class Brokers {
   }
 
   close() {
-    for (const broker of this.#asked.values()) broker.close();
-    this.#asked.clear();
+    for (const broker of this.#clients.values()) broker.close();
+    this.#clients.clear();
   }
 }
 
@@ -74,8 +77,8 @@ export async function commitOffsets(cluster, { groups, times }) {
       });
       const Topics = [{ Topic: topic, Partitions: committed }];
       await until(`${nameOf(group)} to commit`, 30_000, async () => {
-        const answer = await broker.ask('OffsetCommit', 7, { Group: nameOf(group), Generation: -1, Topics });
-        return answer.Topics?.[0].Partitions.every(({ ErrorCode }) => ErrorCode === 0) === true;
+        const response = await broker.request('OffsetCommit', 7, { Group: nameOf(group), Generation: -1, Topics });
+        return response.Topics?.[0].Partitions.every(({ ErrorCode }) => ErrorCode === 0) === true;
       });
     }
     broker.close();

@@ -31,9 +31,9 @@ function topicZnodes(name, width) {
 /** Opens a session. After `create`, `brokers` has the id, epoch and port of each registered broker. */
 export async function openClusterZnodes(address) {
   const { callTo, open } = await loadMilenaClient();
-  const { session, ask } = open(address);
+  const { session, request } = open(address);
   const send = async (call) => {
-    const result = await ask(call);
+    const result = await request(call);
     expect(result.ok, `ZooKeeper returned ${result.error}`);
     return result.value;
   };

@@ -21,7 +21,7 @@ export function sayWhatIsMissing(print) {
  */
 export async function failController({ cluster, outside, ids }, { leaderId, how }) {
   const pid = cluster.pid('controller', leaderId);
-  const { ms, isRefused, isFree } = await outside.ask('fail', { pid, how, index: ids.indexOf(leaderId), withinMs });
+  const { ms, isRefused, isFree } = await outside.run('fail', { pid, how, index: ids.indexOf(leaderId), withinMs });
   expect(Number.isFinite(ms), `${how}: nobody took over within ${withinMs} ms`);
   if (endsProcess(how)) {
     await cluster.exited('controller', leaderId, 20_000);

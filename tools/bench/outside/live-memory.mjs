@@ -15,13 +15,13 @@ async function targets() {
   return (await fetch(inspector).catch(() => undefined))?.json();
 }
 
-function ask(socket, id, method, params = {}) {
+function send(socket, id, method, params = {}) {
   return new Promise((resolve, reject) => {
     socket.addEventListener('close', () => reject(new Error('the inspector closed')), { once: true });
-    socket.addEventListener('message', function answered({ data }) {
+    socket.addEventListener('message', function onMessage({ data }) {
       const { id: of, result } = JSON.parse(data);
       if (of !== id) return;
-      socket.removeEventListener('message', answered);
+      socket.removeEventListener('message', onMessage);
       resolve(result);
     });
     socket.send(JSON.stringify({ id, method, params }));
@@ -38,11 +38,11 @@ export async function liveBytes(pid) {
     socket.addEventListener('open', resolve, { once: true });
     socket.addEventListener('error', reject, { once: true });
   });
-  await ask(socket, 1, 'HeapProfiler.collectGarbage');
+  await send(socket, 1, 'HeapProfiler.collectGarbage');
   // External memory is freed shortly after the collection.
   await delay(200);
-  await ask(socket, 2, 'HeapProfiler.collectGarbage');
-  const { result } = await ask(socket, 3, 'Runtime.evaluate', { expression: EXPRESSION });
+  await send(socket, 2, 'HeapProfiler.collectGarbage');
+  const { result } = await send(socket, 3, 'Runtime.evaluate', { expression: EXPRESSION });
   socket.close();
   return result.value;
 }

@@ -37,7 +37,7 @@ export class LoglessBrokers {
   }
 
   async #start(brokerId) {
-    const { ask, platform, principal, clusterId } = this.options;
+    const { send, platform, principal, clusterId } = this.options;
     // A broker whose port refuses connections is fenced at once, so the stub must listen.
     const home = createServer((socket) => socket.on('error', () => {}));
     await once(home.listen(0, '127.0.0.1'), 'listening');
@@ -59,17 +59,17 @@ export class LoglessBrokers {
       logDirectories: [newId()],
       previousBrokerEpoch: -1,
     };
-    let registered = await ask(registerBrokerRpc, registration);
-    for (; !registered.ok; registered = await ask(registerBrokerRpc, registration)) await delay(100);
+    let registered = await send(registerBrokerRpc, registration);
+    for (; !registered.ok; registered = await send(registerBrokerRpc, registration)) await delay(100);
     const broker = { epoch: registered.value.brokerEpoch, wantShutDown: false, isSilent: false, mayStop: false, home };
     this.#brokers.set(brokerId, broker);
     void this.#heartbeats(brokerId, broker);
   }
 
   async #heartbeats(brokerId, broker) {
-    const { ask, principal, appliedOffset } = this.options;
+    const { send, principal, appliedOffset } = this.options;
     while (!broker.isSilent && !broker.mayStop) {
-      const beat = await ask(brokerHeartbeatRpc, {
+      const beat = await send(brokerHeartbeatRpc, {
         principal,
         brokerId,
         brokerEpoch: broker.epoch,

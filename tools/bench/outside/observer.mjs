@@ -4,18 +4,18 @@ import { createRaftDriver, formatStorage, readMetaProperties } from '@milena/raf
 const nodeId = 999;
 
 /** Starts a metadata log observer that counts partitions and their leaders from each delta. */
-export async function startObserver({ platform, connector, clusterId, folder, endpoints }) {
+export async function startObserver({ platform, connector, clusterId, directory, endpoints }) {
   const voters = /** @type {const} */ ({ kind: 'none' });
-  await formatStorage({ platform, logDirs: [folder], metadataLogDir: folder, clusterId, nodeId, voters });
-  const meta = readMetaProperties(platform.disk, folder);
-  if (meta === undefined) throw new Error(`no meta.properties in ${folder}`);
+  await formatStorage({ platform, logDirs: [directory], metadataLogDir: directory, clusterId, nodeId, voters });
+  const meta = readMetaProperties(platform.disk, directory);
+  if (meta === undefined) throw new Error(`no meta.properties in ${directory}`);
   const metadataLog = createRaftDriver({
     platform,
     nodeId,
     directoryId: meta.directoryId,
     clusterId,
     role: 'observer',
-    logDir: folder,
+    logDir: directory,
     connector,
     serviceHost: undefined,
     voterAccess: undefined,

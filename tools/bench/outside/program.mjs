@@ -1,6 +1,6 @@
 // Simulates all clients of the quorum in one process: stub brokers without logs, admin clients that create topics and,
-// if FOLDER is given, a metadata log observer. Reads JSON commands from stdin and writes one response line each.
-// node outside.mjs CLUSTER_ID CONTROLLERS [FOLDER]
+// if DIRECTORY is given, a metadata log observer. Reads JSON commands from stdin and writes one response line each.
+// node outside.mjs CLUSTER_ID CONTROLLERS [DIRECTORY]
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createTopicsRpc } from '@milena/cluster-protocol';
@@ -13,12 +13,12 @@ import { GrpcCaller } from './grpc-caller.mjs';
 import { LoglessBrokers } from './logless-brokers.mjs';
 import { cutOff, portsOf } from './network-cut.mjs';
 
-const [clusterId, controllers, folder] = process.argv.slice(2);
+const [clusterId, controllers, directory] = process.argv.slice(2);
 const principal = 'User:bench';
 /** How long calls run before a fault is injected, so that a restarted controller is warmed up. */
 const warmUpMs = 1_000;
 /** Timeout of a call to one controller. Calls to the other controllers continue meanwhile. */
-const askAgainMs = 5_000;
+const retryAfterMs = 5_000;
 
 const platform = createNodePlatform({ logger: silentLogger, tracer: noTracer, meter: noMeter });
 const connector = createGrpcConnector({ ...platform, tls: undefined });
@@ -27,7 +27,7 @@ const endpoints = controllers.split(',').map((each) => {
   return { host, port: Number(port) };
 });
 const observer =
-  folder === undefined ? undefined : await startObserver({ platform, connector, clusterId, folder, endpoints });
+  directory === undefined ? undefined : await startObserver({ platform, connector, clusterId, directory, endpoints });
 const metadataLog = observer?.metadataLog ?? {
   leader: () => ({ leaderId: undefined, epoch: 0 }),
   highWatermark: () => undefined,
@@ -45,7 +45,7 @@ const brokers = new LoglessBrokers({
   platform,
   principal,
   clusterId,
-  ask: (rpc, request) => call(anyController, rpc, request, 5_000),
+  send: (rpc, request) => call(anyController, rpc, request, 5_000),
   // Without an observer, the brokers always report that they have caught up.
   appliedOffset: () => observer?.appliedOffset ?? 2 ** 40,
 });
@@ -55,11 +55,11 @@ const run = process.pid.toString(36);
 const newName = () => `topic-${run}-${serial++}`;
 
 /** Sends one CreateTopics request. Returns the error name, NONE on success, or undefined without a response. */
-async function create(channel, { name = newName(), width = 1, replicationFactor = 1, timeoutMs = askAgainMs } = {}) {
+async function create(channel, { name = newName(), width = 1, replicationFactor = 1, timeoutMs = retryAfterMs } = {}) {
   const topic = { name, partitions: width, replicationFactor, assignments: [], configs: [] };
   const request = { principal, topics: [topic], validateOnly: false, timeoutMs: 60_000 };
-  const answer = await call(channel, createTopicsRpc, request, timeoutMs);
-  const result = answer.topics?.[0]?.result;
+  const response = await call(channel, createTopicsRpc, request, timeoutMs);
+  const result = response.topics?.[0]?.result;
   return result?.ok === true ? 'NONE' : result?.error.code;
 }
 

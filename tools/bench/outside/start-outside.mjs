@@ -11,9 +11,9 @@ import { root } from '../../conformance/harness/cluster.mjs';
 /** Source file of one of our libs, `@milena/proto` or `@milena/proto/descriptor-set`. */
 function sourceOf(specifier) {
   const [, name, ...entry] = specifier.split('/');
-  const folder = join(root, 'node_modules', '@milena', name);
-  const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  return join(folder, exports[['.', ...entry].join('/')]['@milena/source']);
+  const directory = join(root, 'node_modules', '@milena', name);
+  const { exports } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
+  return join(directory, exports[['.', ...entry].join('/')]['@milena/source']);
 }
 
 /** Our own libs go into the bundle, from source; packages stay outside. */
@@ -39,15 +39,15 @@ async function bundle() {
   return outfile;
 }
 
-/** Starts program.mjs, which simulates the quorum's clients. `ask` runs one of its commands. */
+/** Starts program.mjs, which simulates the quorum's clients. `run` runs one of its commands. */
 export async function startOutside(clusterId, controllers, { observes = false } = {}) {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-outside-'));
+  const directory = mkdtempSync(join(tmpdir(), 'milena-outside-'));
   const program = await bundle();
-  const args = ['--max-old-space-size=4096', program, clusterId, controllers.join(), ...(observes ? [folder] : [])];
+  const args = ['--max-old-space-size=4096', program, clusterId, controllers.join(), ...(observes ? [directory] : [])];
   const child = spawn(process.execPath, args, { cwd: root, stdio: ['pipe', 'pipe', 'inherit'] });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   return {
-    async ask(command, rest = {}) {
+    async run(command, rest = {}) {
       child.stdin.write(`${JSON.stringify({ command, ...rest })}\n`);
       const { value, done } = await lines.next();
       if (done) throw new Error(`the process outside ended during ${command}`);
@@ -55,7 +55,7 @@ export async function startOutside(clusterId, controllers, { observes = false } 
     },
     stop() {
       child.kill('SIGKILL');
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
   };
 }

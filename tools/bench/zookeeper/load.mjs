@@ -25,8 +25,8 @@ export class Load {
         const session = new ZookeeperSession(address);
         await session.begin();
         const path = pathOf(server, each);
-        const { error } = await session.ask('create', { path, data });
-        expect(error === 0, `${address} answered a create with ${error}`);
+        const { error } = await session.request('create', { path, data });
+        expect(error === 0, `${address} responded to a create with ${error}`);
         load.#clients.push({ session, path });
       }
     return load;
@@ -39,10 +39,10 @@ export class Load {
     const counts = this.#clients.flatMap(({ session, path }) => {
       const body = operation === 'setData' ? { path, data } : { path };
       const request = writeRequest(operation, body, 1);
-      return Array.from({ length: inFlight }, () => askUntil(until, session, request));
+      return Array.from({ length: inFlight }, () => sendUntil(until, session, request));
     });
-    const answered = (await Promise.all(counts)).reduce((sum, each) => sum + each, 0);
-    return (1_000 * answered) / (performance.now() - started);
+    const completed = (await Promise.all(counts)).reduce((sum, each) => sum + each, 0);
+    return (1_000 * completed) / (performance.now() - started);
   }
 
   stop() {
@@ -50,12 +50,12 @@ export class Load {
   }
 }
 
-async function askUntil(end, session, request) {
-  let answered = 0;
+async function sendUntil(end, session, request) {
+  let completed = 0;
   while (performance.now() < end) {
     const { error } = await session.exchange(request, readError);
-    expect(error === 0, `a request was answered with ${error ?? 'the end of its connection'}`);
-    answered += 1;
+    expect(error === 0, `a request failed with ${error ?? 'the end of its connection'}`);
+    completed += 1;
   }
-  return answered;
+  return completed;
 }

@@ -36,13 +36,13 @@ export class Writer {
     let last = performance.now();
     while (!this.#isStopped) {
       this.#session ??= await this.#connect();
-      const answer = await this.#session?.ask('setData', { path: this.#path });
-      if (answer === undefined || answer.closed) {
+      const response = await this.#session?.request('setData', { path: this.#path });
+      if (response === undefined || response.closed) {
         this.#session = undefined;
         await delay(pauseMs);
         continue;
       }
-      expect(answer.error === 0, `a write was answered with ${answer.error}`);
+      expect(response.error === 0, `a write failed with ${response.error}`);
       const now = performance.now();
       this.longestMs = Math.max(this.longestMs, now - last);
       this.written += 1;
@@ -54,10 +54,10 @@ export class Writer {
   async #connect() {
     const session = new ZookeeperSession(this.#addresses[this.#at % this.#addresses.length]);
     this.#at += 1;
-    const answer = await session.begin(this.#identity);
-    if (answer.closed) return undefined;
-    expect(answer.timeoutMs > 0, 'a session was lost');
-    const { sessionId, password } = answer;
+    const response = await session.begin(this.#identity);
+    if (response.closed) return undefined;
+    expect(response.timeoutMs > 0, 'a session was lost');
+    const { sessionId, password } = response;
     this.#identity = { sessionId, password };
     return session;
   }

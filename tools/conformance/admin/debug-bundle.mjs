@@ -111,29 +111,29 @@ async function checkEveryRole() {
 
 /** The client file of `milena init` authenticates to the gateway, and a user without ACLs gets no bundle. */
 async function checkSecuredNode() {
-  const folder = await makeSecurityDirectory();
-  const node = await startSecuredNode(folder);
+  const directory = await makeSecurityDirectory();
+  const node = await startSecuredNode(directory);
   try {
     const as = (file) => ['--admin-server', node.at.GRPC, '--command-config', file];
-    const admin = as(folder.file('admin.properties'));
+    const admin = as(directory.file('admin.properties'));
     await until(
       'a healthy cluster',
       60_000,
       async () => (await cli(['cluster', 'health', ...admin], { anyExit: true })).code === 0,
     );
-    deepStrictEqual((await collect(admin, [folder.admin['sasl.password'], MARK])).failed, []);
+    deepStrictEqual((await collect(admin, [directory.admin['sasl.password'], MARK])).failed, []);
     const rejected = async (connection, message) => {
-      const { code, stderr } = await cli(['debug', 'bundle', folder.file('none'), ...connection], { anyExit: true });
+      const { code, stderr } = await cli(['debug', 'bundle', directory.file('none'), ...connection], { anyExit: true });
       expect(code === 1 && message.test(stderr), `exit code ${code}: ${stderr}`);
     };
     await rejected(
-      as(folder.file('operator.properties')),
+      as(directory.file('operator.properties')),
       /^milena: CLUSTER_AUTHORIZATION_FAILED: User:operator .*\n$/,
     );
     await rejected(['--admin-server', node.at.GRPC], /^milena: .*if it requires TLS.*\n$/);
   } finally {
     await node.stop();
-    folder.remove();
+    directory.remove();
   }
 }
 

@@ -2,7 +2,7 @@ import { gatewayCaller } from '../harness/admin-api-page/run-section.mjs';
 import { addBroker, brokerConfigOf } from '../harness/clients/brokers.mjs';
 import { shared, startMember } from '../harness/clients/group-member.mjs';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { milena } from '../harness/cluster.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
 import { readProperties, writeProperties } from '../harness/properties.mjs';
@@ -159,7 +159,7 @@ async function checkRecords(cluster, rows, members) {
   const bootstrap = cluster.listener('broker', 3, 'PLAINTEXT');
   const failed = rows.filter(({ error }) => error !== undefined);
   expect(failed.length === 0, `${failed.length} records failed, the first with ${failed[0]?.error}`);
-  const summary = judge(rows, await readAll(bootstrap, topic));
+  const summary = verifyLoad(rows, await readAll(bootstrap, topic));
   const distinct = () => new Set(members.flatMap(({ records }) => records.map(({ value }) => value))).size;
   await until(`the group to consume ${rows.length} records`, boundMs, () => distinct() === rows.length);
   const { length } = await readAll(bootstrap, single.topic);
@@ -174,7 +174,7 @@ export async function run(note, { startCluster }) {
   try {
     await prepare(cluster);
     const { bootstrap } = cluster;
-    const load = await startLoad({ bootstrap, topic, partitions, rate: 200, folder: cluster.data });
+    const load = await startLoad({ bootstrap, topic, partitions, rate: 200, directory: cluster.data });
     const members = [1, 2].map(() => startMember('kcat', { bootstrap, topic, group: 'billing' }));
     clients.push(load, ...members);
     await shared(members, partitions, boundMs);

@@ -40,7 +40,7 @@ async function checkZnodes({ json, text }, clients, shims) {
   await holder.result('ephemeral', '/locks/one');
   await holder.result('children', '/locks', { watch: true });
   await waiter.result('sync', '/locks');
-  const { stat } = await waiter.ask('get', '/locks/one', { watch: true });
+  const { stat } = await waiter.request('get', '/locks/one', { watch: true });
   const ids = [await holder.result('session'), await waiter.result('session')];
 
   const znode = await json('znode', 'get', '/locks/one');
@@ -76,7 +76,7 @@ async function checkFollow(cluster, { gateway }, client) {
     let count = 0;
     await until('tail to print a new znode', withinMs, async () => {
       expect(tail.exitCode === null, `tail ended: ${printed}`);
-      await client.ask('create', `/after-${count++}`);
+      await client.request('create', `/after-${count++}`);
       return /became the active controller[^]*Znode \/after-\d+ was created/.test(printed);
     });
   } finally {
@@ -87,7 +87,7 @@ async function checkFollow(cluster, { gateway }, client) {
 async function checkTrimmed({ attempt, text }, client) {
   let count = 0;
   const stderr = await until('retention to delete offset 0', 180_000, async () => {
-    for (const end = count + 100; count < end; count++) await client.ask('create', `/locks/filler-${count}`);
+    for (const end = count + 100; count < end; count++) await client.request('create', `/locks/filler-${count}`);
     return (await attempt('metadata', 'at', '0')).stderr || false;
   });
   const first = capture(/OFFSET_OUT_OF_RANGE.*first retained offset is (\d+)/, stderr);

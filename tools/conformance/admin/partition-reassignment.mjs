@@ -4,7 +4,7 @@ import { milenaJson } from '../harness/cluster.mjs';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.mjs';
 import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
@@ -166,7 +166,7 @@ export async function run(note, { startCluster }) {
       [b, c, a],
       [c, a, b],
     ]);
-    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions: 3, rate: 300, folder: cluster.data });
+    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions: 3, rate: 300, directory: cluster.data });
     await moves(cluster, ids);
     note(`replicas moved: ${load.describe()}`);
     if (cluster.hasQuorum) {
@@ -181,7 +181,7 @@ export async function run(note, { startCluster }) {
     const listed = await milenaJson('topic', 'describe', topic, '--bootstrap-server', cluster.bootstrap);
     expect([listed].flat()[0].partitions.length === 3, 'milena does not describe three partitions');
     const acknowledgedRecords = await load.stop();
-    note(judge(acknowledgedRecords, await readAll(cluster.bootstrap, topic)));
+    note(verifyLoad(acknowledgedRecords, await readAll(cluster.bootstrap, topic)));
   } catch (error) {
     error.message += `\n${cluster.recentLog()}`;
     throw error;

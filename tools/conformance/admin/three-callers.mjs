@@ -24,7 +24,7 @@ const records = 50;
 
 async function refused(promise, code, reason) {
   const error = await promise.then(
-    (answer) => new Error(`should have been refused with ${reason}, was answered ${JSON.stringify(answer)}`),
+    (response) => new Error(`should have been rejected with ${reason}, but returned ${JSON.stringify(response)}`),
     (thrown) => thrown,
   );
   if (!(error instanceof AdminError)) throw error;
@@ -37,11 +37,11 @@ async function allPages(call, method, request, field, pageSize = 1) {
   const items = [];
   let pageToken = '';
   for (let pages = 0; pages < 500; pages += 1) {
-    const answer = await call(method, { ...request, pageSize, pageToken });
-    const page = answer[field] ?? [];
-    expect(page.length <= pageSize, `${method}: a page of ${page.length} where ${pageSize} were asked for`);
+    const response = await call(method, { ...request, pageSize, pageToken });
+    const page = response[field] ?? [];
+    expect(page.length <= pageSize, `${method}: a page of ${page.length} where ${pageSize} were requested`);
     items.push(...page);
-    pageToken = answer.nextPageToken ?? '';
+    pageToken = response.nextPageToken ?? '';
     if (pageToken === '') return items;
   }
   throw new Error(`${method}: pages without end`);
@@ -107,17 +107,17 @@ async function createdIsSeen(call, cluster, zookeeper, topic) {
   expect(checked.topic.uid === undefined || checked.topic.uid === '', 'a topic that was only validated has a uid');
   await refused(call('TopicService/GetTopic', { name: `topics/${topic}` }), 'NOT_FOUND', 'UNKNOWN_TOPIC_OR_PARTITION');
   const created = await call('TopicService/CreateTopic', request);
-  const answered = performance.now();
+  const acknowledgedAt = performance.now();
   expect(created.topic.partitionCount === 3 && created.topic.configs['retention.ms'] === '3600000', 'CreateTopic');
   const [inZooKeeper, ...inKafka] = await Promise.all([
     until(`${topic} under /brokers/topics`, 10_000, async () => {
       const children = await zookeeper.result('children', '/brokers/topics');
-      return children.includes(topic) ? performance.now() - answered : undefined;
+      return children.includes(topic) ? performance.now() - acknowledgedAt : undefined;
     }),
     ...cluster.ids('broker').map((id) =>
       until(`${topic} in kcat -L of broker ${id}`, 10_000, async () => {
         const { topics } = await metadataOf(cluster.listener('broker', id, 'PLAINTEXT'));
-        return topics.some((each) => each.topic === topic) ? performance.now() - answered : undefined;
+        return topics.some((each) => each.topic === topic) ? performance.now() - acknowledgedAt : undefined;
       }),
     ),
   ]);
@@ -253,12 +253,12 @@ async function groups(call, cluster, topic, group) {
   const member = startMember('kcat', { bootstrap: cluster.bootstrap, topic, group });
   try {
     const offsets = await until(`${group} to commit everything`, 30_000, async () => {
-      const answer = await call('GroupService/ListGroupOffsets', { parent: name }).catch((error) => {
+      const response = await call('GroupService/ListGroupOffsets', { parent: name }).catch((error) => {
         if (error.code === 'NOT_FOUND' || error.code === 'UNAVAILABLE') return {};
         throw error;
       });
-      const committed = (answer.offsets ?? []).reduce((sum, each) => sum + Number(each.committedOffset ?? 0), 0);
-      return committed === records ? answer.offsets : undefined;
+      const committed = (response.offsets ?? []).reduce((sum, each) => sum + Number(each.committedOffset ?? 0), 0);
+      return committed === records ? response.offsets : undefined;
     });
     for (const { lag, topic: of } of offsets)
       expect(Number(lag) === 0 && of === topic, `offsets: ${JSON.stringify(offsets)}`);
@@ -327,7 +327,7 @@ async function listAndDescribe(address) {
     expect(code === 0 && stdout.includes('message'), `grpcurl describe ${type}: ${stdout}${stderr}`);
   }
   const { stdout } = await runGrpcurl(address, 'grpc.health.v1.Health/Check');
-  expect(JSON.parse(stdout).status === 'SERVING', `grpcurl asked for health: ${stdout}`);
+  expect(JSON.parse(stdout).status === 'SERVING', `grpcurl's health check: ${stdout}`);
 }
 
 export async function run(note) {

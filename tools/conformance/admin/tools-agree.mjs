@@ -59,9 +59,9 @@ async function byGrpcurl(cluster) {
   const { topics } = await call('TopicService/ListTopics', { pageSize: 100, includeInternal: true });
   const partitions = [];
   for (const { name } of topics) {
-    const answer = await call('TopicService/ListPartitions', { parent: name, pageSize: 100 });
+    const response = await call('TopicService/ListPartitions', { parent: name, pageSize: 100 });
     const topic = name.slice('topics/'.length);
-    for (const { index = 0, leaderId, isrIds } of answer.partitions)
+    for (const { index = 0, leaderId, isrIds } of response.partitions)
       partitions.push(line(topic, index, leaderId, isrIds));
   }
   const active = brokers.filter(({ state }) => state === 'STATE_ACTIVE');

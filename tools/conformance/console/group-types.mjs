@@ -27,7 +27,7 @@ const MEMBERS = {
   consumer: ({ bootstrap }) => startMember('java', { bootstrap, topic, group: 'consumer' }),
   share: ({ bootstrap }) => startShareMember({ bootstrap, topic, group: 'share' }),
   streams: ({ bootstrap, data }) =>
-    startWordCounter({ bootstrap, protocol: 'streams', application: APPLICATION, folder: join(data, APPLICATION) }),
+    startWordCounter({ bootstrap, protocol: 'streams', application: APPLICATION, directory: join(data, APPLICATION) }),
 };
 
 export async function run(note, { startCluster }) {

@@ -19,21 +19,21 @@ mount --bind "$root" "$root"; mount -o remount,bind,ro "$root"
 mount --bind "$volume" "$root/var/lib/milena"; mount --rbind /proc "$root/proc"; mount --rbind /dev "$root/dev"
 exec chroot --userspec="$user" "$root" /usr/bin/env -i "$@"`;
 
-/** Unpacks a docker-archive file into `folder`. Returns its root file system and its configuration. */
-async function unpackImage(file, folder) {
-  const root = join(folder, 'root');
+/** Unpacks a docker-archive file into `directory`. Returns its root file system and its configuration. */
+async function unpackImage(file, directory) {
+  const root = join(directory, 'root');
   mkdirSync(root, { recursive: true });
   const untar = (archive, into) => runCommand('tar', ['-xf', archive, '-C', into], { timeoutMs: 300_000 });
-  await untar(file, folder);
-  const json = (name) => JSON.parse(readFileSync(join(folder, name), 'utf8'));
+  await untar(file, directory);
+  const json = (name) => JSON.parse(readFileSync(join(directory, name), 'utf8'));
   const [manifest] = json('manifest.json');
-  for (const layer of manifest.Layers) await untar(join(folder, layer), root);
+  for (const layer of manifest.Layers) await untar(join(directory, layer), root);
   return { root, config: json(manifest.Config).config };
 }
 
 /** A container of `image` with a new volume and the variables `env`. */
-function createContainer({ root, config }, { folder, env }) {
-  const volume = mkdtempSync(join(folder, 'volume-'));
+function createContainer({ root, config }, { directory, env }) {
+  const volume = mkdtempSync(join(directory, 'volume-'));
   chownSync(volume, 10001, 0);
   const variables = [...config.Env, ...Object.entries(env).map(([key, value]) => `${key}=${value}`)];
   const argsOf = (argv, from = root) => [
@@ -94,11 +94,11 @@ async function planNodes() {
   return { bootstrap, variables };
 }
 
-async function checkCluster(images, folder) {
+async function checkCluster(images, directory) {
   const { bootstrap, variables } = await planNodes();
   writeFileSync(join(images['zookeeper-shim'].root, 'etc/milena/server.properties'), 'log.dirs=/var/lib/milena\n');
   const containers = new Map(
-    Object.entries(variables).map(([service, env]) => [service, createContainer(images[service], { folder, env })]),
+    Object.entries(variables).map(([service, env]) => [service, createContainer(images[service], { directory, env })]),
   );
   for (const service of ['controller-quorum', 'broker']) {
     const formatted = await containers.get(service)?.run(['storage', 'format', '--cluster-id', 'images'], images.cli);
@@ -135,19 +135,19 @@ async function checkCluster(images, folder) {
 }
 
 export async function run(note) {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-images-'));
+  const directory = mkdtempSync(join(tmpdir(), 'milena-images-'));
   try {
     const images = [];
-    for (const [service, { file }] of Object.entries(await buildImages(folder))) {
-      const image = await unpackImage(file, join(folder, service));
+    for (const [service, { file }] of Object.entries(await buildImages(directory))) {
+      const image = await unpackImage(file, join(directory, service));
       const { User, Labels } = image.config;
       expect(User === '10001:10001', `${service} runs as ${User}`);
       expect(Labels['org.opencontainers.image.title'] === `milena-${service}`, `${service} has no OCI title`);
       note(`${service}: ${(statSync(file).size / 2 ** 20).toFixed(0)} MiB uncompressed`);
       images.push([service, image]);
     }
-    await checkCluster(Object.fromEntries(images), folder);
+    await checkCluster(Object.fromEntries(images), directory);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

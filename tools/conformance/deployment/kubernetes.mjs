@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isrHistory } from '../harness/clients/isr-history.mjs';
 import { readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { buildImages } from '../harness/images.mjs';
 import { imageOfService, onlyService, renderChart, variants } from '../harness/kubernetes/chart.mjs';
 import { dnsCacheSeconds, nodeAddress, startKubernetes, untilSlowly } from '../harness/kubernetes/kubernetes.mjs';
@@ -167,10 +167,10 @@ function disruptions({ kubernetes, release, admin }) {
 
 /** Runs the disruptions under a producer inside the cluster, and reads the records back through the node ports. */
 async function disruptUnderLoad(context, note) {
-  const { kubernetes, release, admin, folder } = context;
+  const { kubernetes, release, admin, directory } = context;
   const { launcher } = kubernetes;
   await release.cli('topic', 'create', topic, '--partitions', `${partitions}`);
-  const load = await startLoad({ bootstrap, topic, partitions, rate: 50, set: admin.librdkafka, folder, launcher });
+  const load = await startLoad({ bootstrap, topic, partitions, rate: 50, set: admin.librdkafka, directory, launcher });
   try {
     for (const [name, disrupt] of Object.entries(disruptions(context))) {
       const started = performance.now();
@@ -184,9 +184,9 @@ async function disruptUnderLoad(context, note) {
     const rows = await load.stop();
     const failed = rows.filter(({ error }) => error !== undefined);
     expect(failed.length === 0, `${failed.length} records failed, first: ${JSON.stringify(failed[0])}`);
-    const configFile = join(folder, 'kcat.conf');
+    const configFile = join(directory, 'kcat.conf');
     writeProperties(configFile, admin.librdkafka);
-    note(judge(rows, await readAll(`${nodeAddress}:30092`, topic, { configFile, launcher })));
+    note(verifyLoad(rows, await readAll(`${nodeAddress}:30092`, topic, { configFile, launcher })));
     note(`acknowledgements: ${spread(rows.map(({ sent, done }) => done - sent))}`);
   } finally {
     load.kill();
@@ -213,16 +213,21 @@ async function checkIsrHistory(release, note) {
 }
 
 export async function run(note) {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-chart-'));
-  const images = await buildImages(folder);
+  const directory = mkdtempSync(join(tmpdir(), 'milena-chart-'));
+  const images = await buildImages(directory);
   const kubernetes = await startKubernetes({ lifetimeMs: timeoutMs, volumes: 10 });
   const release = releaseOf(kubernetes, { name: 'milena', namespace });
   try {
     await checkAdmission(kubernetes);
     await importImages(kubernetes, images);
-    const directory = join(folder, 'ca');
-    const password = await createSecrets(kubernetes, { namespace, directory });
-    const context = { kubernetes, release, folder, admin: adminClients(kubernetes, { directory, password }) };
+    const caDirectory = join(directory, 'ca');
+    const password = await createSecrets(kubernetes, { namespace, directory: caDirectory });
+    const context = {
+      kubernetes,
+      release,
+      directory,
+      admin: adminClients(kubernetes, { directory: caDirectory, password }),
+    };
     const started = performance.now();
     await release.apply(values);
     note(`install: ${Math.round((performance.now() - started) / 1000)} s`);

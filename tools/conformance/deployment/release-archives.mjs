@@ -120,20 +120,20 @@ async function openZookeeperSession(address) {
 }
 
 export async function run(note) {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-archives-'));
-  const built = join(folder, 'built');
-  const data = join(folder, 'data');
+  const directory = mkdtempSync(join(tmpdir(), 'milena-archives-'));
+  const built = join(directory, 'built');
+  const data = join(directory, 'data');
   const receiver = await (await loadSource('apps/milena/test/otlp-receiver.ts')).OtlpReceiver.start();
   let cluster;
   try {
     await buildArchives(built, { level: 1 });
     await runCommand('sha256sum', ['--check', 'SHA256SUMS'], { cwd: built });
-    const release = await unpackArchives(built, folder);
+    const release = await unpackArchives(built, directory);
     for (const [service, archive] of Object.entries(release)) await checkContent(service, archive, note);
     await checkBrokenInstallation(release.broker);
     mkdirSync(data);
     const counts = { controller: 1, broker: 1, gateway: 1, zookeeper: 1 };
-    ({ cluster } = await startArchiveCluster({ release, counts, folder: data, env: receiver.environment }));
+    ({ cluster } = await startArchiveCluster({ release, counts, directory: data, env: receiver.environment }));
     await checkRecords(cluster, release.cli);
     await checkConsole(cluster);
     await checkTraces(cluster, receiver);
@@ -145,6 +145,6 @@ export async function run(note) {
   } finally {
     await cluster?.stop();
     receiver.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

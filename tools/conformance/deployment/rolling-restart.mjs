@@ -136,7 +136,7 @@ export async function run(note, { startCluster }) {
       expect(slowestMs < responseWithinMs, `${name}: a write took ${Math.round(slowestMs)} ms`);
       const told = [...retries].map(([code, count]) => `${code} ${count}`).join(', ') || 'nothing';
       note(
-        `${name}: ${acknowledged} acknowledged, slowest answer after ${Math.round(slowestMs)} ms; told before it asked again: ${told}`,
+        `${name}: ${acknowledged} acknowledged, slowest response after ${Math.round(slowestMs)} ms; errors before a retry: ${told}`,
       );
     }
     const nodes = await disksAgree(cluster, voters, writers);

@@ -5,7 +5,7 @@ import { SERVICE_OF, startArchiveCluster } from '../harness/archive-cluster.mjs'
 import { buildArchives, buildArchivesOf, unpackArchives } from '../harness/archives.mjs';
 import { adminCallers } from '../harness/clients/admin-callers.mjs';
 import { readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
 
 export const title =
@@ -40,8 +40,8 @@ async function createTopic(cluster, release, name) {
 }
 
 export async function run(note) {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-upgrade-'));
-  const at = (name) => join(folder, name);
+  const directory = mkdtempSync(join(tmpdir(), 'milena-upgrade-'));
+  const at = (name) => join(directory, name);
   let started;
   let load;
   try {
@@ -51,10 +51,10 @@ export async function run(note) {
     const current = await unpackArchives(at('current'), at('current'));
     mkdirSync(at('data'));
     const counts = { controller: 3, broker: 3, gateway: 1, zookeeper: 1 };
-    started = await startArchiveCluster({ release: previous, counts, folder: at('data') });
+    started = await startArchiveCluster({ release: previous, counts, directory: at('data') });
     const { cluster, switchTo } = started;
     await createTopic(cluster, previous, topic);
-    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 200, folder });
+    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 200, directory });
     await untilRecovered(cluster, load);
     const roles = Object.keys(SERVICE_OF);
     const directions = [
@@ -76,13 +76,13 @@ export async function run(note) {
     const rows = await load.stop();
     const failed = rows.filter(({ error }) => error !== undefined);
     expect(failed.length === 0, `${failed.length} records failed, the first with ${failed[0]?.error}`);
-    note(judge(rows, await readAll(cluster.bootstrap, topic)));
+    note(verifyLoad(rows, await readAll(cluster.bootstrap, topic)));
   } catch (error) {
     error.message += `\n${started?.cluster.recentLog() ?? ''}`;
     throw error;
   } finally {
     load?.kill();
     await started?.cluster.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

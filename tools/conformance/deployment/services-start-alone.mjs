@@ -22,7 +22,7 @@ const stopWithinMs = 10_000;
  * Configures one controller of three (so without a quorum), and a broker, gateway and shim with unreachable
  * controllers.
  */
-async function services(folder) {
+async function services(directory) {
   const address = async () => `127.0.0.1:${await reservePort()}`;
   const controller = await address();
   const voters = [controller, await address(), await address()];
@@ -39,7 +39,7 @@ async function services(folder) {
       properties: {
         'process.roles': role,
         'node.id': `${id}`,
-        'log.dirs': join(folder, app, 'data'),
+        'log.dirs': join(directory, app, 'data'),
         ...(role === 'controller' ? quorum(voters) : quorum(absent)),
         ...(role === 'gateway' ? {} : { 'monitor.listeners': `HTTP://${monitor}` }),
         ...keys,
@@ -87,9 +87,9 @@ async function page(monitor, path) {
 
 const main = (app) => join(root, 'dist', 'apps', app, 'main.js');
 
-async function aloneAndStopped({ app, grpc, monitor, properties }, folder, note) {
-  mkdirSync(join(folder, app));
-  const config = join(folder, app, 'server.properties');
+async function aloneAndStopped({ app, grpc, monitor, properties }, directory, note) {
+  mkdirSync(join(directory, app));
+  const config = join(directory, app, 'server.properties');
   writeProperties(config, properties);
   // gateways and shims get the cluster ID from the quorum
   if (app === 'controller-quorum' || app === 'broker') {
@@ -111,7 +111,7 @@ async function aloneAndStopped({ app, grpc, monitor, properties }, folder, note)
   let log = '';
   child.stderr.on('data', (chunk) => (log = (log + chunk).slice(-4000)));
   try {
-    await until(`${app} to answer health checks`, 15_000, () => health(grpc).catch(() => undefined));
+    await until(`${app} to respond to health checks`, 15_000, () => health(grpc).catch(() => undefined));
     await until(`${app} to have a monitor`, 5_000, () => page(monitor, '/healthz').catch(() => undefined));
     const until_ = Date.now() + aloneForMs;
     while (Date.now() < until_) {
@@ -138,7 +138,7 @@ async function aloneAndStopped({ app, grpc, monitor, properties }, folder, note)
 }
 
 /** An invalid, a missing and a misspelt config key each cause exit code 2 and one line that names the key. */
-async function badKeys({ app, properties }, folder, note) {
+async function badKeys({ app, properties }, directory, note) {
   const { 'process.roles': _roles, ...withoutRoles } = properties;
   const bad = [
     ['node.id', { ...properties, 'node.id': 'seven' }],
@@ -146,7 +146,7 @@ async function badKeys({ app, properties }, folder, note) {
     ['log.segmnt.bytes', { ...properties, 'log.segmnt.bytes': '1048576' }],
   ];
   for (const [key, each] of bad) {
-    const config = join(folder, app, 'bad.properties');
+    const config = join(directory, app, 'bad.properties');
     writeProperties(config, each);
     const outcome = await runCommand(process.execPath, [main(app), '--config', config], {
       anyExit: true,
@@ -163,14 +163,14 @@ async function badKeys({ app, properties }, folder, note) {
 }
 
 export async function run(note) {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-alone-'));
+  const directory = mkdtempSync(join(tmpdir(), 'milena-alone-'));
   try {
     const each = async (service) => {
-      await aloneAndStopped(service, folder, note);
-      await badKeys(service, folder, note);
+      await aloneAndStopped(service, directory, note);
+      await badKeys(service, directory, note);
     };
-    await Promise.all((await services(folder)).map(each));
+    await Promise.all((await services(directory)).map(each));
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

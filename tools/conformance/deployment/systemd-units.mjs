@@ -34,13 +34,13 @@ function settings(service, key) {
   return [...assignments].map(([, value]) => value);
 }
 
-async function checkUnit(service, folder, note) {
+async function checkUnit(service, directory, note) {
   // verify requires that the program exists, so it gets a copy of the unit with /opt/milena moved.
-  const program = join(folder, service, 'bin', `milena-${service}`);
+  const program = join(directory, service, 'bin', `milena-${service}`);
   mkdirSync(dirname(program), { recursive: true });
   writeFileSync(program, '', { mode: 0o755 });
-  const copy = join(folder, `milena-${service}.service`);
-  writeFileSync(copy, readFileSync(unitOf(service), 'utf8').replaceAll('/opt/milena', folder));
+  const copy = join(directory, `milena-${service}.service`);
+  writeFileSync(copy, readFileSync(unitOf(service), 'utf8').replaceAll('/opt/milena', directory));
   // A misspelt key or value is only a warning, with exit code 0.
   const { stdout, stderr } = await runCommand('systemd-analyze', ['verify', copy]);
   expect(!`${stdout}${stderr}`.includes('milena'), `systemd-analyze verify: ${stdout}${stderr}`);
@@ -51,20 +51,20 @@ async function checkUnit(service, folder, note) {
 }
 
 /** Applies the sysusers and tmpfiles files to an empty root. Each unit's identity must own its configuration. */
-async function checkIdentities(folder) {
-  mkdirSync(join(folder, 'etc'));
-  writeFileSync(join(folder, 'etc', 'passwd'), 'root:x:0:0::/root:/bin/sh\n');
-  writeFileSync(join(folder, 'etc', 'group'), 'root:x:0:\n');
-  await runCommand('systemd-sysusers', [`--root=${folder}`, source('milena.sysusers')]);
-  await runCommand('systemd-tmpfiles', [`--root=${folder}`, '--create', source('milena.tmpfiles')]);
-  const groups = readFileSync(join(folder, 'etc', 'group'), 'utf8');
+async function checkIdentities(directory) {
+  mkdirSync(join(directory, 'etc'));
+  writeFileSync(join(directory, 'etc', 'passwd'), 'root:x:0:0::/root:/bin/sh\n');
+  writeFileSync(join(directory, 'etc', 'group'), 'root:x:0:\n');
+  await runCommand('systemd-sysusers', [`--root=${directory}`, source('milena.sysusers')]);
+  await runCommand('systemd-tmpfiles', [`--root=${directory}`, '--create', source('milena.tmpfiles')]);
+  const groups = readFileSync(join(directory, 'etc', 'group'), 'utf8');
   for (const service of SERVICES) {
     const [name] = [...settings(service, 'User'), ...settings(service, 'SupplementaryGroups')];
-    const directory = dirname(capture(/--config (\S+)/, settings(service, 'ExecStart')[0]));
-    const { gid, mode } = statSync(join(folder, directory));
+    const configDirectory = dirname(capture(/--config (\S+)/, settings(service, 'ExecStart')[0]));
+    const { gid, mode } = statSync(join(directory, configDirectory));
     expect(
       groups.includes(`\n${name}:x:${gid}:`) && (mode & 0o077) === 0o050,
-      `${directory} is not private to ${name}`,
+      `${configDirectory} is not private to ${name}`,
     );
   }
 }
@@ -90,7 +90,7 @@ async function allowedCalls(service) {
 }
 
 /** Restarts one process of each service under strace, uses the cluster, and stops these processes. */
-async function traceServices(cluster, folder) {
+async function traceServices(cluster, directory) {
   const traced = [];
   for (const service of SERVICES.toReversed()) {
     const role = ROLES[service];
@@ -99,7 +99,7 @@ async function traceServices(cluster, folder) {
     await cluster.exited(role, id, 30_000);
     const { argv, cwd } = cluster.process(role, id);
     // With -D the service is the child process, so that it receives the signal.
-    const args = ['-D', '-f', '-qq', '-s', '0', '-o', join(folder, `${service}.trace`), ...argv];
+    const args = ['-D', '-f', '-qq', '-s', '0', '-o', join(directory, `${service}.trace`), ...argv];
     const child = spawn('strace', args, { cwd, stdio: ['ignore', 'ignore', 'pipe'] });
     child.stderr.resume();
     traced.unshift({ child, closed: once(child, 'close') });
@@ -117,8 +117,8 @@ async function traceServices(cluster, folder) {
   }
 }
 
-async function checkTrace(service, folder, note) {
-  const trace = readFileSync(join(folder, `${service}.trace`), 'utf8');
+async function checkTrace(service, directory, note) {
+  const trace = readFileSync(join(directory, `${service}.trace`), 'utf8');
   const distinct = (pattern) => [...new Set(Array.from(trace.matchAll(pattern), ([, name]) => name))];
   const calls = distinct(/^\d+ +(\w+)\(/gm);
   expect(calls.includes('listen') && calls.includes('exit_group'), `the trace of ${service} is incomplete: ${calls}`);
@@ -134,15 +134,15 @@ async function checkTrace(service, folder, note) {
 }
 
 export async function run(note) {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-systemd-'));
-  for (const service of SERVICES) await checkUnit(service, folder, note);
-  if (process.getuid?.() === 0) await checkIdentities(folder);
+  const directory = mkdtempSync(join(tmpdir(), 'milena-systemd-'));
+  for (const service of SERVICES) await checkUnit(service, directory, note);
+  if (process.getuid?.() === 0) await checkIdentities(directory);
   else note('users and directories are not checked without root');
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1, shims: 1 });
   try {
-    await traceServices(cluster, folder);
+    await traceServices(cluster, directory);
   } finally {
     await cluster.stop();
   }
-  for (const service of SERVICES) await checkTrace(service, folder, note);
+  for (const service of SERVICES) await checkTrace(service, directory, note);
 }

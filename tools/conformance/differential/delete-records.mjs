@@ -18,7 +18,8 @@ const REQUEST_TIMED_OUT = 7;
 /** Returns the error code, or the low watermark, of each request by its name. `signal` signals the third broker. */
 async function responsesOf(bootstrap, signal) {
   const leader = new RecordingKafkaClient(bootstrap.split(',')[0], '');
-  const send = async (api, version, body) => (await leader.ask(api, version, body, { timeoutMs: boundMs })).Topics?.[0];
+  const send = async (api, version, body) =>
+    (await leader.request(api, version, body, { timeoutMs: boundMs })).Topics?.[0];
   const deleteBefore = async (Offset, TimeoutMillis) => {
     const body = { TimeoutMillis, Topics: [{ Topic: topic, Partitions: [{ Partition: 0, Offset }] }] };
     const [{ ErrorCode, LowWatermark }] = (await send('DeleteRecords', 2, body)).Partitions;

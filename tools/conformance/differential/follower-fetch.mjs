@@ -73,19 +73,19 @@ async function prepare([leader, follower], pauseThird) {
   };
   const { TopicID } = await until('the topic to be created', boundMs, async () => {
     const body = { TimeoutMillis: boundMs, Topics: [{ Topic: topic, ...assigned }] };
-    const { Topics } = await leader.ask('CreateTopics', 7, body, { timeoutMs: boundMs });
+    const { Topics } = await leader.request('CreateTopics', 7, body, { timeoutMs: boundMs });
     return Topics?.[0].ErrorCode === 0 && Topics[0];
   });
   const expectOffset = (broker, timestamp, offset, more = {}) =>
     until(`ListOffsets ${timestamp} to return ${offset} at ${broker.address}`, boundMs, async () => {
-      const { Topics } = await broker.ask('ListOffsets', 8, offsetOf(topic, timestamp, [0], more));
+      const { Topics } = await broker.request('ListOffsets', 8, offsetOf(topic, timestamp, [0], more));
       return Topics?.[0].Partitions[0].Offset === offset;
     });
-  const produce = (value) => leader.ask('Produce', 9, recordsTo(topic, recordBatch([value]), { acks: 1 }));
+  const produce = (value) => leader.request('Produce', 9, recordsTo(topic, recordBatch([value]), { acks: 1 }));
   await expectOffset(leader, -1, 0);
   for (const value of ['a', 'b']) await produce(value);
   await expectOffset(leader, -1, 2);
-  await leader.ask('DeleteRecords', 2, {
+  await leader.request('DeleteRecords', 2, {
     TimeoutMillis: 5_000,
     Topics: [{ Topic: topic, Partitions: [{ Partition: 0, Offset: 1 }] }],
   });
@@ -94,7 +94,7 @@ async function prepare([leader, follower], pauseThird) {
   for (const value of ['c', 'd']) await produce(value);
   // The leader knows that the follower has the whole log once it names that follower for the log end offset.
   await until('the follower to copy the uncommitted records', boundMs, async () => {
-    const { Topics } = await leader.ask('Fetch', 12, fetching({ Topic: topic }, 4, { Rack: 'rack-2' }));
+    const { Topics } = await leader.request('Fetch', 12, fetching({ Topic: topic }, 4, { Rack: 'rack-2' }));
     return Topics?.[0].Partitions[0].PreferredReadReplica === 2;
   });
   return TopicID;
@@ -112,7 +112,7 @@ async function responsesOf(bootstrap, pauseThird) {
       for (const [index, role] of ['leader', 'follower'].entries())
         responses.set(
           `${role}, ${name}`,
-          summaryOf(await brokers[index].ask('Fetch', version, body, { timeoutMs: boundMs })),
+          summaryOf(await brokers[index].request('Fetch', version, body, { timeoutMs: boundMs })),
         );
     return responses;
   } finally {

@@ -26,9 +26,9 @@ export async function run(note) {
   try {
     if (kafka.status === 'rejected') throw kafka.reason;
     if (milena.status === 'rejected') throw milena.reason;
-    const { questions, found, complaints } = await comparison.compare([kafka.value.address, milena.value.bootstrap]);
+    const { requests, found, complaints } = await comparison.compare([kafka.value.address, milena.value.bootstrap]);
     expect(complaints.length === 0, complaints.join('\n'));
-    note(`${questions} questions in ${comparison.areas.length} areas, ${found.length} known differences`);
+    note(`${requests} questions in ${comparison.areas.length} areas, ${found.length} known differences`);
   } finally {
     await Promise.all([kafka, milena].map((start) => (start.status === 'fulfilled' ? start.value.stop() : undefined)));
   }

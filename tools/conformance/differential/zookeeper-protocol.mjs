@@ -41,9 +41,9 @@ export async function run(note) {
     if (milena.status === 'rejected') throw milena.reason;
     const [shim] = milena.value.ids('zookeeper');
     const addresses = [zookeeper.value.address, milena.value.listener('zookeeper', shim, 'ZOOKEEPER')];
-    const { questions, found, complaints } = await comparison.compare(addresses);
+    const { requests, found, complaints } = await comparison.compare(addresses);
     expect(complaints.length === 0, complaints.join('\n'));
-    note(`${questions} questions in ${comparison.areas.length} areas, ${found.length} known differences`);
+    note(`${requests} questions in ${comparison.areas.length} areas, ${found.length} known differences`);
   } finally {
     await Promise.all(
       [zookeeper, milena].map((start) => (start.status === 'fulfilled' ? start.value.stop() : undefined)),

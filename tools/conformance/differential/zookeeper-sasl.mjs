@@ -21,15 +21,15 @@ const userOptions = Object.entries(users).map(([name, password]) => `user_${name
 const serverModule = `${module} ${userOptions.join(' ')};`;
 
 /** Writes a JAAS file with one section and returns the JVM options that use it. */
-function jaas(folder, section, text) {
-  const file = join(folder, `${section}.conf`);
+function jaas(directory, section, text) {
+  const file = join(directory, `${section}.conf`);
   writeFileSync(file, `${section} { ${text} };`);
   return [`-Djava.security.auth.login.config=${file}`, '-Dzookeeper.fips-mode=false'];
 }
 
-const startReference = (folder, isRequired) =>
+const startReference = (directory, isRequired) =>
   startApacheZookeeper({
-    javaOptions: ['-XX:TieredStopAtLevel=1', ...jaas(folder, 'Server', serverModule)],
+    javaOptions: ['-XX:TieredStopAtLevel=1', ...jaas(directory, 'Server', serverModule)],
     set: {
       'authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
       sessionRequireClientSASLAuth: `${isRequired}`,
@@ -49,9 +49,9 @@ const startMilena = (isRequired, more = {}) =>
     },
   });
 
-async function checkZkCli(folder, address, javaOptions = []) {
+async function checkZkCli(directory, address, javaOptions = []) {
   async function told(password, ...command) {
-    const options = jaas(folder, 'Client', `${module} username="ann" password="${password}";`);
+    const options = jaas(directory, 'Client', `${module} username="ann" password="${password}";`);
     const args = [...options, ...javaOptions, ...zookeeperMain(), '-server', address, ...command];
     const { stdout, stderr } = await runCommand('java', args, { anyExit: true });
     return stdout + stderr;
@@ -65,10 +65,10 @@ async function checkZkCli(folder, address, javaOptions = []) {
   );
 }
 
-async function compare(folder, isRequired) {
+async function compare(directory, isRequired) {
   const started = [];
   try {
-    const reference = await startReference(folder, isRequired);
+    const reference = await startReference(directory, isRequired);
     started.push(reference);
     const milena = await startMilena(isRequired);
     started.push(milena);
@@ -78,7 +78,7 @@ async function compare(folder, isRequired) {
     const differing = Object.keys(theirs).filter((name) => !isDeepStrictEqual(theirs[name], ours[name]));
     const both = (name) => `${name}:\n  theirs ${JSON.stringify(theirs[name])}\n  ours   ${JSON.stringify(ours[name])}`;
     expect(differing.length === 0, differing.map(both).join('\n'));
-    for (const each of [reference.address, address]) await checkZkCli(folder, each);
+    for (const each of [reference.address, address]) await checkZkCli(directory, each);
     const dump = await fourLetters(address, 'dump');
     expect(dump.includes('not in the whitelist') === isRequired, `dump without authentication: ${dump}`);
     return `${Object.keys(theirs).length} stories alike, and zkCli`;
@@ -87,7 +87,7 @@ async function compare(folder, isRequired) {
   }
 }
 
-async function checkOverTls(folder) {
+async function checkOverTls(directory) {
   const secured = await makeSecurityDirectory();
   const protocols = { 'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,ZOOKEEPER:SASL_SSL' };
   const keys = [
@@ -99,7 +99,7 @@ async function checkOverTls(folder) {
     milena = await startMilena(true, { ...secured.stores, ...protocols });
     const address = milena.listener('zookeeper', 1, 'ZOOKEEPER');
     await checkZkCli(
-      folder,
+      directory,
       address,
       keys.map((each) => `-Dzookeeper.${each}`),
     );
@@ -110,13 +110,13 @@ async function checkOverTls(folder) {
 }
 
 export async function run(note) {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-jaas-'));
+  const directory = mkdtempSync(join(tmpdir(), 'milena-jaas-'));
   try {
-    note(`offered: ${await compare(folder, false)}`);
-    note(`required: ${await compare(folder, true)}`);
-    await checkOverTls(folder);
+    note(`offered: ${await compare(directory, false)}`);
+    note(`required: ${await compare(directory, true)}`);
+    await checkOverTls(directory);
     note('zkCli over SASL_SSL');
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

@@ -26,7 +26,7 @@ async function copyThrough({ cluster, strategy }) {
     const shape = ['--partitions', '2', '--replication-factor', '3'];
     await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
   }
-  const start = () => startFlinkCopier({ bootstrap, input, output, folder: join(data, strategy), strategy });
+  const start = () => startFlinkCopier({ bootstrap, input, output, directory: join(data, strategy), strategy });
   let copier = start();
   let written = 0;
   const write = async () => {

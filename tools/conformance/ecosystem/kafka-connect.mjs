@@ -69,7 +69,7 @@ export async function run(note, { startCluster }) {
   const workers = [];
   const [input, output] = ['input.txt', 'output.txt'].map((name) => join(data, name));
   try {
-    for (const name of ['first', 'second']) workers.push(await startWorker({ bootstrap, folder: data, name }));
+    for (const name of ['first', 'second']) workers.push(await startWorker({ bootstrap, directory: data, name }));
     await Promise.all(workers.map((worker) => worker.isReady()));
     writeFileSync(input, '');
     const shape = ['--partitions', '1', '--replication-factor', '3'];

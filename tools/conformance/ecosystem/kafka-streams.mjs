@@ -48,7 +48,7 @@ async function createTopics(bootstrap, application) {
 }
 
 /** Checks that the topic has the counts 1 to `count` exactly once for each word. */
-function judgeCounts(topic, rows, count) {
+function checkCounts(topic, rows, count) {
   const seen = new Set(rows);
   expect(seen.size === rows.length, `${topic}: ${rows.length - seen.size} of ${rows.length} numbers stand twice`);
   const expected = words.flatMap((word) => Array.from({ length: count }, (_, index) => `${word} ${index + 1}`));
@@ -62,7 +62,8 @@ async function countThrough(cluster, protocol) {
   const { bootstrap, data } = cluster;
   const application = `${protocol}-words`;
   await createTopics(bootstrap, application);
-  const start = (name) => startWordCounter({ bootstrap, protocol, application, folder: join(data, application, name) });
+  const start = (name) =>
+    startWordCounter({ bootstrap, protocol, application, directory: join(data, application, name) });
   const read = async (topic) => (await readAll(bootstrap, `${application}-${topic}`)).map(([, , value]) => value);
   let count = 0;
   const write = async () => {
@@ -101,7 +102,7 @@ async function countThrough(cluster, protocol) {
     await write();
     await everythingIsCounted();
     await third.stop();
-    for (const topic of ['counts', 'centuries']) judgeCounts(topic, await read(topic), count);
+    for (const topic of ['counts', 'centuries']) checkCounts(topic, await read(topic), count);
     const described = await read('described');
     const right = described.filter((row) => words.some((word) => row === `${word}'s ${word}'s`));
     expect(right.length === count * words.length, `${right.length} of ${described.length} joined rows are right`);

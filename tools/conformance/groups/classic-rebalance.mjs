@@ -35,7 +35,7 @@ async function startGroup(cluster, client) {
   const group = `group-${client}`;
   const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
   await milenaJson('topic', 'create', topic, ...counts, '--bootstrap-server', bootstrap);
-  const load = await startLoad({ bootstrap, topic, partitions, producer: client, rate: 60, folder: data });
+  const load = await startLoad({ bootstrap, topic, partitions, producer: client, rate: 60, directory: data });
   const watched = watchCommitted({ bootstrap, topic, group });
   const everybody = [];
   const join = () => {
@@ -126,8 +126,8 @@ async function restartAndResume(cluster, groups, note) {
 
 /** End offset of each partition, queried with kcat. */
 async function endOffsets(bootstrap, topic) {
-  const asked = Array.from({ length: partitions }, (_, partition) => ['-t', `${topic}:${partition}:-1`]).flat();
-  const { stdout } = await runCommand('kcat', ['-b', bootstrap, '-Q', ...asked]);
+  const queries = Array.from({ length: partitions }, (_, partition) => ['-t', `${topic}:${partition}:-1`]).flat();
+  const { stdout } = await runCommand('kcat', ['-b', bootstrap, '-Q', ...queries]);
   return new Map([...stdout.matchAll(/\[(\d+)\] offset (\d+)/g)].map(([, partition, end]) => [+partition, +end]));
 }
 
@@ -244,7 +244,7 @@ async function toolsOfTopicsAndConfigs(cluster, topic) {
   const refused = await tool('kafka-configs', '--alter', '--add-config', 'retention.ms=soon', ...entity).catch(
     (error) => error.message,
   );
-  expect(/InvalidConfigurationException|retention\.ms/.test(refused), `a bad value was answered: ${refused}`);
+  expect(/InvalidConfigurationException|retention\.ms/.test(refused), `an invalid value returned: ${refused}`);
 }
 
 async function tools(cluster, groups, ends, note) {

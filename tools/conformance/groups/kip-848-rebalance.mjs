@@ -144,7 +144,7 @@ export async function run(note, { startCluster }) {
   try {
     const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
     await milenaJson('topic', 'create', topic, ...counts, '--bootstrap-server', bootstrap);
-    load = await startLoad({ bootstrap, topic, partitions, rate: 60, folder: data });
+    load = await startLoad({ bootstrap, topic, partitions, rate: 60, directory: data });
     watched = watchCommitted({ bootstrap, topic, group });
     await comeAndGo(cluster, join, watched);
     note('members came, went and were killed: the others shared the partitions evenly each time');

@@ -37,7 +37,7 @@ function acceptedBy(members) {
 }
 
 /** Checks that no record is delivered after its acknowledgement succeeded. */
-function judge(members) {
+function checkDeliveries(members) {
   const accepted = acceptedBy(members);
   const given = members.flatMap(({ events }) => events).filter(({ what }) => what === 'given');
   for (const { atMs, value } of given) {
@@ -94,7 +94,7 @@ export async function run(note, { startCluster }) {
     await milenaJson('topic', 'create', topic, ...counts, '--bootstrap-server', bootstrap);
     const earliest = ['--alter', '--entity-type', 'groups', '--entity-name', group];
     await kafkaTool('kafka-configs', bootstrap, ...earliest, '--add-config', 'share.auto.offset.reset=earliest');
-    load = await startLoad({ bootstrap, topic, partitions, rate: 60, folder: data });
+    load = await startLoad({ bootstrap, topic, partitions, rate: 60, directory: data });
     for (let count = 0; count < 3; count += 1) members.push(startShareMember({ bootstrap, topic, group }));
     const isAtWork = ({ events }) => events.some(({ what }) => what === 'accepted');
     await until('three members to share two partitions', settleMs, () => members.every(isAtWork));
@@ -106,7 +106,7 @@ export async function run(note, { startCluster }) {
     cluster.restart('broker', broker);
     await everythingAccepted(members, await load.stop());
     await nothingLeft(cluster);
-    note(judge(members));
+    note(checkDeliveries(members));
     for (const member of members) await member.stop();
   } catch (error) {
     const views = members.map(({ events, said }) => `${events.length} events\n${said}`);

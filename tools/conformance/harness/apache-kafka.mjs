@@ -22,7 +22,7 @@ const clusterId = 'MkU3OEVBNTcwNTJENDM2Qg';
  * benchmarks. `stop` also deletes their data.
  */
 export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions = briefly } = {}) {
-  const folder = mkdtempSync(join(tmpdir(), 'apache-kafka-'));
+  const directory = mkdtempSync(join(tmpdir(), 'apache-kafka-'));
   const nodes = [];
   for (let id = 1; id <= count; id += 1)
     nodes.push({ id, port: await reservePort(), controllerPort: await reservePort() });
@@ -30,10 +30,10 @@ export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions
   const started = [];
   const stop = async () => {
     await Promise.all(started.map((node) => node.kill()));
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   };
   try {
-    for (const node of nodes) started.push(await startNode(node, { folder, voters, set, javaOptions }));
+    for (const node of nodes) started.push(await startNode(node, { directory, voters, set, javaOptions }));
     await Promise.all(started.map((node) => node.isReady()));
   } catch (error) {
     await stop();
@@ -42,13 +42,13 @@ export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions
   return {
     address: nodes.map(({ port }) => `${host}:${port}`).join(','),
     /** Process ID and log directory of each node. */
-    nodes: nodes.map(({ id }, index) => ({ pid: started[index].pid, data: join(folder, `data-${id}`) })),
+    nodes: nodes.map(({ id }, index) => ({ pid: started[index].pid, data: join(directory, `data-${id}`) })),
     stop,
   };
 }
 
-async function startNode({ id, port, controllerPort }, { folder, voters, set, javaOptions }) {
-  const config = join(folder, `server-${id}.properties`);
+async function startNode({ id, port, controllerPort }, { directory, voters, set, javaOptions }) {
+  const config = join(directory, `server-${id}.properties`);
   const properties = {
     'process.roles': 'broker,controller',
     'node.id': `${id}`,
@@ -56,7 +56,7 @@ async function startNode({ id, port, controllerPort }, { folder, voters, set, ja
     listeners: `PLAINTEXT://${host}:${port},CONTROLLER://${host}:${controllerPort}`,
     'advertised.listeners': `PLAINTEXT://${host}:${port}`,
     'controller.listener.names': 'CONTROLLER',
-    'log.dirs': join(folder, `data-${id}`),
+    'log.dirs': join(directory, `data-${id}`),
     'offsets.topic.replication.factor': '1',
     'transaction.state.log.replication.factor': '1',
     'transaction.state.log.min.isr': '1',

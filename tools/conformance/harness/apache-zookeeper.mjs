@@ -18,18 +18,18 @@ const briefly = ['-XX:TieredStopAtLevel=1'];
  * for benchmarks. `stop` also deletes their data.
  */
 export async function startApacheZookeeper({ set = {}, servers: count = 1, javaOptions = briefly } = {}) {
-  const folder = mkdtempSync(join(tmpdir(), 'apache-zookeeper-'));
+  const directory = mkdtempSync(join(tmpdir(), 'apache-zookeeper-'));
   const servers = [];
   for (let id = 1; id <= count; id += 1)
     servers.push({ id, port: await reservePort(), ports: `${await reservePort()}:${await reservePort()}` });
   const members = servers.map(({ id, ports }) => [`server.${id}`, `${host}:${ports}`]);
   const ensemble = count === 1 ? {} : { initLimit: '10', syncLimit: '5', ...Object.fromEntries(members) };
   const started = servers.map(
-    (server) => new ApacheZookeeper(server, { folder, set: { ...ensemble, ...set }, javaOptions }),
+    (server) => new ApacheZookeeper(server, { directory, set: { ...ensemble, ...set }, javaOptions }),
   );
   const stop = async () => {
     await Promise.all(started.map((server) => server.kill()));
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   };
   try {
     await Promise.all(started.map((server) => server.isReady()));
@@ -45,12 +45,12 @@ class ApacheZookeeper {
   #process;
   #log = '';
 
-  constructor({ id, port }, { folder, set, javaOptions }) {
+  constructor({ id, port }, { directory, set, javaOptions }) {
     this.address = `${host}:${port}`;
-    const dataDir = join(folder, `${id}`);
+    const dataDir = join(directory, `${id}`);
     mkdirSync(dataDir);
     writeFileSync(join(dataDir, 'myid'), `${id}`);
-    const config = join(folder, `${id}.cfg`);
+    const config = join(directory, `${id}.cfg`);
     writeProperties(config, {
       dataDir,
       clientPort: `${port}`,
@@ -77,8 +77,8 @@ class ApacheZookeeper {
 
   /** The server's mode: leader, follower or standalone. Undefined while it is not serving. */
   async mode() {
-    const answer = await fourLetters(this.address, 'srvr').catch(() => '');
-    return /^Mode: (\w+)$/m.exec(answer)?.[1];
+    const response = await fourLetters(this.address, 'srvr').catch(() => '');
+    return /^Mode: (\w+)$/m.exec(response)?.[1];
   }
 
   isReady() {

@@ -26,26 +26,26 @@ const READY_WITHIN_MS = 120_000;
 export const WITHOUT_NODE = { PATH: '/nonexistent', NODE_PATH: '', NODE_OPTIONS: '' };
 
 /** Describes `counts[role]` nodes of each role, on free ports. */
-async function planNodes(counts, folder) {
+async function planNodes(counts, directory) {
   const nodes = [];
   for (const [role, count] of Object.entries(counts)) {
     for (let id = FIRST_ID[role]; id < FIRST_ID[role] + count; id += 1) {
       const listeners = {};
       for (const name of Object.keys(SAMPLE_PORTS[role])) listeners[name] = `127.0.0.1:${await reservePort()}`;
-      nodes.push({ role, id, listeners, config: join(folder, `${id}.properties`) });
+      nodes.push({ role, id, listeners, config: join(directory, `${id}.properties`) });
     }
   }
   return nodes;
 }
 
 /** Writes a node's configuration: the sample of its archive with other ports, followed by overrides. */
-function writeConfig({ role, id, listeners, config }, { release, folder, set }) {
+function writeConfig({ role, id, listeners, config }, { release, directory, set }) {
   const service = SERVICE_OF[role];
   let text = readFileSync(join(release[service].home, 'config', `${service}.properties`), 'utf8');
   for (const [name, port] of Object.entries(SAMPLE_PORTS[role]))
     text = text.replaceAll(`localhost:${port}`, listeners[name]);
   const overrides = [
-    ...(/^node\.id=/m.test(text) ? [`node.id=${id}`, `log.dirs=${join(folder, `${id}`)}`] : []),
+    ...(/^node\.id=/m.test(text) ? [`node.id=${id}`, `log.dirs=${join(directory, `${id}`)}`] : []),
     ...set,
   ];
   const keyOf = (line) => line.split('=')[0];
@@ -56,20 +56,20 @@ function writeConfig({ role, id, listeners, config }, { release, folder, set }) 
 /**
  * Formats and starts a cluster. A `release` is a result of `unpackArchives`. Returns the `cluster`, and
  * `switchTo(release, role, id)`, which stops a node cleanly and waits until it is ready again from another release.
- * @param {{ release: any, counts: Record<string, number>, folder: string, env?: Record<string, string> }} options
- *   `counts` is by role. `cluster.stop()` deletes `folder`.
+ * @param {{ release: any, counts: Record<string, number>, directory: string, env?: Record<string, string> }} options
+ *   `counts` is by role. `cluster.stop()` deletes `directory`.
  */
-export async function startArchiveCluster({ release, counts, folder, env = {} }) {
-  const nodes = await planNodes(counts, folder);
+export async function startArchiveCluster({ release, counts, directory, env = {} }) {
+  const nodes = await planNodes(counts, directory);
   const withRole = (role) => nodes.filter((node) => node.role === role);
   const controllers = withRole('controller');
   const set = [`controller.quorum.bootstrap.servers=${controllers.map(({ listeners }) => listeners.CONTROLLER)}`];
-  for (const node of nodes) writeConfig(node, { release, folder, set });
+  for (const node of nodes) writeConfig(node, { release, directory, set });
   const voters = controllers.map(({ id, listeners }) => `${id}@${listeners.CONTROLLER}:${`${id}`.padEnd(22, 'A')}`);
   for (const { role, config } of [...controllers, ...withRole('broker')]) {
     const args = ['storage', 'format', '--config', config, '--cluster-id', 'archives'];
     if (role === 'controller') args.push('--initial-controllers', voters.join());
-    await run(release.cli.command, args, { cwd: folder, env: WITHOUT_NODE });
+    await run(release.cli.command, args, { cwd: directory, env: WITHOUT_NODE });
   }
   const argvOf = (from, { role, config }) => [from[SERVICE_OF[role]].command, '--config', config];
   const cluster = new Cluster({
@@ -77,9 +77,9 @@ export async function startArchiveCluster({ release, counts, folder, env = {} })
       bootstrap: withRole('broker')
         .map(({ listeners }) => listeners.PLAINTEXT)
         .join(),
-      processes: nodes.map((node) => ({ ...node, argv: argvOf(release, node), cwd: folder })),
+      processes: nodes.map((node) => ({ ...node, argv: argvOf(release, node), cwd: directory })),
     },
-    data: folder,
+    data: directory,
     errors: [],
     environment: { ...WITHOUT_NODE, ...env },
   });

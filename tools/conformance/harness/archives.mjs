@@ -50,31 +50,31 @@ export async function buildArchivesOf(revision, out) {
 async function shareDependencies(tree) {
   const isSame = (lock) => readFileSync(join(root, lock)).equals(readFileSync(join(tree, lock)));
   if (!['package-lock.json', 'tools/runtime/package-lock.json'].every(isSame)) return;
-  const installed = ['node_modules', '.runtime'].filter((folder) => existsSync(join(root, folder)));
+  const installed = ['node_modules', '.runtime'].filter((directory) => existsSync(join(root, directory)));
   // Some file systems cannot link. An incomplete copy is removed, so that the tree installs its own.
   const { code } = await run('cp', ['-al', ...installed, tree], {
     cwd: root,
     anyExit: true,
     timeoutMs: BUILD_WITHIN_MS,
   });
-  if (code !== 0) for (const folder of installed) rmSync(join(tree, folder), { recursive: true, force: true });
+  if (code !== 0) for (const directory of installed) rmSync(join(tree, directory), { recursive: true, force: true });
 }
 
 /**
- * Unpacks each archive of `folder` into an empty directory of its own below `into`.
+ * Unpacks each archive of `directory` into an empty directory of its own below `into`.
  * @returns {Promise<Record<string, { home: string, command: string, archiveBytes: number }>>} By service: the unpacked
  *   directory, the path of the launcher, and the size of the archive.
  */
-export async function unpackArchives(folder, into) {
+export async function unpackArchives(directory, into) {
   const unpacked = [];
-  for (const file of readdirSync(folder)) {
+  for (const file of readdirSync(directory)) {
     const [, name, service] = /^(milena-([a-z-]+)-\d.*)\.tar\.gz$/.exec(file) ?? [];
     if (name === undefined) continue;
     mkdirSync(join(into, service), { recursive: true });
-    await run('tar', ['-xzf', join(folder, file), '-C', join(into, service)], { timeoutMs: BUILD_WITHIN_MS });
+    await run('tar', ['-xzf', join(directory, file), '-C', join(into, service)], { timeoutMs: BUILD_WITHIN_MS });
     const home = join(into, service, name);
     const command = join(home, 'bin', service === 'cli' ? 'milena' : `milena-${service}`);
-    unpacked.push([service, { home, command, archiveBytes: statSync(join(folder, file)).size }]);
+    unpacked.push([service, { home, command, archiveBytes: statSync(join(directory, file)).size }]);
   }
   return Object.fromEntries(unpacked);
 }

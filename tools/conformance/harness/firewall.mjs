@@ -39,7 +39,7 @@ export async function installFirewall(cluster) {
   await iptables('-A', 'OUTPUT', '-j', 'RULES');
   await cluster.restartAll('SIGTERM');
   return {
-    /** Answers every packet of the connections from the nodes `fromIds` to the `addresses` with a TCP reset. */
+    /** Responds to every packet of the connections from the nodes `fromIds` to the `addresses` with a TCP reset. */
     async reject(fromIds, addresses) {
       const ports = ['-m', 'multiport', '--ports', addresses.map((address) => address.split(':')[1]).join(',')];
       for (const id of fromIds)

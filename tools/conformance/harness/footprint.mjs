@@ -8,8 +8,8 @@ const partitionFile = /-\d+\/\d{20}\.(log|index|timeindex)$/;
 /** Resident memory in MiB and number of open descriptors of a process, files of partitions left out. */
 export function footprint(pid) {
   const kib = Number(capture(/^VmRSS:\s+(\d+) kB/m, readFileSync(`/proc/${pid}/status`, 'utf8')));
-  const folder = `/proc/${pid}/fd`;
-  const descriptors = readdirSync(folder).filter((each) => !partitionFile.test(target(`${folder}/${each}`)));
+  const directory = `/proc/${pid}/fd`;
+  const descriptors = readdirSync(directory).filter((each) => !partitionFile.test(target(`${directory}/${each}`)));
   return { rssMib: kib / 1024, descriptors: descriptors.length };
 }
 

@@ -9,15 +9,18 @@ import { baseImage } from './prerequisites.mjs';
 import { run } from './process.mjs';
 
 /**
- * Builds images from the archives of this checkout, and writes each to a docker-archive file in `folder`, which
+ * Builds images from the archives of this checkout, and writes each to a docker-archive file in `directory`, which
  * `ctr images import` and `docker load` read.
- * @param {string} folder
+ * @param {string} directory
  * @param {{ services?: string[], tag?: string }} [options] Default: all five services, tagged with the version.
  * @returns {Promise<Record<string, { image: string, file: string }>>} By service: the name of the image
  *   (`localhost/milena-<service>:<tag>`) and the path of its file.
  */
-export async function buildImages(folder, { services = ARCHIVES.map(({ service }) => service), tag = version } = {}) {
-  const work = join(folder, 'work');
+export async function buildImages(
+  directory,
+  { services = ARCHIVES.map(({ service }) => service), tag = version } = {},
+) {
+  const work = join(directory, 'work');
   mkdirSync(work, { recursive: true });
   // A private store, so that concurrent builds do not meet. vfs works on any file system.
   const store = ['--root', join(work, 'store'), '--runroot', join(work, 'run'), '--storage-driver', 'vfs'];
@@ -32,7 +35,7 @@ export async function buildImages(folder, { services = ARCHIVES.map(({ service }
     const images = [];
     for (const service of services) {
       const image = `localhost/milena-${service}:${tag}`;
-      const file = join(folder, `milena-${service}.tar`);
+      const file = join(directory, `milena-${service}.tar`);
       const values = [`APP=${service}`, `VERSION=${version}`, 'BASE=localhost/base', 'BUILDER=localhost/base'];
       rmSync(file, { force: true });
       await buildah(

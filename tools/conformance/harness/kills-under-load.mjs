@@ -2,7 +2,7 @@
 // for combined nodes.
 import { milenaJson } from './cluster.mjs';
 import { metadataOf, readAll } from './clients/kcat.mjs';
-import { judge, startLoad } from './clients/load.mjs';
+import { verifyLoad, startLoad } from './clients/load.mjs';
 import { spread } from './process.mjs';
 
 const topic = 'kills';
@@ -21,7 +21,7 @@ async function busiestBroker(cluster) {
 export async function killsUnderLoad(cluster, rounds, note) {
   const address = ['--bootstrap-server', cluster.bootstrap];
   await milenaJson('topic', 'create', topic, '--partitions', `${partitions}`, '--replication-factor', '3', ...address);
-  const load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, folder: cluster.data });
+  const load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, directory: cluster.data });
   try {
     const rejoined = [];
     for (let round = 0; round < rounds; round += 1) {
@@ -36,7 +36,7 @@ export async function killsUnderLoad(cluster, rounds, note) {
     }
     await cluster.activeController();
     const rows = await load.stop();
-    note(judge(rows, await readAll(cluster.bootstrap, topic)));
+    note(verifyLoad(rows, await readAll(cluster.bootstrap, topic)));
     note(`broker back in every ISR: ${spread(rejoined)}`);
   } finally {
     load.kill();

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { root } from './cluster.mjs';
 
-const folder = 'libs/harness/simulation/src/linearizability';
+const directory = 'libs/harness/simulation/src/linearizability';
 
 /** `checkLinearizable` and the models `topicModel` and `registerModel`. */
 export async function loadChecker() {
   const contents = ['check-linearizable', 'topic-model', 'register-model']
-    .map((file) => `export * from './${folder}/${file}';`)
+    .map((file) => `export * from './${directory}/${file}';`)
     .join('\n');
   /** @type {import('esbuild').StdinOptions} */
   const stdin = { contents, resolveDir: root, loader: 'ts' };

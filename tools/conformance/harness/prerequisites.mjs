@@ -36,15 +36,15 @@ export const cached = (name, ...ingredients) =>
   join(cache, `${name}-${createHash('sha256').update(ingredients.join('\n')).digest('hex').slice(0, 12)}`);
 const ours = (...path) => join(import.meta.dirname, ...path);
 const clientSource = ours('..', '..', 'bench', 'compare', 'client.c');
-const fingerprint = (folder, isIngredient = () => true) =>
-  readdirSync(ours(folder), { recursive: true })
+const fingerprint = (directory, isIngredient = () => true) =>
+  readdirSync(ours(directory), { recursive: true })
     .filter(isIngredient)
     .sort()
-    .map((name) => readFileSync(ours(folder, name), 'utf8'));
+    .map((name) => readFileSync(ours(directory, name), 'utf8'));
 
 const venv = cached('venv', ...pythonClients);
-const jars = (folder) => cached(folder.replace('/', '-'), ...fingerprint(folder));
-const goProgram = (folder) => join(cached(folder, ...fingerprint(folder)), folder);
+const jars = (directory) => cached(directory.replace('/', '-'), ...fingerprint(directory));
+const goProgram = (directory) => join(cached(directory, ...fingerprint(directory)), directory);
 
 const goClients = () => cached('go-clients', ...fingerprint('client-matrix', (name) => /\.(go|mod|sum)$/.test(name)));
 
@@ -101,20 +101,20 @@ export const helm = () => join(cached('helm', helmPackage), 'conda', 'bin', 'hel
 export const kubernetesDirectory = () => cached('kubernetes', ...Object.values(kubernetesPackages).flat());
 
 const olderVersions = ['20.20.2', '22.24.0'];
-const olderFolder = cached('older-nodes', ...olderVersions);
+const olderDirectory = cached('older-nodes', ...olderVersions);
 /** Paths of the older Node versions that milena-kafka supports. */
 export const olderNodes = () =>
-  olderVersions.map((version) => join(olderFolder, 'node_modules', `v${version}`, 'bin', 'node'));
+  olderVersions.map((version) => join(olderDirectory, 'node_modules', `v${version}`, 'bin', 'node'));
 
-/** Creates `folder` atomically with `make(temporary)`, unless it exists. */
-export async function once(folder, make) {
-  if (existsSync(folder)) return;
-  const temporary = `${folder}.making-${process.pid}`;
+/** Creates `directory` atomically with `make(temporary)`, unless it exists. */
+export async function once(directory, make) {
+  if (existsSync(directory)) return;
+  const temporary = `${directory}.making-${process.pid}`;
   rmSync(temporary, { recursive: true, force: true });
   mkdirSync(temporary, { recursive: true });
   try {
     await make(temporary);
-    renameSync(temporary, folder);
+    renameSync(temporary, directory);
   } finally {
     rmSync(temporary, { recursive: true, force: true });
   }
@@ -126,7 +126,7 @@ export function copyDependencies(pom, into) {
   return run('mvn', ['-q', '-B', '-f', pom, ...goal], { timeoutMs: 600_000 });
 }
 
-const copyJars = (folder) => once(jars(folder), (into) => copyDependencies(ours(folder, 'pom.xml'), into));
+const copyJars = (directory) => once(jars(directory), (into) => copyDependencies(ours(directory, 'pom.xml'), into));
 
 async function buildKafkaTestClasses(into) {
   const sources = readdirSync(ours(kafkaTestSources)).map((name) => ours(kafkaTestSources, name));
@@ -153,11 +153,11 @@ async function goIsThere() {
 }
 
 /** Builds one of our small Go modules: they pin what they are made of in go.mod and go.sum. */
-function goBuild(folder, program) {
-  return once(join(goProgram(folder), '..'), async (into) => {
+function goBuild(directory, program) {
+  return once(join(goProgram(directory), '..'), async (into) => {
     await goIsThere();
-    const args = ['build', ...goFlags, '-o', join(into, folder), program];
-    await run('go', args, { cwd: ours(folder), timeoutMs: slowBuildMs });
+    const args = ['build', ...goFlags, '-o', join(into, directory), program];
+    await run('go', args, { cwd: ours(directory), timeoutMs: slowBuildMs });
   });
 }
 
@@ -228,7 +228,7 @@ const providers = {
   helm: () => once(cached('helm', helmPackage), (into) => installCondaPackages(join(into, 'conda'), [helmPackage])),
   kubernetes: () => checkMachine().then(() => once(kubernetesDirectory(), installKubernetes)),
   olderNodes: () =>
-    once(olderFolder, (into) => {
+    once(olderDirectory, (into) => {
       const wanted = olderVersions.map(
         (version) => `v${version}@npm:node-${process.platform}-${process.arch}@${version}`,
       );

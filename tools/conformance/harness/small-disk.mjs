@@ -5,20 +5,20 @@ import { join } from 'node:path';
 import { run } from './process.mjs';
 
 /**
- * Mounts an empty tmpfs of `sizeMiB`. Returns its `folder`, and `resize`, which changes its size while it is in use.
+ * Mounts an empty tmpfs of `sizeMiB`. Returns its `directory`, and `resize`, which changes its size while it is in use.
  */
 export async function mountSmallDisk(sizeMiB) {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-small-disk-'));
-  await run('mount', ['-t', 'tmpfs', '-o', `size=${sizeMiB}m`, 'milena', folder]).catch((error) => {
-    rmdirSync(folder);
+  const directory = mkdtempSync(join(tmpdir(), 'milena-small-disk-'));
+  await run('mount', ['-t', 'tmpfs', '-o', `size=${sizeMiB}m`, 'milena', directory]).catch((error) => {
+    rmdirSync(directory);
     throw new Error(`a tmpfs cannot be mounted, which takes root: ${error.message}`);
   });
   return {
-    folder,
-    resize: (toMiB) => run('mount', ['-o', `remount,size=${toMiB}m`, folder]),
+    directory,
+    resize: (toMiB) => run('mount', ['-o', `remount,size=${toMiB}m`, directory]),
     async remove() {
-      await run('umount', ['-l', folder]);
-      rmdirSync(folder);
+      await run('umount', ['-l', directory]);
+      rmdirSync(directory);
     },
   };
 }

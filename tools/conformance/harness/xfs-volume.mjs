@@ -8,12 +8,12 @@ import { mountSmallDisk } from './small-disk.mjs';
 const sizeMiB = 512;
 const MiB = 1024 * 1024;
 
-/** Formats and mounts an empty volume at `folder`. */
+/** Formats and mounts an empty volume at `directory`. */
 export async function mountXfsVolume() {
   const backing = await mountSmallDisk(sizeMiB);
-  const image = join(backing.folder, 'image');
-  const folder = join(backing.folder, 'mounted');
-  const mount = () => run('mount', ['--mkdir', '-o', 'loop', image, folder]);
+  const image = join(backing.directory, 'image');
+  const directory = join(backing.directory, 'mounted');
+  const mount = () => run('mount', ['--mkdir', '-o', 'loop', image, directory]);
   try {
     writeFileSync(image, '');
     truncateSync(image, sizeMiB * MiB);
@@ -26,25 +26,25 @@ export async function mountXfsVolume() {
     });
   }
   return {
-    folder,
+    directory,
     /** Writes everything back, as the kernel does about every 30 seconds. */
-    sync: () => run('sync', ['--file-system', folder]),
+    sync: () => run('sync', ['--file-system', directory]),
     /** FS_IOC_SHUTDOWN without a flush: unsynced data is lost, and every call fails with EIO until `remount`. */
-    drop: () => run('xfs_io', ['-x', '-c', 'shutdown', folder]),
+    drop: () => run('xfs_io', ['-x', '-c', 'shutdown', directory]),
     /** Uses up the backing space until `remount`. The volume still reports free space and accepts writes, but syncs fail. */
     async exhaust() {
-      const { blocks, bfree, bsize } = statfsSync(backing.folder);
+      const { blocks, bfree, bsize } = statfsSync(backing.directory);
       await backing.resize(Math.ceil(((blocks - bfree) * bsize) / MiB));
-      await run('dd', ['if=/dev/zero', `of=${join(backing.folder, 'filler')}`, 'bs=4096'], { anyExit: true });
+      await run('dd', ['if=/dev/zero', `of=${join(backing.directory, 'filler')}`, 'bs=4096'], { anyExit: true });
     },
     /** Mounts the volume again, without a reboot. No process may have a file open on it. */
     async remount() {
-      await run('umount', [folder]);
+      await run('umount', [directory]);
       await backing.resize(sizeMiB);
       await mount();
     },
     async remove() {
-      await run('umount', ['-l', folder], { anyExit: true });
+      await run('umount', ['-l', directory], { anyExit: true });
       await backing.remove();
     },
   };

@@ -41,12 +41,12 @@ class ZookeeperModeCluster extends Cluster {
 
   /** Returns the data of a znode below the chroot as JSON, or undefined if it cannot be read. */
   async znode(path) {
-    const { ok, value } = await this.#session.ask(this.#client.callTo.getData(path));
+    const { ok, value } = await this.#session.request(this.#client.callTo.getData(path));
     return ok ? JSON.parse(value.data) : undefined;
   }
 
   async deleteZnode(path) {
-    const { ok } = await this.#session.ask(this.#client.callTo.delete(path));
+    const { ok } = await this.#session.request(this.#client.callTo.delete(path));
     expect(ok, `failed to delete ${path}`);
   }
 
@@ -68,11 +68,11 @@ class ZookeeperModeCluster extends Cluster {
   async #selfReportedControllers() {
     const alive = this.ids('broker').filter((id) => this.isAlive('broker', id));
     const says = async (id) => {
-      const page = await fetch(`http://${this.monitor('broker', id)}/metrics`).then((answer) => answer.text());
+      const page = await fetch(`http://${this.monitor('broker', id)}/metrics`).then((response) => response.text());
       return /^kafka_controller_kafkacontroller_activecontrollercount(\{.*\})? 1$/m.test(page);
     };
-    const answers = await Promise.all(alive.map((id) => says(id).catch(() => false)));
-    return alive.filter((_, index) => answers[index]);
+    const responses = await Promise.all(alive.map((id) => says(id).catch(() => false)));
+    return alive.filter((_, index) => responses[index]);
   }
 
   /**

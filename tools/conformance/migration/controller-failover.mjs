@@ -35,8 +35,8 @@ async function expectRejectedStart({ operator }, id, mode, message) {
   await operator.expectInSync(id);
 }
 
-async function beforeCopy(scene) {
-  const { operator } = scene;
+async function beforeCopy(fixture) {
+  const { operator } = fixture;
   const gate = await startCopyGate(operator.brokers.address);
   const [last, ...started] = CONTROLLER_IDS;
   await operator.provisionQuorum({ started, set: { 'zookeeper.connect': gate.connect } });
@@ -45,35 +45,35 @@ async function beforeCopy(scene) {
   await operator.expectPhase('WAITING_FOR_CONTROLLERS');
   operator.quorum.restart('controller', last);
   await operator.rollBrokers('migrating', [1, 2]);
-  await failOver(scene, 'WAITING_FOR_BROKERS');
+  await failOver(fixture, 'WAITING_FOR_BROKERS');
   // This broker may be unable to rejoin the ISR before the copy ends, because no controller is active.
   await operator.stopBroker(3);
   operator.startBroker(3, 'migrating');
   await gate.claimed();
-  await failOver(scene, 'LOADING', { next: 'HYBRID', afterKill: gate.open });
+  await failOver(fixture, 'LOADING', { next: 'HYBRID', afterKill: gate.open });
   await operator.expectInSync(3);
 }
 
-async function inHybrid(scene) {
-  const { operator, expectService } = scene;
+async function inHybrid(fixture) {
+  const { operator, expectService } = fixture;
   await operator.rollBrokers('kraft', [1]);
-  await failOver(scene, 'HYBRID');
+  await failOver(fixture, 'HYBRID');
   await operator.brokers.deleteZnode('/controller');
   const claim = await until('a new controller', 60_000, () => operator.brokers.znode('/controller'));
   equal(claim.brokerid, await operator.quorum.activeController());
   await expectService('the deletion of /controller');
   match((await operator.run(/^migrate finalize/, { code: 1 })).stderr, /ZooKeeper mode/);
-  await expectRejectedStart(scene, 1, 'zookeeper', /zookeeper\.metadata\.migration\.enable/);
+  await expectRejectedStart(fixture, 1, 'zookeeper', /zookeeper\.metadata\.migration\.enable/);
 }
 
 export const run = (note) =>
-  migrateUnderLoad(note, async (scene) => {
-    const { operator } = scene;
-    await beforeCopy(scene);
-    await inHybrid(scene);
+  migrateUnderLoad(note, async (fixture) => {
+    const { operator } = fixture;
+    await beforeCopy(fixture);
+    await inHybrid(fixture);
     await operator.rollBrokers('kraft', [2, 3]);
-    await failOver(scene, 'DUAL_WRITE');
+    await failOver(fixture, 'DUAL_WRITE');
     // As in Kafka, this finalizes the migration without `milena migrate finalize`.
     await operator.rollControllersWithoutZookeeper();
-    await failOver(scene, 'FINALIZED');
+    await failOver(fixture, 'FINALIZED');
   });

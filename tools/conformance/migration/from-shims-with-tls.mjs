@@ -11,26 +11,26 @@ export const covers = MIGRATION_SOURCES;
 
 const PROTOCOLS = 'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,INTERNAL:SSL,CONTROLLER:SSL';
 
-async function scenario(scene) {
-  await scene.operator.provisionQuorum();
-  await scene.operator.expectPhase('WAITING_FOR_BROKERS');
-  await scene.operator.rollBrokers('migrating');
-  await finishMigration(scene);
+async function scenario(fixture) {
+  await fixture.operator.provisionQuorum();
+  await fixture.operator.expectPhase('WAITING_FOR_BROKERS');
+  await fixture.operator.rollBrokers('migrating');
+  await finishMigration(fixture);
 }
 
 export async function run(note) {
-  const folder = await makeSecurityDirectory();
+  const directory = await makeSecurityDirectory();
   const keysOf = async (role) => ({
-    ...folder.stores,
-    'ssl.keystore.location': await folder.certificate(role, '--role', role, '--host', '127.0.0.1'),
+    ...directory.stores,
+    'ssl.keystore.location': await directory.certificate(role, '--role', role, '--host', '127.0.0.1'),
     'listener.security.protocol.map': PROTOCOLS,
   });
   try {
     const brokerKeys = await keysOf('broker');
     const controllerKeys = await keysOf('controller');
-    const commandConfig = folder.file('operator.properties');
+    const commandConfig = directory.file('operator.properties');
     await migrateUnderLoad(note, scenario, { startZookeeper: startShims, brokerKeys, controllerKeys, commandConfig });
   } finally {
-    folder.remove();
+    directory.remove();
   }
 }

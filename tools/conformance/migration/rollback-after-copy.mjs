@@ -22,9 +22,9 @@ async function moveToKraft({ operator, expectService }, ids) {
   await expectService(`the restart of brokers ${ids} in KRaft mode`);
 }
 
-async function rollBackFrom(phase, scene, ids) {
-  const { operator, expectService } = scene;
-  await moveToKraft(scene, ids);
+async function rollBackFrom(phase, fixture, ids) {
+  const { operator, expectService } = fixture;
+  await moveToKraft(fixture, ids);
   await operator.expectPhase(phase);
   match((await operator.rollBack({ code: 1 })).stderr, /KRaft mode/);
   await operator.rollBrokers('migrating', ids);
@@ -35,9 +35,9 @@ async function rollBackFrom(phase, scene, ids) {
   await expectService(`the rollback from ${phase}`);
 }
 
-async function rollBackByForce(scene) {
-  const { operator, expectService } = scene;
-  await moveToKraft(scene, [2]);
+async function rollBackByForce(fixture) {
+  const { operator, expectService } = fixture;
+  await moveToKraft(fixture, [2]);
   for (const id of CONTROLLER_IDS) await operator.quorum.kill9('controller', id);
   await operator.brokers.kill9('broker', 2);
   await operator.run(/^migrate rollback --zookeeper/);
@@ -54,15 +54,15 @@ async function rollBackByForce(scene) {
 }
 
 export const run = (note) =>
-  migrateUnderLoad(note, async (scene) => {
-    const { operator } = scene;
+  migrateUnderLoad(note, async (fixture) => {
+    const { operator } = fixture;
     await operator.rollBrokers('migrating');
-    await rollBackFrom('HYBRID', scene, [1]);
-    await rollBackFrom('DUAL_WRITE', scene, [1, 2, 3]);
+    await rollBackFrom('HYBRID', fixture, [1]);
+    await rollBackFrom('DUAL_WRITE', fixture, [1, 2, 3]);
     await operator.rollBrokers('zookeeper');
-    await scene.expectService('the removal of the migration keys');
+    await fixture.expectService('the removal of the migration keys');
     await operator.rollBrokers('migrating');
-    await rollBackByForce(scene);
+    await rollBackByForce(fixture);
     await operator.provisionQuorum();
-    await finishMigration(scene);
+    await finishMigration(fixture);
   });

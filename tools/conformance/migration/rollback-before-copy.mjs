@@ -24,25 +24,25 @@ async function rollBackFrom(phase, { operator, expectService }, whileRollingBack
 }
 
 export const run = (note) =>
-  migrateUnderLoad(note, async (scene) => {
-    const { operator } = scene;
+  migrateUnderLoad(note, async (fixture) => {
+    const { operator } = fixture;
     await operator.provisionQuorum();
     await operator.rollBrokers('migrating', [1]);
-    await rollBackFrom('WAITING_FOR_BROKERS', scene);
+    await rollBackFrom('WAITING_FOR_BROKERS', fixture);
 
     await operator.provisionQuorum({ started: CONTROLLER_IDS.slice(1) });
     await operator.rollBrokers('migrating', [2, 3]);
-    await rollBackFrom('WAITING_FOR_CONTROLLERS', scene);
+    await rollBackFrom('WAITING_FOR_CONTROLLERS', fixture);
 
     const gate = await startCopyGate(operator.brokers.address);
     await operator.provisionQuorum({ set: { 'zookeeper.connect': gate.connect } });
     await gate.claimed();
     // The rollback needs ZooKeeper only after it is committed.
     const isCommitted = async () => (await operator.run(STATUS)).json.phase === 'ROLLED_BACK';
-    await rollBackFrom('LOADING', scene, () =>
+    await rollBackFrom('LOADING', fixture, () =>
       until('the rollback to be committed', 60_000, isCommitted).then(gate.open),
     );
 
     await operator.provisionQuorum();
-    await finishMigration(scene);
+    await finishMigration(fixture);
   });

@@ -33,8 +33,8 @@ const kazoo = async (address, code) => (await runCommand(python(), kazooArgument
 const findings = ({ json }) => json.findings.map(({ kind, path }) => `${kind} ${path}`).sort();
 const znodeCount = async (address) => Number(/Node count: (\d+)/.exec(await fourLetters(address, 'srvr'))?.[1]);
 
-async function startSource(folder, znodes) {
-  const dataDir = join(folder, 'data');
+async function startSource(directory, znodes) {
+  const dataDir = join(directory, 'data');
   const writer = '../harness/clients/WriteZookeeperSnapshot.java';
   const java = ['-XX:TieredStopAtLevel=1', '-cp', zookeeperClassPath(), join(import.meta.dirname, writer)];
   await runCommand('java', [...java, dataDir, `${znodes}`], { timeoutMs: 120_000 });

@@ -14,13 +14,13 @@ export const timeoutMs = 600_000;
 export const covers = MIGRATION_SOURCES;
 
 export const run = (note) =>
-  migrateUnderLoad(note, async (scene) => {
-    const { operator } = scene;
+  migrateUnderLoad(note, async (fixture) => {
+    const { operator } = fixture;
     await operator.provisionQuorum();
     await operator.expectPhase('WAITING_FOR_BROKERS');
     await operator.run(/^migrate check --bootstrap-controller/);
     await operator.rollBrokers('migrating');
-    await finishMigration(scene);
+    await finishMigration(fixture);
     equal((await operator.run(/^broker list/)).json.length, 3);
     await operator.rollBack({ code: 1 });
     // The case migration/rollback-after-copy runs the commands of a rollback.

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { milenaJson } from '../harness/cluster.mjs';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.mjs';
-import { answeredIds, fetchRequest, metadataRequest } from '../harness/clients/raw-requests.mjs';
+import { responseIds, fetchRequest, metadataRequest } from '../harness/clients/raw-requests.mjs';
 import { expect, until } from '../harness/process.mjs';
 import { connectToBroker } from '../harness/secured/connect-to-broker.mjs';
 
@@ -15,7 +15,7 @@ export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 const topic = 'empty';
 const requests = 500;
 const fetchWaitMs = 2_000;
-const answeredWithinMs = 15_000;
+const responseTimeoutMs = 15_000;
 
 export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, brokers: 1 });
@@ -30,16 +30,16 @@ export async function run(note, { startCluster }) {
       await delay(1);
       socket.write(metadataRequest(id));
     }
-    const answered = () => answeredIds(Buffer.concat(received));
-    await until('every answer', answeredWithinMs, () => answered().length > requests).catch((error) => {
-      error.message += `: ${answered().length} of ${requests + 1} came`;
+    const responded = () => responseIds(Buffer.concat(received));
+    await until('every response', responseTimeoutMs, () => responded().length > requests).catch((error) => {
+      error.message += `: ${responded().length} of ${requests + 1} came`;
       throw error;
     });
     expect(
-      answered().every((id, index) => id === index),
-      `answered in the order ${answered()}`,
+      responded().every((id, index) => id === index),
+      `responses came in the order ${responded()}`,
     );
-    note(`${answered().length} of ${requests + 1} answered`);
+    note(`${responded().length} of ${requests + 1} responses received`);
   } catch (error) {
     error.message += `\n${cluster.recentLog()}`;
     throw error;

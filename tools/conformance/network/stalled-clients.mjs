@@ -20,7 +20,7 @@ export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 const topic = 'large';
 const partitions = 6;
 const clients = 300;
-const answerBytes = 50 * 1024 * 1024;
+const responseBytes = 50 * 1024 * 1024;
 const announced = 100 * 1024 * 1024;
 const stalledForMs = 20_000;
 const aboveIdleMib = 300;
@@ -73,7 +73,7 @@ export async function run(note, { startCluster }) {
     let mostMib = 0;
     const watch = setInterval(() => (mostMib = Math.max(mostMib, memory())), 50);
     stalled.push(...(await openConnections(bootstrap, 2 * clients)));
-    for (const socket of stalled.slice(0, clients)) stopReading(socket, { topic, partitions, bytes: answerBytes });
+    for (const socket of stalled.slice(0, clients)) stopReading(socket, { topic, partitions, bytes: responseBytes });
     for (const socket of stalled.slice(clients)) stopWriting(socket, { announced, sent: announced / 2 });
     const took = await produceFor(producer, stalledForMs);
     clearInterval(watch);

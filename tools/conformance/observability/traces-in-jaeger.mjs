@@ -22,10 +22,10 @@ const described = (spans) =>
   spans.map(({ service, instance, operation }) => `${service} ${instance}: ${operation}`).join('\n');
 
 /** Polls until `missing(spans)` is empty, then checks that every span descends from the root span. */
-async function complete(what, ask, missing) {
+async function complete(what, fetchSpans, missing) {
   let spans = [];
   await until(what, exportedWithinMs, async () => {
-    spans = await ask();
+    spans = await fetchSpans();
     return missing(spans).length === 0 ? true : undefined;
   }).catch((error) => {
     error.message += `\nmissing: ${missing(spans).join(', ')}; Jaeger has:\n${described(spans)}`;
@@ -97,11 +97,11 @@ async function produceTrace(cluster, jaeger, note) {
       (step) => !below.some(({ operation, service }) => operation === step && service === brokerService),
     );
   };
-  const ask = async () => {
+  const fetchSpans = async () => {
     const traces = await jaeger.find(brokerService, 'kafka Produce');
     return traces.find((spans) => missing(spans).length === 0) ?? traces[0] ?? [];
   };
-  const spans = await complete('the trace of a produce', ask, missing);
+  const spans = await complete('the trace of a produce', fetchSpans, missing);
   note(`produce: ${spans.map(({ operation }) => operation).join(' > ')}`);
 }
 

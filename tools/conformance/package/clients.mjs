@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { clients } from '../harness/client-matrix/clients.mjs';
 import { Missing, startClient } from '../harness/client-matrix/conversation.mjs';
-import { behaviours, sceneOf } from '../harness/package/behaviours.mjs';
+import { behaviours, fixtureOf } from '../harness/package/behaviours.mjs';
 import { withPackage } from '../harness/package/install.mjs';
 import { expect } from '../harness/process.mjs';
 
@@ -26,7 +26,7 @@ async function playAll(startKafka, { name, command }, note) {
   try {
     for (const [index, [what, play]] of all.entries()) {
       await kafka.createTopics([`t${index}`]);
-      await play(sceneOf(kafka, client, `t${index}`)).catch((error) =>
+      await play(fixtureOf(kafka, client, `t${index}`)).catch((error) =>
         (error instanceof Missing ? missing : failures).push(`${name} ${what}: ${error.message}`),
       );
     }

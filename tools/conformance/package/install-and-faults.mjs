@@ -49,7 +49,7 @@ async function checkLicenseAndVersion(project) {
 }
 
 export const run = (note, { rounds = 20 }) =>
-  withPackage(async ({ folder, project: cwd, tarball, unpackedSize, added, installMs }) => {
+  withPackage(async ({ directory, project: cwd, tarball, unpackedSize, added, installMs }) => {
     note(`${added} package, ${(unpackedSize / 1e6).toFixed(1)} MB unpacked, installed in ${Math.round(installMs)} ms`);
     expect(added === 1 && unpackedSize <= unpackedBytesMax, 'the package is too large');
     await checkLicenseAndVersion(cwd);
@@ -63,7 +63,7 @@ export const run = (note, { rounds = 20 }) =>
     }
     await runTests(process.execPath, 'process', { cwd, env: { STARTS: `${rounds}` } }, note);
     for (const name of readdirSync(examples)) {
-      const example = join(folder, name);
+      const example = join(directory, name);
       cpSync(join(examples, name), example, { recursive: true });
       await npm(example, 'install', '--save-dev', tarball);
       await npm(example, 'test');

@@ -92,6 +92,6 @@ export async function run(note, { startCluster }) {
     const names = new Set(there.map(({ name }) => name));
     const lost = created.filter((name) => !names.has(name));
     expect(lost.length === 0, `created and gone: ${lost.slice(0, 5).join(', ')}`);
-    note(`${created.length} topics created meanwhile, asked again ${retries} times`);
+    note(`${created.length} topics created meanwhile, with ${retries} retries`);
   }
 }

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { milenaJson } from '../harness/cluster.mjs';
 import { readAll, readSome } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
@@ -34,7 +34,7 @@ async function duringOutage(cluster, load, note) {
   );
   expect(
     /NOT_CONTROLLER|REQUEST_TIMED_OUT|BROKER_NOT_AVAILABLE/.test(refusal),
-    `creating a topic answered: ${refusal}`,
+    `creating a topic returned: ${refusal}`,
   );
   note(
     `creating a topic: ${/NOT_CONTROLLER|REQUEST_TIMED_OUT|BROKER_NOT_AVAILABLE/.exec(refusal)?.[0]} after ${Date.now() - started} ms`,
@@ -58,7 +58,7 @@ export async function run(note, { startCluster }) {
   try {
     const address = ['--bootstrap-server', cluster.bootstrap];
     await milenaJson('topic', 'create', topic, '--partitions', '6', '--replication-factor', '3', ...address);
-    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions: 6, rate: 200, folder: cluster.data });
+    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions: 6, rate: 200, directory: cluster.data });
     await until('the first acknowledgements', 10_000, () => load.rows().length > 100);
     for (const id of cluster.ids('controller')) await cluster.kill9('controller', id);
     const left = await duringOutage(cluster, load, note);
@@ -72,7 +72,7 @@ export async function run(note, { startCluster }) {
       ),
     );
     note(`broker ${left} back in every ISR after ${Math.round(await cluster.inEveryIsr(topic, left, 30_000))} ms`);
-    note(judge(await load.stop(), await readAll(cluster.bootstrap, topic)));
+    note(verifyLoad(await load.stop(), await readAll(cluster.bootstrap, topic)));
   } catch (error) {
     error.message += `\n${cluster.recentLog()}`;
     throw error;

@@ -21,10 +21,10 @@ const settledMs = 1_000;
 
 const logOf = (cluster, id) => join(cluster.data, `controller-${id}`, '__cluster_metadata-0');
 const inLog = (pick) => (cluster, id) => {
-  const folder = logOf(cluster, id);
-  const file = readdirSync(folder).findLast((name) => pick.test(name) && name !== bootstrapCheckpoint);
-  expect(file !== undefined, `no file matches ${pick} in ${folder}`);
-  return join(folder, file);
+  const directory = logOf(cluster, id);
+  const file = readdirSync(directory).findLast((name) => pick.test(name) && name !== bootstrapCheckpoint);
+  expect(file !== undefined, `no file matches ${pick} in ${directory}`);
+  return join(directory, file);
 };
 const named = (name) => (cluster, id) => join(logOf(cluster, id), name);
 

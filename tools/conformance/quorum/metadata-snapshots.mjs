@@ -16,9 +16,9 @@ const topics = 40;
 
 /** Finished snapshots in a controller's metadata log, the bootstrap checkpoint left out. */
 function snapshots(cluster, id) {
-  const folder = join(cluster.data, `controller-${id}`, '__cluster_metadata-0');
-  const names = readdirSync(folder).filter((name) => /^\d{20}-\d{10}\.checkpoint$/.test(name));
-  return names.filter((name) => !name.startsWith('0'.repeat(20))).map((name) => join(folder, name));
+  const directory = join(cluster.data, `controller-${id}`, '__cluster_metadata-0');
+  const names = readdirSync(directory).filter((name) => /^\d{20}-\d{10}\.checkpoint$/.test(name));
+  return names.filter((name) => !name.startsWith('0'.repeat(20))).map((name) => join(directory, name));
 }
 
 export async function run(note, { startCluster }) {

@@ -26,19 +26,19 @@ async function isReady(cluster, id) {
 /** Polls a controller's `/readyz` and records every time at which it was ready. */
 function watchReadiness(cluster, id) {
   const yes = [];
-  let asked = 0;
+  let polls = 0;
   let isWatching = true;
   const watching = (async () => {
     for (; isWatching; await delay(50)) {
       if (await isReady(cluster, id)) yes.push(new Date().toISOString());
-      asked += 1;
+      polls += 1;
     }
   })();
   return {
     async stop() {
       isWatching = false;
       await watching;
-      return { asked, yes };
+      return { polls, yes };
     },
   };
 }
@@ -98,9 +98,9 @@ export async function run(note, { startCluster }) {
     await delay(watchedForMs / 2);
     cluster.signal('controller', survivor, 'SIGTERM');
     await cluster.exited('controller', survivor, 20_000);
-    const { asked, yes } = await watch.stop();
+    const { polls, yes } = await watch.stop();
     expect(yes.length === 0, `a controller without a majority said that it was ready at ${yes}`);
-    note(`asked ${asked} times, before and after a restart, it never said that it was ready`);
+    note(`polled ${polls} times, before and after a restart, it never reported that it was ready`);
     const from = ['--from', ...(await collectLogs(cluster, ['broker']))];
     const shown = await recover(cluster, survivor, ...from);
     const plan = JSON.parse(shown.stdout);

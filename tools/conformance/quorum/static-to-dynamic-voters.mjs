@@ -34,7 +34,7 @@ async function refusesWithout(cluster, ids) {
   const [away, ...others] = ids;
   for (const id of [away, ...others]) await cluster.kill9('broker', id);
   for (const id of others) cluster.restart('broker', id);
-  const refused = await until('the quorum of two to answer', boundMs, async () => {
+  const refused = await until('the quorum of two to respond', boundMs, async () => {
     const text = await upgrade(cluster);
     return /Could not upgrade|voter|controller/.test(text) && !/TimeoutException|NOT_CONTROLLER/.test(text) ? text : '';
   });

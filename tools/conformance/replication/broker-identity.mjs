@@ -24,14 +24,14 @@ const configOf = (process_) => process_.argv[process_.argv.indexOf('--config') +
 async function impostor(cluster, clusterId, note) {
   const original = cluster.process('broker', 1);
   const properties = propertiesModelledOn(configOf(original), 'impostor');
-  const folder = join(cluster.data, 'impostor');
-  mkdirSync(folder);
+  const directory = join(cluster.data, 'impostor');
+  mkdirSync(directory);
   const ports = [await reservePort(), await reservePort(), await reservePort()];
-  const config = join(folder, 'server.properties');
+  const config = join(directory, 'server.properties');
   const listeners = `PLAINTEXT://127.0.0.1:${ports[0]},INTERNAL://127.0.0.1:${ports[1]}`;
   writeProperties(config, {
     ...properties,
-    'log.dirs': join(folder, 'data'),
+    'log.dirs': join(directory, 'data'),
     listeners,
     'advertised.listeners': listeners,
     'monitor.listeners': `HTTP://127.0.0.1:${ports[2]}`,
@@ -57,9 +57,9 @@ async function format(clusterId, config) {
 /** Empties the log directory of a stopped broker and formats it again. */
 async function wipe(cluster, clusterId, id) {
   const config = configOf(cluster.process('broker', id));
-  const folder = readProperties(config)['log.dirs'];
-  for (const name of readdirSync(folder)) {
-    const path = join(folder, name);
+  const directory = readProperties(config)['log.dirs'];
+  for (const name of readdirSync(directory)) {
+    const path = join(directory, name);
     if (path !== config && path !== dirname(config)) rmSync(path, { recursive: true });
   }
   await format(clusterId, config);

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
 import { startCombinedNodes } from '../harness/combined-nodes.mjs';
 import { electPreferredLeaders, failLeader } from '../harness/fail-leader.mjs';
@@ -31,7 +31,7 @@ export async function run(note) {
   try {
     const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
     await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
-    load = await startLoad({ bootstrap, topic, partitions, rate: 300, folder: cluster.data });
+    load = await startLoad({ bootstrap, topic, partitions, rate: 300, directory: cluster.data });
     const took = [];
     for (let round = 0; round < rounds; round += 1) {
       await electPreferredLeaders(bootstrap);
@@ -42,7 +42,7 @@ export async function run(note) {
     }
     note(`failover: ${spread(took)}`);
     expect(median(took) <= medianMsMax, `the median failover time is above ${medianMsMax} ms`);
-    note(judge(await load.stop(), await readAll(bootstrap, topic)));
+    note(verifyLoad(await load.stop(), await readAll(bootstrap, topic)));
   } catch (error) {
     error.message += `\n${cluster.recentLog()}`;
     throw error;

@@ -57,7 +57,7 @@ const OUTAGES = {
 /** Runs an outage while a producer writes with acks=1, and returns what went wrong. */
 async function underLoad(cluster, producer, outage) {
   const client = { 'enable.idempotence': false, acks: 1 };
-  const load = await startLoad({ ...cluster, topic, partitions, producer, set: client, folder: cluster.data });
+  const load = await startLoad({ ...cluster, topic, partitions, producer, set: client, directory: cluster.data });
   try {
     const isWriting = () => new Set(load.rows().flatMap(({ partition }) => partition ?? [])).size === partitions;
     await until('a write to every partition', 30_000, isWriting);

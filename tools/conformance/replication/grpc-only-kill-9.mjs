@@ -32,14 +32,14 @@ const wantedCalls = [
 async function whileWritingZnodes(cluster, note, work) {
   const { callTo, open } = await loadMilenaClient();
   const address = cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER');
-  const { session, ask } = open(address, { timeoutMs: 40_000 });
+  const { session, request } = open(address, { timeoutMs: 40_000 });
   const acknowledged = [];
   const latencies = [];
   let isWriting = true;
   async function write() {
     for (let number = 0; isWriting; number += 1) {
       const started = performance.now();
-      if ((await ask(callTo.create(`/written-${number}`))).ok) acknowledged.push(`written-${number}`);
+      if ((await request(callTo.create(`/written-${number}`))).ok) acknowledged.push(`written-${number}`);
       latencies.push(performance.now() - started);
       await delay(20);
     }
@@ -51,7 +51,11 @@ async function whileWritingZnodes(cluster, note, work) {
     await until('a znode write after the last kill', 30_000, () => acknowledged.length > before);
     isWriting = false;
     await writing;
-    const children = await until('the list of znodes', 30_000, async () => (await ask(callTo.getChildren('/'))).value);
+    const children = await until(
+      'the list of znodes',
+      30_000,
+      async () => (await request(callTo.getChildren('/'))).value,
+    );
     const lost = acknowledged.filter((name) => !children.names.includes(name));
     expect(lost.length === 0, `acknowledged znodes are lost: ${lost.join(', ')}`);
     note(`${acknowledged.length} znodes acknowledged, none lost: ${spread(latencies)}`);

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
 import { fencingMetrics, hangBroker, untilFastFencingAllowed, untilFullIsr } from '../harness/hung-brokers.mjs';
@@ -82,14 +82,14 @@ async function hangBrokers(cluster, note) {
 
 export async function run(note, { startCluster }) {
   const cluster = await startCluster();
-  const { bootstrap, data: folder } = cluster;
+  const { bootstrap, data: directory } = cluster;
   let load;
   try {
     await createTopic(cluster, 'load');
-    load = await startLoad({ bootstrap, topic: 'load', partitions, rate: 100, folder });
+    load = await startLoad({ bootstrap, topic: 'load', partitions, rate: 100, directory });
     await hangControllers(cluster, note);
     await hangBrokers(cluster, note);
-    note(judge(await load.stop(), await readAll(bootstrap, 'load')));
+    note(verifyLoad(await load.stop(), await readAll(bootstrap, 'load')));
   } catch (error) {
     error.message += `\n${cluster.recentLog()}`;
     throw error;

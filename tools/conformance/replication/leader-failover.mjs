@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { milenaJson } from '../harness/cluster.mjs';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.mjs';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { untilFastFencingAllowed } from '../harness/hung-brokers.mjs';
 import { expect, median, spread, until } from '../harness/process.mjs';
 
@@ -73,7 +73,7 @@ export async function run(note, { startCluster }) {
       '3',
       ...address,
     );
-    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 300, folder: cluster.data });
+    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 300, directory: cluster.data });
     await delay(1_000);
     const max = cluster.hasQuorum ? failoverMsMax.kraft : failoverMsMax.zookeeper;
     const took = [];
@@ -81,7 +81,7 @@ export async function run(note, { startCluster }) {
     note(`failover: ${spread(took)}`);
     expect(median(took) <= max.median, `the median failover time is above ${max.median} ms`);
     note(took.map((each) => Math.round(each)).join(' '));
-    note(judge(await load.stop(), await readAll(cluster.bootstrap, topic)));
+    note(verifyLoad(await load.stop(), await readAll(cluster.bootstrap, topic)));
   } catch (error) {
     error.message += `\n${cluster.recentLog()}`;
     throw error;

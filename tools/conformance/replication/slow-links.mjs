@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
 import { fencingMetrics, untilFastFencingAllowed } from '../harness/hung-brokers.mjs';
 import { expect } from '../harness/process.mjs';
@@ -19,13 +19,13 @@ const topic = 'events';
 
 export async function run(note) {
   const work = async ({ cluster }) => {
-    const { bootstrap, data: folder } = cluster;
+    const { bootstrap, data: directory } = cluster;
     await milenaJson('topic', 'create', topic, '--partitions', '3', '--replication-factor', '3', '-b', bootstrap);
     await untilFastFencingAllowed(cluster);
     const before = await fencingMetrics(cluster);
-    const load = await startLoad({ bootstrap, topic, partitions: 3, rate: 100, folder });
+    const load = await startLoad({ bootstrap, topic, partitions: 3, rate: 100, directory });
     await delay(20_000);
-    note(judge(await load.stop(), await readAll(bootstrap, topic)));
+    note(verifyLoad(await load.stop(), await readAll(bootstrap, topic)));
     const { fencings, epoch, heartbeatGapMs } = await fencingMetrics(cluster);
     note(`longest heartbeat gap: ${heartbeatGapMs} ms`);
     expect(heartbeatGapMs >= heartbeatIntervalMs + 2 * latencyMs, 'the heartbeats bypassed the slow links');

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
 import { fencingMetrics, untilFastFencingAllowed } from '../harness/hung-brokers.mjs';
 import { expect, until } from '../harness/process.mjs';
@@ -25,7 +25,7 @@ export async function run(note, { startCluster }) {
     const shape = ['--partitions', '1', '--replication-factor', '3', '--config', 'min.insync.replicas=3'];
     await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
     const set = { 'enable.idempotence': false };
-    load = await startLoad({ bootstrap, topic, partitions: 1, set, folder: cluster.data });
+    load = await startLoad({ bootstrap, topic, partitions: 1, set, directory: cluster.data });
     await until('the first write', 30_000, () => load.rows().length > 0);
     await untilFastFencingAllowed(cluster);
     const { leader } = (await metadataOf(bootstrap, topic)).topics[0].partitions[0];
@@ -34,7 +34,7 @@ export async function run(note, { startCluster }) {
     await delay(stallMs);
     cluster.signal('broker', follower, 'SIGCONT');
     const rows = await load.stop();
-    note(judge(rows, await readAll(bootstrap, topic)));
+    note(verifyLoad(rows, await readAll(bootstrap, topic)));
     const { fencings } = await fencingMetrics(cluster);
     expect(fencings === 0, `the controller fenced ${fencings} brokers`);
   } catch (error) {

@@ -2,7 +2,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
 import { milenaJson } from '../harness/cluster.mjs';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { spread, until } from '../harness/process.mjs';
 import { fetchFrom } from '../harness/secured/client-security.mjs';
 
@@ -37,8 +37,8 @@ async function untilLed(cluster) {
 }
 
 async function isReady(cluster, id) {
-  const answer = await fetchFrom(cluster.monitor('broker', id), '/readyz').catch(() => undefined);
-  return answer?.status === 200;
+  const response = await fetchFrom(cluster.monitor('broker', id), '/readyz').catch(() => undefined);
+  return response?.status === 200;
 }
 
 /** Runs one outage of all brokers and, if `killsControllers`, of all controllers. */
@@ -59,16 +59,16 @@ async function outage(cluster, { awayId, killsControllers, staysAwayMs }) {
   return untilLed(cluster);
 }
 
-export async function run(note, { startCluster, rounds: asked }) {
-  const rounds = asked ?? briefRounds;
-  const staysAwayMs = asked === undefined ? awayMs.brief : awayMs.long;
+export async function run(note, { startCluster, rounds: requestedRounds }) {
+  const rounds = requestedRounds ?? briefRounds;
+  const staysAwayMs = requestedRounds === undefined ? awayMs.brief : awayMs.long;
   const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000'] });
   let load;
   try {
     const address = ['--bootstrap-server', cluster.bootstrap];
     const shape = ['--partitions', `${partitions}`, '--replication-factor', '3', '--config', 'min.insync.replicas=2'];
     await milenaJson('topic', 'create', topic, ...shape, ...address);
-    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, folder: cluster.data });
+    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, directory: cluster.data });
     const brokers = cluster.ids('broker');
     const led = [];
     for (let round = 0; round < rounds; round += 1) {
@@ -78,7 +78,7 @@ export async function run(note, { startCluster, rounds: asked }) {
     }
     for (const id of brokers) await cluster.inEveryIsr(topic, id, 60_000);
     const rows = await load.stop();
-    note(judge(rows, await readAll(cluster.bootstrap, topic)));
+    note(verifyLoad(rows, await readAll(cluster.bootstrap, topic)));
     note(`${rounds} outages; every partition led after the last broker was ready: ${spread(led)}`);
   } catch (error) {
     error.message += `\n${load?.describe() ?? ''}\n${cluster.recentLog()}`;

@@ -8,7 +8,7 @@ import { PREREQUISITES } from '../harness/prerequisites.mjs';
 /** `core` runs in every CI gate, `rotation` in the gates that select it, `full` only in `.ci/run full`. */
 export const TIERS = ['core', 'rotation', 'full'];
 
-const folder = join(root, 'tools', 'conformance');
+const directory = join(root, 'tools', 'conformance');
 
 /**
  * @typedef {object} Case One case on one kind of cluster.
@@ -28,8 +28,8 @@ const folder = join(root, 'tools', 'conformance');
  * @returns {Promise<Case[]>}
  */
 export async function findCases() {
-  const files = globSync('*/*.mjs', { cwd: folder, exclude: ['harness/*', 'runner/*'] }).sort();
-  const modules = await Promise.all(files.map((file) => import(join(folder, file))));
+  const files = globSync('*/*.mjs', { cwd: directory, exclude: ['harness/*', 'runner/*'] }).sort();
+  const modules = await Promise.all(files.map((file) => import(join(directory, file))));
   return files.flatMap((file, index) => casesOf(file, modules[index]));
 }
 

@@ -31,18 +31,18 @@ const inProgress = new Set();
  */
 export async function runCase({ file, kind, timeoutMs, needs }, rounds) {
   const started = performance.now();
-  const folder = mkdtempSync(join(tmpdir(), 'milena-case-'));
-  inProgress.add(folder);
+  const directory = mkdtempSync(join(tmpdir(), 'milena-case-'));
+  inProgress.add(directory);
   // Files instead of pipes: a process that exits at once loses what a full pipe has not taken.
-  const stdout = join(folder, 'stdout');
-  const stderr = join(folder, 'stderr');
+  const stdout = join(directory, 'stdout');
+  const stderr = join(directory, 'stderr');
   const outputs = [openSync(stdout, 'a'), openSync(stderr, 'a')];
   const args = [join(import.meta.dirname, 'case-process.mjs'), file, kind, ...(rounds ? [`${rounds}`] : [])];
   const node = [process.execPath, WITHOUT_KAFKAJS_WARNING, ...args];
   const { command, env } = needs.includes('firewall') ? inOwnNetwork(node) : { command: node, env: {} };
   const child = spawn(command[0], command.slice(1), {
     stdio: ['ignore', ...outputs],
-    env: { ...process.env, ...NO_CLUSTER_SELECTED, ...env, TMPDIR: folder, CONFORMANCE_CASE: folder },
+    env: { ...process.env, ...NO_CLUSTER_SELECTED, ...env, TMPDIR: directory, CONFORMANCE_CASE: directory },
     timeout: rounds ? undefined : timeoutMs,
     killSignal: 'SIGKILL',
   });
@@ -50,7 +50,7 @@ export async function runCase({ file, kind, timeoutMs, needs }, rounds) {
   const [code, signal] = await once(child, 'exit');
   const printed = readFileSync(stderr, 'utf8').trim();
   const notes = readFileSync(stdout, 'utf8').trim();
-  cleanUp(folder);
+  cleanUp(directory);
   const timeout = child.killed ? `timed out after ${timeoutMs / 1000} s\n` : '';
   const cause = `${timeout}${printed}`.trim() || `exited with ${code ?? signal}`;
   return { seconds: (performance.now() - started) / 1000, notes, error: code === 0 ? undefined : cause };
@@ -61,24 +61,24 @@ export function abortCases() {
   inProgress.forEach(cleanUp);
 }
 
-function cleanUp(folder) {
-  for (let pids = processesOf(folder); pids.length > 0; pids = processesOf(folder)) {
+function cleanUp(directory) {
+  for (let pids = processesOf(directory); pids.length > 0; pids = processesOf(directory)) {
     for (const pid of pids) unlessGone(() => process.kill(pid, 'SIGKILL'));
   }
-  inProgress.delete(folder);
+  inProgress.delete(directory);
   try {
-    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+    rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
   } catch (error) {
     // A case that was killed may have left a file system mounted there.
-    console.error(`conformance: failed to remove ${folder}: ${error}`);
+    console.error(`conformance: failed to remove ${directory}: ${error}`);
   }
 }
 
 /** Services start sessions of their own and outlive their parents, so only the inherited variable identifies them. */
-function processesOf(folder) {
+function processesOf(directory) {
   const pids = (unlessGone(() => readdirSync('/proc')) ?? []).filter((name) => /^\d+$/.test(name));
   const environmentOf = (pid) => unlessGone(() => readFileSync(`/proc/${pid}/environ`, 'utf8')) ?? '';
-  return pids.filter((pid) => environmentOf(pid).includes(`CONFORMANCE_CASE=${folder}\0`)).map(Number);
+  return pids.filter((pid) => environmentOf(pid).includes(`CONFORMANCE_CASE=${directory}\0`)).map(Number);
 }
 
 /** A process may exit at any moment, or belong to another user. */

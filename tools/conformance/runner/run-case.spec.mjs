@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCase } from './run-case.mjs';
 
-const folder = mkdtempSync(join(tmpdir(), 'milena-runner-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'milena-runner-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 function runBody(body, timeoutMs = 60_000, kind = 'quorum') {
-  const file = join(folder, 'case.mjs');
+  const file = join(directory, 'case.mjs');
   writeFileSync(file, `export async function run(note) { ${body} }`);
   return runCase({ file, kind, timeoutMs, needs: [] });
 }

@@ -43,11 +43,11 @@ const steps = [
   nowhereTold,
 ];
 
-async function start(scene, collector) {
-  const { folder, issuer, password } = scene;
+async function start(fixture, collector) {
+  const { directory, issuer, password } = fixture;
   const set = {
     ...issuer.keys,
-    ...(await secretKeys(scene)),
+    ...(await secretKeys(fixture)),
     'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER',
     'listener.name.clients.scram-sha-256.connections.max.reauth.ms': loginMs,
   };
@@ -55,24 +55,24 @@ async function start(scene, collector) {
     OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${collector.address().port}`,
     MILENA_LOG_LEVEL: 'debug',
   };
-  const { admin } = (scene.node = await startSecuredNode(folder, { set, env }));
+  const { admin } = (fixture.node = await startSecuredNode(directory, { set, env }));
   await admin('topic create orders');
   await admin('topic create salaries --config retention.ms=86400000');
   await admin('user set alice --mechanism SCRAM-SHA-256,SCRAM-SHA-512 --password-stdin', { input: password });
   await admin('acl allow alice READ,WRITE topic orders');
   await admin('acl allow alice READ group *');
-  scene.ways = await waysIn(scene);
+  fixture.ways = await waysIn(fixture);
 }
 
 export async function run(note) {
-  const folder = await makeSecurityDirectory();
+  const directory = await makeSecurityDirectory();
   const issuer = await startIssuer();
   const canaries = [];
   const seen = { traces: '' };
   const canary = (secret = randomUUID()) => (canaries.push(secret), secret);
-  const audit = () => readFileSync(folder.file('node-1.audit'), 'utf8');
-  const scene = {
-    folder,
+  const audit = () => readFileSync(directory.file('node-1.audit'), 'utf8');
+  const fixture = {
+    directory,
     issuer,
     canaries,
     canary,
@@ -88,12 +88,12 @@ export async function run(note) {
   );
   try {
     await once(collector.listen(0, '127.0.0.1'), 'listening');
-    await start(scene, collector);
-    for (const step of steps) note(`${step.name}: ${(await step(scene)) ?? 'as expected'}`);
+    await start(fixture, collector);
+    for (const step of steps) note(`${step.name}: ${(await step(fixture)) ?? 'as expected'}`);
   } finally {
-    await scene.node?.stop();
+    await fixture.node?.stop();
     collector.close();
     issuer.stop();
-    folder.remove();
+    directory.remove();
   }
 }

@@ -20,10 +20,10 @@ const indirect = 'lodash.camelcase';
 
 /** Runs the audit against a fake registry that returns `advisories`, or 405 if there are none to serve. */
 async function audit(advisories, ...args) {
-  let asked = [];
+  let audited = [];
   async function serve(request, response) {
     if (!request.url.endsWith('/advisories/bulk')) return response.writeHead(404).end('{}');
-    asked = Object.keys(JSON.parse(gunzipSync(await buffer(request)).toString()));
+    audited = Object.keys(JSON.parse(gunzipSync(await buffer(request)).toString()));
     response.writeHead(advisories === undefined ? 405 : 200).end(JSON.stringify(advisories ?? {}));
   }
   const registry = createServer((request, response) => void serve(request, response));
@@ -43,7 +43,7 @@ async function audit(advisories, ...args) {
     registry.close();
     rmSync(cache, { recursive: true });
   });
-  return { ...outcome, asked };
+  return { ...outcome, audited };
 }
 
 const advisory = (severity) => ({
@@ -60,7 +60,7 @@ function expectOutcome({ code, stdout, stderr }, expectedCode, said) {
 export async function run(note) {
   const clean = await audit({});
   expectOutcome(clean, 0, 'audit: 0 advisories');
-  expect(clean.asked.includes(indirect), `the registry was asked about ${clean.asked}`);
+  expect(clean.audited.includes(indirect), `the registry was queried for ${clean.audited}`);
   expectOutcome(await audit(advisory('low')), 0, `low: ${indirect}: planted`);
   expectOutcome(await audit(advisory('moderate'), '--if-served'), 1, `moderate: ${indirect}: planted`);
   expectOutcome(await audit(undefined), 1, 'NOT AUDITED');
@@ -70,8 +70,8 @@ export async function run(note) {
     (await runCommand(process.execPath, ['tools/check/sbom.mjs'], { cwd: root })).stdout,
   );
   const listed = new Set(components.map(({ purl }) => decodeURIComponent(capture(/^pkg:npm\/(.+)@/, purl))));
-  const missing = clean.asked.filter((name) => !listed.has(name));
+  const missing = clean.audited.filter((name) => !listed.has(name));
   expect(missing.length === 0, `the bill of materials lacks ${missing}`);
   expect(!listed.has('jest'), 'the bill of materials has tools of development');
-  note(`${clean.asked.length} packages asked about`);
+  note(`${clean.audited.length} packages audited`);
 }

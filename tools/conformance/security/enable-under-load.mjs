@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:tls';
 import { readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { milena } from '../harness/cluster.mjs';
 import { startCombinedNodes } from '../harness/combined-nodes.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
@@ -29,7 +29,7 @@ const command = async (words, options) =>
 const withoutPlaintext = (listeners) => listeners.replace(/PLAINTEXT:[^,]*,/, '');
 
 /** Rolling restart with new settings. Each node is back in every ISR before the next one stops. */
-async function roll({ cluster, folder, addresses }, set) {
+async function roll({ cluster, directory, addresses }, set) {
   for (const id of cluster.ids('broker')) {
     const config = cluster.process('broker', id).argv.at(-1);
     writeProperties(config, amended(readProperties(config), set));
@@ -40,7 +40,7 @@ async function roll({ cluster, folder, addresses }, set) {
     await until(`broker ${id} in every ISR`, 60_000, async () => {
       const { stdout } = await runCommand('kcat', [
         '-F',
-        folder.file('admin.kcat.conf'),
+        directory.file('admin.kcat.conf'),
         '-b',
         addresses[id - 1],
         '-LJ',
@@ -52,18 +52,18 @@ async function roll({ cluster, folder, addresses }, set) {
   }
 }
 
-async function rotate({ folder, addresses }, load) {
+async function rotate({ directory, addresses }, load) {
   const acknowledges = (count, from = load.rows().length) =>
     until('records', 30_000, () => load.rows().length > from + count);
   await acknowledges(400);
   const said = load.output().length;
-  const renewed = await folder.certificate('node-1', '--role', 'broker', '--role', 'controller', '--force');
+  const renewed = await directory.certificate('node-1', '--role', 'broker', '--role', 'controller', '--force');
   for (const address of addresses)
     await until(`the new certificate at ${address}`, 10_000, async () => {
       const socket = connect({
         host: '127.0.0.1',
         port: address.split(':')[1],
-        ca: readFileSync(folder.file('ca.crt')),
+        ca: readFileSync(directory.file('ca.crt')),
       });
       await once(socket, 'secureConnect');
       const certificate = socket.getPeerX509Certificate();
@@ -76,28 +76,28 @@ async function rotate({ folder, addresses }, load) {
   expect(load.output().length === said, `the client has noticed: ${load.output().slice(said)}`);
 }
 
-async function secure(scene, begin) {
-  const { cluster, folder, addresses } = scene;
+async function secure(fixture, begin) {
+  const { cluster, directory, addresses } = fixture;
   await command(`topic create ${topic} --partitions ${partitions} --replication-factor 3 -b ${cluster.bootstrap}`);
   const before = await begin({ bootstrap: cluster.bootstrap, producer: 'before' });
-  await command(`user set admin --password-stdin -b ${cluster.bootstrap}`, { input: folder.admin['sasl.password'] });
+  await command(`user set admin --password-stdin -b ${cluster.bootstrap}`, { input: directory.admin['sasl.password'] });
   const password = await command(`user set shop -b ${cluster.bootstrap}`);
-  await roll(scene, (keys) => ({
+  await roll(fixture, (keys) => ({
     ...withListener(keys, { name: 'CLIENTS', protocol: 'SASL_SSL', address: addresses[keys['node.id'] - 1] }),
-    ...folder.stores,
+    ...directory.stores,
     'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CLIENTS:SASL_SSL,INTERNAL:SSL,CONTROLLER:SSL',
     'inter.service.plaintext': 'spoken',
     'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
-    'authorizer.class.name': folder.keys['authorizer.class.name'],
+    'authorizer.class.name': directory.keys['authorizer.class.name'],
     'super.users': 'User:admin;User:ANONYMOUS',
   }));
   await command(`acl allow shop WRITE topic ${topic} -b ${cluster.bootstrap}`);
-  const set = { ...folder.admin, 'sasl.username': 'shop', 'sasl.password': password };
+  const set = { ...directory.admin, 'sasl.username': 'shop', 'sasl.password': password };
   const after = await begin({ bootstrap: addresses.join(), producer: 'after', set });
   const rows = await before.stop();
-  await rotate(scene, after);
-  await roll(scene, { 'inter.service.plaintext': 'accepted' });
-  await roll(scene, (keys) => ({
+  await rotate(fixture, after);
+  await roll(fixture, { 'inter.service.plaintext': 'accepted' });
+  await roll(fixture, (keys) => ({
     listeners: withoutPlaintext(keys.listeners),
     'advertised.listeners': withoutPlaintext(keys['advertised.listeners']),
     'inter.service.plaintext': 'refused',
@@ -107,25 +107,25 @@ async function secure(scene, begin) {
 }
 
 export async function run(note) {
-  const folder = await makeSecurityDirectory();
+  const directory = await makeSecurityDirectory();
   const cluster = await startCombinedNodes();
   const addresses = [];
   const loads = [];
   try {
     while (addresses.length < 3) addresses.push(`127.0.0.1:${await reservePort()}`);
-    const rows = await secure({ cluster, folder, addresses }, async (options) => {
-      loads.push(await startLoad({ topic, partitions, rate: 200, folder: cluster.data, ...options }));
+    const rows = await secure({ cluster, directory, addresses }, async (options) => {
+      loads.push(await startLoad({ topic, partitions, rate: 200, directory: cluster.data, ...options }));
       return loads.at(-1);
     });
     const failed = rows.filter(({ error }) => error !== undefined);
     expect(failed.length === 0, `${failed.length} records failed, as ${JSON.stringify(failed[0])}`);
-    note(judge(rows, await readAll(addresses.join(), topic, { configFile: folder.file('admin.kcat.conf') })));
+    note(verifyLoad(rows, await readAll(addresses.join(), topic, { configFile: directory.file('admin.kcat.conf') })));
   } catch (error) {
     error.message += `\n${cluster.recentLog()}`;
     throw error;
   } finally {
     for (const load of loads) load.kill();
     await cluster.stop();
-    folder.remove();
+    directory.remove();
   }
 }

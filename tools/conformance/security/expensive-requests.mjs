@@ -93,15 +93,15 @@ function slowdown() {
   return Math.max(1, (user + system) / 1000 / REFERENCE_MS);
 }
 
-async function measure(api, { title, frame }, scene, address) {
+async function measure(api, { title, frame }, fixture, address) {
   const boundMs = ACCEPTED_STALLS_MS[api.name] ?? stallLimitMs;
   let stallMs = Infinity;
   for (let attempt = 0; attempt < TRIES; attempt += 1) {
     const request = frame();
     const connection = await kafkaConnection(address);
-    await scene.meter.takeLongest(scene.cluster);
+    await fixture.meter.takeLongest(fixture.cluster);
     const response = await connection.exchange(request);
-    stallMs = Math.min(stallMs, Math.round((await scene.meter.takeLongest(scene.cluster)).stallMs));
+    stallMs = Math.min(stallMs, Math.round((await fixture.meter.takeLongest(fixture.cluster)).stallMs));
     connection.close();
     expect(response !== undefined, `${api.name} with ${title} closed the connection`);
     if (stallMs <= boundMs || (attempt > 0 && stallMs <= boundMs * slowdown()))
@@ -111,8 +111,8 @@ async function measure(api, { title, frame }, scene, address) {
 }
 
 /** The most expensive request of each API that a listener advertises, out of the first `requestsMax` of that API. */
-async function measureListener(scene, address, requestsMax) {
-  const { apiVersions, KAFKA_APIS } = scene.protocol;
+async function measureListener(fixture, address, requestsMax) {
+  const { apiVersions, KAFKA_APIS } = fixture.protocol;
   const connection = await kafkaConnection(address);
   const { apiKeys } = await connection.call(apiVersions, { clientSoftwareName: NAME, clientSoftwareVersion: '1' });
   connection.close();
@@ -122,8 +122,8 @@ async function measureListener(scene, address, requestsMax) {
   const rows = [];
   for (const api of apis) {
     const measured = [];
-    for (const request of requestsOf(api, scene).slice(0, requestsMax))
-      measured.push(await measure(api, request, scene, address));
+    for (const request of requestsOf(api, fixture).slice(0, requestsMax))
+      measured.push(await measure(api, request, fixture, address));
     const [worst] = measured.sort((left, right) => right.stallMs - left.stallMs);
     rows.push({ ...worst, api: api.name, isWithinBound: measured.every(({ isWithinBound }) => isWithinBound) });
   }
@@ -145,12 +145,12 @@ export async function run(note) {
     ],
   });
   try {
-    const scene = { protocol, cluster, meter, existing: await prepare(protocol, cluster.bootstrap) };
+    const fixture = { protocol, cluster, meter, existing: await prepare(protocol, cluster.bootstrap) };
     const controller = cluster.listener('controller', cluster.ids('controller')[0], 'CONTROLLER');
     // The controller listener has the broker's handlers, so one request for each API is enough.
     const rows = [
-      ...(await measureListener(scene, cluster.bootstrap, Infinity)),
-      ...(await measureListener(scene, controller, 1)).map((row) => ({ ...row, api: `${row.api} (controller)` })),
+      ...(await measureListener(fixture, cluster.bootstrap, Infinity)),
+      ...(await measureListener(fixture, controller, 1)).map((row) => ({ ...row, api: `${row.api} (controller)` })),
     ];
     const line = ({ api, title, stallMs }) => `| ${api} | ${title} | ${stallMs} |`;
     for (const row of rows) note(line(row));

@@ -22,13 +22,13 @@ const SECONDS = 60;
 const script = join(import.meta.dirname, '..', 'harness', 'secured', 'large_requests.py');
 
 /** Creates user alice, and a topic for each way in which she can authenticate. Returns the client settings by name. */
-async function prepareLogins({ node, folder, issuer }) {
+async function prepareLogins({ node, directory, issuer }) {
   const password = randomUUID();
   await node.admin('user set alice --mechanism SCRAM-SHA-256,SCRAM-SHA-512 --password-stdin', { input: password });
   await node.admin('acl allow alice READ,WRITE topic *');
   await node.admin('acl allow alice READ group *');
   const logins = {};
-  for (const [name, login] of Object.entries(await waysIn({ node, folder, issuer, password }))) {
+  for (const [name, login] of Object.entries(await waysIn({ node, directory, issuer, password }))) {
     await node.admin(`topic create ${name} --partitions 1`);
     logins[name] = { ...login, topic: name };
   }
@@ -36,13 +36,13 @@ async function prepareLogins({ node, folder, issuer }) {
 }
 
 export async function run(note) {
-  const folder = await makeSecurityDirectory();
+  const directory = await makeSecurityDirectory();
   const issuer = await startIssuer();
   let node;
   try {
     const set = { ...issuer.keys, 'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER' };
-    node = await startSecuredNode(folder, { set });
-    const options = JSON.stringify({ seconds: SECONDS, logins: await prepareLogins({ node, folder, issuer }) });
+    node = await startSecuredNode(directory, { set });
+    const options = JSON.stringify({ seconds: SECONDS, logins: await prepareLogins({ node, directory, issuer }) });
     const { stdout } = await runProgram(python(), [script, options], { timeoutMs: 180_000 });
     const reports = Object.entries(JSON.parse(stdout));
     for (const [name, report] of reports) note(`${name}: ${JSON.stringify(report)}`);
@@ -54,6 +54,6 @@ export async function run(note) {
   } finally {
     await node?.stop();
     issuer.stop();
-    folder.remove();
+    directory.remove();
   }
 }

@@ -6,7 +6,7 @@ import { watchCommitted } from '../harness/clients/committed-offsets.mjs';
 import { attack } from '../harness/clients/hostile.mjs';
 import { startKazoo } from '../harness/clients/kazoo.mjs';
 import { readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { footprint } from '../harness/footprint.mjs';
 import { expect, until } from '../harness/process.mjs';
 
@@ -108,7 +108,7 @@ export async function run(note) {
       topic,
       partitions: 6,
       rate: 200,
-      folder: cluster.data,
+      directory: cluster.data,
     });
     open.push(load);
     const kazoos = [];
@@ -145,7 +145,9 @@ export async function run(note) {
     expect(failed.length === 0, `${failed.length} records failed, as ${JSON.stringify(failed[0])}`);
     const slowest = Math.max(...rows.map(({ sent, done }) => done - sent));
     expect(slowest < ackWithinMs, `a record was acknowledged after ${Math.round(slowest)} ms`);
-    note(`${judge(rows, await readAll(cluster.bootstrap, topic))}; slowest acknowledgement ${Math.round(slowest)} ms`);
+    note(
+      `${verifyLoad(rows, await readAll(cluster.bootstrap, topic))}; slowest acknowledgement ${Math.round(slowest)} ms`,
+    );
 
     const over = performance.now();
     let worst = footprints(cluster);

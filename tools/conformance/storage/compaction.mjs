@@ -35,13 +35,13 @@ function write(bootstrap, producer, keys, rounds) {
 }
 
 /** Bytes of the log files of a partition on a broker. */
-function sizeOf(folder) {
-  const logs = readdirSync(folder).filter((name) => name.endsWith('.log'));
-  return logs.reduce((sum, name) => sum + (statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0), 0);
+function sizeOf(directory) {
+  const logs = readdirSync(directory).filter((name) => name.endsWith('.log'));
+  return logs.reduce((sum, name) => sum + (statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0), 0);
 }
 
 /** Checks that every key has its last value, or none if it was deleted, and that offsets increase. */
-function judgeTable(rows, keys, rounds) {
+function checkTable(rows, keys, rounds) {
   const table = new Map();
   let previous = -1;
   for (const [offset, key, value] of rows) {
@@ -57,7 +57,7 @@ function judgeTable(rows, keys, rounds) {
 }
 
 /** Checks that the Java consumer and kafkajs also read past the offset gaps. */
-async function judgeOtherReaders(bootstrap, rows) {
+async function checkOtherReaders(bootstrap, rows) {
   const java = await kafkaTool(
     'kafka-console-consumer',
     bootstrap,
@@ -109,21 +109,21 @@ export async function run(note, { startCluster, rounds }) {
       kills += 1;
     }
     await written;
-    const folders = cluster.ids('broker').map((id) => join(cluster.data, `broker-${id}`, `${topic}-0`));
+    const directories = cluster.ids('broker').map((id) => join(cluster.data, `broker-${id}`, `${topic}-0`));
     // The active segment is not compacted, and less than half of the rest may be dirty.
     const compactedBytes = 2 * keys * 100 + 2 * segmentBytes;
     await until('every replica to be compacted', isLarge ? 600_000 : 60_000, () =>
-      folders.every((each) => sizeOf(each) < compactedBytes),
+      directories.every((each) => sizeOf(each) < compactedBytes),
     );
     const rows = await readTable(cluster.bootstrap, topic);
-    judgeTable(rows, keys, times);
+    checkTable(rows, keys, times);
     note(`${keys} keys written ${times} times, ${kills} kills: ${rows.length} of ${keys * times} records are left`);
-    if (!isLarge) await judgeOtherReaders(cluster.bootstrap, rows);
+    if (!isLarge) await checkOtherReaders(cluster.bootstrap, rows);
     for (const id of cluster.ids('broker')) {
       cluster.signal('broker', id, 'SIGTERM');
       await cluster.exited('broker', id, 20_000);
     }
-    for (const folder of folders) await checkPartitionDirectory(folder);
+    for (const directory of directories) await checkPartitionDirectory(directory);
   } catch (error) {
     error.message += `\n${cluster.recentLog()}`;
     throw error;

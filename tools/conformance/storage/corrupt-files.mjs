@@ -26,8 +26,8 @@ const damages = {
   'filled with noise': (path) => writeFileSync(path, randomBytes(statSync(path).size)),
 };
 
-const filesBelow = (folder) =>
-  readdirSync(folder, { recursive: true, withFileTypes: true })
+const filesBelow = (directory) =>
+  readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name));
 
@@ -54,7 +54,7 @@ async function startAgain(cluster, records) {
   return { count, said: Buffer.concat(said).toString() };
 }
 
-export async function run(note, { rounds: asked }) {
+export async function run(note, { rounds: requestedRounds }) {
   const cluster = await startCombinedNodes({ count: 1 });
   const data = join(cluster.data, 'node-1', 'data');
   const intact = `${data}-intact`;
@@ -67,7 +67,7 @@ export async function run(note, { rounds: asked }) {
     await cluster.exited('broker', 1, 20_000);
     cpSync(data, intact, { recursive: true });
     for (const [index, file] of filesBelow(intact).entries()) {
-      for (const [what, damage] of damagesTo(file, index, asked !== undefined)) {
+      for (const [what, damage] of damagesTo(file, index, requestedRounds !== undefined)) {
         rmSync(data, { recursive: true });
         cpSync(intact, data, { recursive: true });
         const path = file.replace(intact, data);

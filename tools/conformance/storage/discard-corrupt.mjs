@@ -61,7 +61,7 @@ function admin(cluster, ...args) {
 async function request(cluster, api, version, body) {
   const client = new RecordingKafkaClient(cluster.bootstrap, '');
   try {
-    return await client.ask(api, version, body);
+    return await client.request(api, version, body);
   } finally {
     client.close();
   }

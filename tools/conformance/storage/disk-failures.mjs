@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { untilQuorum } from '../harness/clients/controllers.mjs';
 import { codeOf, FailingDisk, forget } from '../harness/clients/failing-disk.mjs';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { disksAgree } from '../harness/clients/metadata-on-disks.mjs';
 import { startWriters } from '../harness/clients/metadata-writers.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
@@ -33,8 +33,8 @@ const endsWithinMs = 20_000;
 const goesOnWithinMs = 15_000;
 const comesBackWithinMs = 40_000;
 
-const folderOf = (cluster, { role, id }) => join(cluster.data, `${role}-${id}`);
-const metadataLog = (cluster, node) => join(folderOf(cluster, node), '__cluster_metadata-0');
+const directoryOf = (cluster, { role, id }) => join(cluster.data, `${role}-${id}`);
+const metadataLog = (cluster, node) => join(directoryOf(cluster, node), '__cluster_metadata-0');
 
 /** Waits until every voter has caught up, and returns the active controller. */
 async function activeController(cluster) {
@@ -65,10 +65,10 @@ async function election(cluster) {
   return () => cluster.restart('controller', id);
 }
 
-const everything = (cluster, node) => `${folderOf(cluster, node)}/`;
+const everything = (cluster, node) => `${directoryOf(cluster, node)}/`;
 const metadataSegments = (cluster, node) => `${metadataLog(cluster, node)}/0000`;
 const quorumState = (cluster, node) => `${metadataLog(cluster, node)}/quorum-state`;
-const partitionFiles = (cluster, node) => `${folderOf(cluster, node)}/${topic}-0/`;
+const partitionFiles = (cluster, node) => `${directoryOf(cluster, node)}/${topic}-0/`;
 
 /**
  * The fault matrix: which node, which files, which fault and any extra action. Controllers and brokers alternate, so
@@ -132,14 +132,14 @@ function lastWords(what, said, accepts) {
 
 /** Checks that a start on a completely full disk also exits with the disk error. */
 async function refusesToStart(cluster, { role, id }, disk) {
-  const folder = folderOf(cluster, { role, id });
-  disk.fail('full', `${folder}/`);
+  const directory = directoryOf(cluster, { role, id });
+  disk.fail('full', `${directory}/`);
   const child = cluster.restart(role, id);
   const said = [];
   child.stderr.on('data', (chunk) => said.push(chunk));
   const code = await cluster.exited(role, id, endsWithinMs);
   expect(code === 1, `${role} ${id} ended with code ${code} on a full disk`);
-  const names = (line) => line.endsWith(': ENOSPC') && line.includes(folder);
+  const names = (line) => line.endsWith(': ENOSPC') && line.includes(directory);
   await lastWords('a path and ENOSPC', () => Buffer.concat(said).toString(), names);
 }
 
@@ -215,10 +215,10 @@ async function everyCell(cluster, { note, disk, load, said }) {
 
 /** Bytes of a partition on a broker's disk. */
 function digestOf(cluster, id, partition) {
-  const folder = join(folderOf(cluster, { role: 'broker', id }), `${topic}-${partition}`);
+  const directory = join(directoryOf(cluster, { role: 'broker', id }), `${topic}-${partition}`);
   const hash = createHash('sha256');
-  for (const name of readdirSync(folder).sort())
-    if (name.endsWith('.log')) hash.update(readFileSync(join(folder, name)));
+  for (const name of readdirSync(directory).sort())
+    if (name.endsWith('.log')) hash.update(readFileSync(join(directory, name)));
   return hash.digest('hex');
 }
 
@@ -238,7 +238,13 @@ async function startEveryLoad(cluster) {
   await milenaJson('topic', 'create', topic, ...counts, ...configs, ...address);
   const [gateway] = cluster.ids('gateway');
   const writers = startWriters({ bootstrap: cluster.bootstrap, gateway: cluster.monitor('gateway', gateway) });
-  const records = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 100, folder: cluster.data });
+  const records = await startLoad({
+    bootstrap: cluster.bootstrap,
+    topic,
+    partitions,
+    rate: 100,
+    directory: cluster.data,
+  });
   return {
     writers,
     records,
@@ -263,10 +269,10 @@ export async function run(note, { startCluster }) {
     const writers = await load.writers.stop();
     for (const { name, failures, acknowledged, slowestMs } of writers) {
       expect(failures.length === 0, `${name}: ${failures.length} writes failed: ${failures.slice(0, 3).join('; ')}`);
-      note(`${name}: ${acknowledged} acknowledged, slowest answer after ${Math.round(slowestMs)} ms`);
+      note(`${name}: ${acknowledged} acknowledged, slowest response after ${Math.round(slowestMs)} ms`);
     }
     const rows = await load.records.stop();
-    note(judge(rows, await readAll(cluster.bootstrap, topic)));
+    note(verifyLoad(rows, await readAll(cluster.bootstrap, topic)));
     await replicasAgree(cluster);
     const nodes = await disksAgree(cluster, cluster.ids('controller'), writers);
     note(`the disks of ${nodes} nodes agree on all metadata, those of the brokers on every record`);

@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
 import { startCombinedNodes } from '../harness/combined-nodes.mjs';
 import { expect, run as execute, spread, until } from '../harness/process.mjs';
@@ -85,12 +85,12 @@ export async function run(note) {
   let cluster;
   let load;
   try {
-    cluster = await startCombinedNodes({ count: 1, set: { 'log.dirs': disk.folder } });
-    const others = join(disk.folder, 'written-by-others');
+    cluster = await startCombinedNodes({ count: 1, set: { 'log.dirs': disk.directory } });
+    const others = join(disk.directory, 'written-by-others');
     writeFileSync(others, Buffer.alloc(otherFileBytes));
     const at = ['--bootstrap-server', cluster.bootstrap];
     await milenaJson('topic', 'create', topic, '--partitions', `${partitions}`, ...at);
-    const from = { bootstrap: cluster.bootstrap, topic, partitions, folder: cluster.data };
+    const from = { bootstrap: cluster.bootstrap, topic, partitions, directory: cluster.data };
     load = await startLoad({ ...from, rate: 200, keyBytes: 10_000 });
     await until('a first record', 15_000, () => countOf(load) > 0);
     const reader = keepReading(cluster.bootstrap);
@@ -104,7 +104,7 @@ export async function run(note) {
     await cluster.seesBrokers(1, 60_000);
     await othersGoOn(cluster, 'after-a-kill');
     note(`a larger disk: written again after ${await writesAgain(load, () => disk.resize(512))} ms`);
-    note(judge(await load.stop(), await readAll(cluster.bootstrap, topic)));
+    note(verifyLoad(await load.stop(), await readAll(cluster.bootstrap, topic)));
   } catch (error) {
     error.message += `\n${cluster?.recentLog()}`;
     throw error;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { FailingDisk } from '../harness/clients/failing-disk.mjs';
 import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
 import { expect, until } from '../harness/process.mjs';
 
@@ -109,7 +109,7 @@ export async function run(note, { startCluster }) {
     const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
     const configs = ['--config', 'flush.messages=1', '--config', 'min.insync.replicas=2'];
     await milenaJson('topic', 'create', topic, ...counts, ...configs, ...address);
-    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 200, folder: cluster.data });
+    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 200, directory: cluster.data });
     for (const [id, directories] of await describe(cluster)) {
       const spread = [...directories.values()].map((directory) => directory.partitions.length);
       expect(spread.join() === '2,2,2', `broker ${id} has ${spread} partitions in its directories`);
@@ -118,7 +118,7 @@ export async function run(note, { startCluster }) {
     note('partition 0 was moved on three brokers, of which one was killed');
     const offline = await fails(cluster, disk);
     note(`${offline} partitions of a failed directory were led elsewhere, and came back with it`);
-    note(judge(await load.stop(), await readAll(cluster.bootstrap, topic)));
+    note(verifyLoad(await load.stop(), await readAll(cluster.bootstrap, topic)));
   } catch (error) {
     error.message += `\n${cluster.recentLog()}`;
     throw error;

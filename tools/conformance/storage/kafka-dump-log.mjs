@@ -29,7 +29,7 @@ export async function run(note, { startCluster }) {
     };
     // Small batches, so that every segment has several index entries.
     await produceLines(cluster.bootstrap, topic, write, { batchRecords: 100 });
-    const folder = join(cluster.data, 'broker-1', `${topic}-0`);
+    const directory = join(cluster.data, 'broker-1', `${topic}-0`);
     for (const signal of ['SIGKILL', 'SIGTERM']) {
       cluster.signal('broker', 1, signal);
       await cluster.exited('broker', 1, 10_000);
@@ -40,7 +40,7 @@ export async function run(note, { startCluster }) {
         cluster.signal('broker', 1, 'SIGTERM');
         await cluster.exited('broker', 1, 10_000);
       }
-      const { count, segments } = await checkPartitionDirectory(folder);
+      const { count, segments } = await checkPartitionDirectory(directory);
       expect(count === records, `${signal}: dump-log sees ${count} of ${records} records`);
       expect(segments > 2, `${signal}: only ${segments} segments`);
       note(`after ${signal}: ${count} records in ${segments} segments`);

@@ -25,7 +25,7 @@ class Fixture {
   constructor(cluster, volume) {
     this.cluster = cluster;
     this.volume = volume;
-    this.logDir = join(volume.folder, 'data');
+    this.logDir = join(volume.directory, 'data');
   }
 
   async moveToVolume() {

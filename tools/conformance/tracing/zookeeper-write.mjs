@@ -47,12 +47,12 @@ export async function run(note) {
   await withTracedCluster({ controllers: 1, brokers: 1, shims: 2 }, async ({ cluster, jaeger }) => {
     const [writer, watcher] = await Promise.all(cluster.ids('zookeeper').map((id) => connect(cluster, id)));
     try {
-      await writer.ask('create', { path });
-      await watcher.ask('sync', { path });
-      await watcher.ask('getData', { path, watch: 1 });
-      const { zxid } = await writer.ask('setData', { path });
+      await writer.request('create', { path });
+      await watcher.request('sync', { path });
+      await watcher.request('getData', { path, watch: 1 });
+      const { zxid } = await writer.request('setData', { path });
       await delay(admittedAfterMs);
-      const { error } = await writer.ask('setData', { path, version: 7 });
+      const { error } = await writer.request('setData', { path, version: 7 });
       expect(error === badVersion, `setData with a wrong version returned ${error}`);
 
       const search = { service: SERVICES.shim, operation: 'zookeeper setData' };

@@ -25,7 +25,7 @@ const backWithinMs = 30_000;
 const throughWithinMs = 300_000;
 
 /** Checks that the output has every input value exactly once, and no aborted record. */
-function judge(output, count) {
+function checkOutput(output, count) {
   const seen = new Map();
   for (const [partition, offset, value] of output) {
     expect(value !== 'aborted', `${partition}@${offset} was aborted and is read`);
@@ -59,7 +59,7 @@ async function killsUnderPipelines(cluster, rounds, perRound) {
       return (await readAll(bootstrap, 'output')).length >= count;
     });
     const counts = await Promise.all(pipelines.map((pipeline) => pipeline.stop()));
-    judge(await readAll(bootstrap, 'output'), count);
+    checkOutput(await readAll(bootstrap, 'output'), count);
     const sum = (name) => counts.reduce((total, each) => total + each[name], 0);
     return `librdkafka: ${count} records, ${sum('committed')} transactions, ${sum('aborted')} aborted, ${rounds} kills`;
   } catch (error) {
@@ -104,7 +104,7 @@ async function javaCopies(cluster, rounds) {
     throughWithinMs,
     async () => (await readAll(bootstrap, 'copy')).length >= records.length,
   );
-  judge(await readAll(bootstrap, 'copy'), records.length);
+  checkOutput(await readAll(bootstrap, 'copy'), records.length);
   // The sticky partitioner may leave a partition empty, and its copier then commits nothing.
   const [[usedPartition]] = records;
   const describe = ['describe', '--transactional-id', `java-${usedPartition}`];
@@ -116,8 +116,9 @@ async function javaCopies(cluster, rounds) {
   return `Java: ${records.length} records copied, ${kills} kills`;
 }
 
-export async function run(note, /** @type {{ rounds?: number }} */ { rounds: asked } = {}) {
-  const [rounds, records] = asked === undefined ? [2, recordsPerRound] : [asked, recordsPerLongRound];
+export async function run(note, /** @type {{ rounds?: number }} */ { rounds: requestedRounds } = {}) {
+  const [rounds, records] =
+    requestedRounds === undefined ? [2, recordsPerRound] : [requestedRounds, recordsPerLongRound];
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000'] });
   try {
     const address = ['--bootstrap-server', cluster.bootstrap];

@@ -24,31 +24,34 @@ function same(what, found, expected) {
 async function checkRequests({ open, callTo, CREATOR_ACL }, address) {
   const ann = open(address, { digest: 'ann:secret' });
   const eve = open(address);
-  const { value: made } = await ann.ask(
+  const { value: made } = await ann.request(
     callTo.create('/n-', Buffer.from('x'), { acl: CREATOR_ACL, isSequential: true }),
   );
   same('a sequential znode', made.path, '/n-0000000000');
-  same('an unauthorized client reads', await eve.ask(callTo.getData(made.path)), { ok: false, error: 'NoAuth' });
-  const { value: read } = await ann.ask(callTo.getData(made.path));
+  same('an unauthorized client reads', await eve.request(callTo.getData(made.path)), { ok: false, error: 'NoAuth' });
+  const { value: read } = await ann.request(callTo.getData(made.path));
   same('its maker reads', read, { data: Buffer.from('x'), stat: made.stat });
   const multi = (version) => callTo.multi([callTo.create('/both'), callTo.setData(made.path, undefined, version)]);
-  same('half a multi', await ann.ask(multi(3)), { ok: false, error: 'BadVersion', step: 1 });
-  const both = await ann.ask(multi(0));
+  same('half a multi', await ann.request(multi(3)), { ok: false, error: 'BadVersion', step: 1 });
+  const both = await ann.request(multi(0));
   same('a whole one', [both.value[0].path, both.value[1].version], ['/both', 1]);
-  same('a missing znode', await eve.ask(callTo.exists('/none')), { ok: true, value: undefined });
-  same('its children', await eve.ask(callTo.getChildren('/none')), { ok: false, error: 'NoNode' });
-  same('too long', await eve.ask(callTo.create('/long', Buffer.alloc(1 << 20))), { ok: false, error: 'BadArguments' });
-  for (const path of ['/both', made.path]) expect((await ann.ask(callTo.delete(path))).ok, `${path} stays`);
+  same('a missing znode', await eve.request(callTo.exists('/none')), { ok: true, value: undefined });
+  same('its children', await eve.request(callTo.getChildren('/none')), { ok: false, error: 'NoNode' });
+  same('too long', await eve.request(callTo.create('/long', Buffer.alloc(1 << 20))), {
+    ok: false,
+    error: 'BadArguments',
+  });
+  for (const path of ['/both', made.path]) expect((await ann.request(callTo.delete(path))).ok, `${path} stays`);
   await Promise.all([ann, eve].map(({ session }) => session.close()));
 }
 
-async function fill({ callTo }, { ask }) {
-  await ask(callTo.create('/partitions'));
+async function fill({ callTo }, { request }) {
+  await request(callTo.create('/partitions'));
   const written = [];
   for (let first = 0; first < partitions; first += steps / 2) {
     const each = Array.from({ length: steps / 2 }, (_, index) => first + index);
     const pairs = each.flatMap((id) => [callTo.create(`/partitions/${id}`), callTo.create(state(id), stateData)]);
-    written.push(ask(callTo.multi(pairs)));
+    written.push(request(callTo.multi(pairs)));
   }
   for (const { ok, error } of await Promise.all(written)) expect(ok, `creating partitions: ${error}`);
 }
@@ -72,11 +75,11 @@ async function readAll({ open, callTo, pipelineCalls }, address, inFlightMax) {
 async function outliveServers({ callTo }, { servers }, [watching, writing]) {
   for (const [index, server] of servers.entries()) {
     const path = `/news-${index}`;
-    await watching.ask(callTo.exists(path, { watch: true }));
+    await watching.request(callTo.exists(path, { watch: true }));
     await server.kill();
     // A write without a response may have been applied, in which case its retry gets NodeExists.
     const isThere = ({ ok, error }) => ok || error === 'NodeExists';
-    await until('a write', 60_000, async () => isThere(await writing.ask(callTo.create(path))));
+    await until('a write', 60_000, async () => isThere(await writing.request(callTo.create(path))));
     await until('its event', 60_000, () => watching.told.includes(`NodeCreated ${path}`));
     server.start();
     await server.isReady();
@@ -94,7 +97,7 @@ export async function run(note) {
   const ensemble = await startApacheZookeeper({ servers: 3 });
   const sessions = [client.open(ensemble.address)];
   try {
-    await sessions[0].ask(callTo.create('/kafka'));
+    await sessions[0].request(callTo.create('/kafka'));
     const address = `${ensemble.address}/kafka`;
     await checkRequests(client, address);
     sessions.push(client.open(address), client.open(address));
@@ -103,12 +106,12 @@ export async function run(note) {
     const times = [];
     for (const inFlightMax of [10, 100]) times.push(await readAll(client, address, inFlightMax));
     note(`${partitions} znodes read in ${times.join(', ')}`);
-    await controller.ask(callTo.create('/controller', undefined, { isEphemeral: true }));
+    await controller.request(callTo.create('/controller', undefined, { isEphemeral: true }));
     await outliveServers(client, ensemble, [controller, other]);
-    const { value } = await other.ask(callTo.exists('/controller'));
+    const { value } = await other.request(callTo.exists('/controller'));
     same('the owner of /controller', `${value?.ephemeralOwner}`, `${controller.session.id}`);
     await controller.session.close();
-    same('/controller of a closed session', await other.ask(callTo.exists('/controller')), {
+    same('/controller of a closed session', await other.request(callTo.exists('/controller')), {
       ok: true,
       value: undefined,
     });

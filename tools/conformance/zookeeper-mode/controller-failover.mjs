@@ -1,6 +1,6 @@
 import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
 import { produceLines, readAll } from '../harness/clients/kcat.mjs';
-import { judge, startLoad } from '../harness/clients/load.mjs';
+import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { zkCli } from '../harness/clients/zkcli.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
 import { killsUnderLoad } from '../harness/kills-under-load.mjs';
@@ -45,11 +45,11 @@ async function checkTopics({ bootstrap, address }) {
 
 /** Pauses the controller for longer than its session under load. After it resumes, it must be fenced. */
 async function checkSleeper(cluster) {
-  const { bootstrap, data: folder } = cluster;
+  const { bootstrap, data: directory } = cluster;
   const name = 'sleeper';
   const address = ['--bootstrap-server', bootstrap];
   await milenaJson('topic', 'create', name, '--partitions', '3', '--replication-factor', '3', ...address);
-  const load = await startLoad({ bootstrap, topic: name, partitions: 3, producer: name, folder });
+  const load = await startLoad({ bootstrap, topic: name, partitions: 3, producer: name, directory });
   try {
     const sleeper = await cluster.activeController();
     cluster.signal('controller', sleeper, 'SIGSTOP');
@@ -57,7 +57,7 @@ async function checkSleeper(cluster) {
     await until('another controller', 30_000, isOther).finally(() => cluster.signal('controller', sleeper, 'SIGCONT'));
     await cluster.inEveryIsr(name, sleeper, 30_000);
     expect(await isOther(), 'the controller that slept leads again');
-    return judge(await load.stop(), await readAll(bootstrap, name));
+    return verifyLoad(await load.stop(), await readAll(bootstrap, name));
   } finally {
     load.kill();
   }

@@ -56,8 +56,11 @@ async function checkUnauthenticated({ address }) {
     ['create', '/brokers/topics/mine'],
     ['get', '/config/brokers'],
   ]) {
-    const answer = await told(...command);
-    expect(/Insufficient permission|NoAuth/.test(answer), `unauthenticated ${command.join(' ')} returned: ${answer}`);
+    const response = await told(...command);
+    expect(
+      /Insufficient permission|NoAuth/.test(response),
+      `unauthenticated ${command.join(' ')} returned: ${response}`,
+    );
   }
 }
 

@@ -35,7 +35,7 @@ async function tearAt(cluster, minutes) {
   return kills;
 }
 
-function judge(name, { done, complaints, longestMs }, note) {
+function checkOutcome(name, { done, complaints, longestMs }, note) {
   expect(complaints.length === 0, `${name}: ${complaints.join(', ')}`);
   for (const [recipe, times] of Object.entries(done)) {
     expect(longestMs[recipe] < stepWithinMs, `${name}: somebody waited ${longestMs[recipe]} ms in ${recipe}`);
@@ -52,7 +52,7 @@ export async function run(note, { rounds: minutes = 1 } = {}) {
     const outcomes = await Promise.all(
       Object.entries(programs).map(async ([name, program]) => [name, await program.finish()]),
     );
-    for (const [name, outcome] of outcomes) judge(name, outcome, note);
+    for (const [name, outcome] of outcomes) checkOutcome(name, outcome, note);
   } catch (error) {
     error.message += `\n${cluster.recentLog()}`;
     throw error;

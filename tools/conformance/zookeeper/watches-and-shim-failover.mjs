@@ -110,8 +110,8 @@ async function controllerFailover(cluster, kazoos, cli, note) {
 
 /** The client addresses that a shim lists in `stat`. */
 async function clientsOf(shim) {
-  const answer = await fourLetters(shim, 'stat');
-  return [...answer.matchAll(/^ *\/(\S+?)\[/gm)].map(([, client]) => client);
+  const response = await fourLetters(shim, 'stat');
+  return [...response.matchAll(/^ *\/(\S+?)\[/gm)].map(([, client]) => client);
 }
 
 /** Starts a zkCli with both shims in its connect string, and reports which one it connected to. */
@@ -175,17 +175,17 @@ async function writes(cluster, kazoos) {
     ['delete', '/brokers/ids/1'],
   ];
   for (const [op, path] of refused) {
-    const { error } = await kazoos[0].ask(op, path);
-    expect(error === 'NoAuthError', `kazoo ${op} ${path} was answered with ${error}`);
+    const { error } = await kazoos[0].request(op, path);
+    expect(error === 'NoAuthError', `kazoo ${op} ${path} returned ${error}`);
   }
   const [one, other] = shims(cluster);
   const { code, text } = await zkCli(one, 'create', '/mine', 'x');
-  expect(code === 0 && /Created \/mine/.test(text), `zkCli create was answered (exit ${code}):\n${text}`);
+  expect(code === 0 && /Created \/mine/.test(text), `zkCli create returned (exit ${code}):\n${text}`);
   await kazoos[1].result('sync', '/mine');
   expect((await kazoos[1].result('get', '/mine')) === 'x', 'the other shim does not have what was created');
   await kazoos[1].result('delete', '/mine');
   const gone = await zkCli(one, 'create', '-e', '/fleeting', 'x');
-  expect(gone.code === 0, `zkCli create -e was answered (exit ${gone.code}):\n${gone.text}`);
+  expect(gone.code === 0, `zkCli create -e returned (exit ${gone.code}):\n${gone.text}`);
   await until('an ephemeral znode to go with its session', 15_000, async () => {
     const { text: left } = await zkCli(other, 'ls', '/');
     return !left.includes('fleeting');
@@ -207,15 +207,15 @@ async function fourLetterWords(cluster) {
   };
   for (const shim of shims(cluster))
     for (const [word, shape] of Object.entries(shapes)) {
-      const answer = await fourLetters(shim, word);
-      expect(shape.test(answer), `${word}: ${answer}`);
+      const response = await fourLetters(shim, word);
+      expect(shape.test(response), `${word}: ${response}`);
     }
 }
 
 /** Every znode with its data and every field of its stat. */
 async function tree(session, path = '/', into = new Map()) {
-  const data = await session.ask('get', path);
-  const { result: children, stat } = await session.ask('children', path);
+  const data = await session.request('get', path);
+  const { result: children, stat } = await session.request('children', path);
   into.set(path, JSON.stringify({ data: data.result, stat }));
   for (const child of children) await tree(session, `${path === '/' ? '' : path}/${child}`, into);
   return into;

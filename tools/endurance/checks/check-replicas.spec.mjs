@@ -16,12 +16,12 @@ function batch(offset, key, value) {
 
 /** Checks two brokers whose partition 0 of `topic` has the given batches. All other partitions are empty. */
 function findings(topic, ...logs) {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-replicas-'));
+  const directory = mkdtempSync(join(tmpdir(), 'milena-replicas-'));
   const names = Object.entries(TOPICS).flatMap(([name, { partitions }]) =>
     Array.from({ length: partitions }, (_, index) => `${name}-${index}`),
   );
   const brokers = logs.map((batches, id) => {
-    const logDirectory = join(folder, `${id}`);
+    const logDirectory = join(directory, `${id}`);
     for (const name of names) mkdirSync(join(logDirectory, name), { recursive: true });
     writeFileSync(join(logDirectory, `${topic}-0`, '0.log'), Buffer.concat(batches));
     return { name: `broker-${id}`, logDirectory };
@@ -31,7 +31,7 @@ function findings(topic, ...logs) {
     const cluster = /** @type {any} */ ({ partitions, withId: (id) => brokers[id] });
     return checkReplicas(cluster).map(({ message }) => message);
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 

@@ -42,7 +42,7 @@ function startProgram({ name, argv, history, logs, onEntry }) {
 }
 
 function writeWorkload(cluster, name, clients) {
-  const path = join(cluster.folder, `${name}.json`);
+  const path = join(cluster.directory, `${name}.json`);
   const [shim] = cluster.withRole('shim');
   const workload = {
     ...cluster.operator.credentials,

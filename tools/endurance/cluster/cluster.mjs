@@ -40,13 +40,13 @@ export class Cluster {
   #observedAt = 0;
   #history;
 
-  /** @param {{ system: System, nodes: Node[], clientHost: any, operator: Operator, folder: string, history: any }} options */
-  constructor({ system, nodes, clientHost, operator, folder, history }) {
+  /** @param {{ system: System, nodes: Node[], clientHost: any, operator: Operator, directory: string, history: any }} options */
+  constructor({ system, nodes, clientHost, operator, directory, history }) {
     this.system = system;
     this.nodes = nodes;
     this.clientHost = clientHost;
     this.operator = operator;
-    this.folder = folder;
+    this.directory = directory;
     this.#history = history;
   }
 
@@ -114,22 +114,22 @@ export class Cluster {
 
 /**
  * Creates the hosts, volumes, certificates and configuration files, formats the volumes and starts the nodes.
- * @param {{ system: System, cliCommand: string, folder: string, history: any, logs: any }} options
+ * @param {{ system: System, cliCommand: string, directory: string, history: any, logs: any }} options
  */
-export async function startCluster({ system, cliCommand, folder, history, logs }) {
+export async function startCluster({ system, cliCommand, directory, history, logs }) {
   const planned = NODES.filter(({ role }) => system.roles.includes(role));
-  const hosts = await createHosts([...planned, { name: 'clients', role: 'clients' }], folder);
-  const operator = new Operator({ command: cliCommand, folder: join(folder, 'admin'), hosts });
+  const hosts = await createHosts([...planned, { name: 'clients', role: 'clients' }], directory);
+  const operator = new Operator({ command: cliCommand, directory: join(directory, 'admin'), hosts });
   await operator.createCertificateAuthority();
   const createNode = async ({ id }, index) => {
     const volume = id === undefined ? undefined : await mountXfsVolume();
-    const node = new Node({ host: hosts[index], id, volume, folder, system, history, logs });
+    const node = new Node({ host: hosts[index], id, volume, directory, system, history, logs });
     await operator.installCertificate(node);
     writeProperties(node.configFile, { ...nodeProperties(node, operator), ...system.propertiesOf(node) });
     return node;
   };
   const nodes = await Promise.all(planned.map(createNode));
-  const cluster = new Cluster({ system, nodes, clientHost: hosts.at(-1), operator, folder, history });
+  const cluster = new Cluster({ system, nodes, clientHost: hosts.at(-1), operator, directory, history });
   const controllers = cluster.withRole('controller');
   const voters = controllers.map(({ id, host }) => `${id}@${host.address}:9093:${`${id}`.padEnd(22, 'A')}`);
   const admin = `SCRAM-SHA-512=[name=admin,password=${operator.credentials.adminPassword}]`;

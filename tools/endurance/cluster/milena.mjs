@@ -43,7 +43,7 @@ export const milenaSystem = (release) => ({
   name: 'Milena',
   roles: Object.keys(SERVICES),
   isMilena: true,
-  propertiesOf: (node) => ({ ...listenersOf(node), 'audit.log.file': join(node.folder, 'audit.log') }),
+  propertiesOf: (node) => ({ ...listenersOf(node), 'audit.log.file': join(node.directory, 'audit.log') }),
   formatCommand: [release.cli.command, 'storage', 'format'],
   commandOf: (node) => ({
     argv: [release[SERVICES[node.role]].command, '--config', node.configFile],

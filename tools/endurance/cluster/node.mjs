@@ -22,22 +22,22 @@ export class Node {
   /** Whether the running process has logged that it is ready. Apache Kafka has no other sign of that. */
   hasLoggedReady = false;
 
-  constructor({ host, id, volume, folder, system, history, logs }) {
+  constructor({ host, id, volume, directory, system, history, logs }) {
     this.host = host;
     this.name = host.name;
     this.role = host.role;
     this.processRole = host.role === 'shim' ? 'zookeeper' : host.role;
     this.id = id;
     this.volume = volume;
-    this.folder = join(folder, host.name);
-    this.configFile = join(this.folder, 'server.properties');
-    this.keystoreFile = join(this.folder, 'node.pem');
-    this.logDirectory = volume === undefined ? '' : join(volume.folder, 'data');
+    this.directory = join(directory, host.name);
+    this.configFile = join(this.directory, 'server.properties');
+    this.keystoreFile = join(this.directory, 'node.pem');
+    this.logDirectory = volume === undefined ? '' : join(volume.directory, 'data');
     this.#system = system;
     this.#history = history;
     this.#log = logs.open(host.name);
-    mkdirSync(this.folder);
-    writeFileSync(join(this.folder, 'clock'), Buffer.alloc(8));
+    mkdirSync(this.directory);
+    writeFileSync(join(this.directory, 'clock'), Buffer.alloc(8));
   }
 
   get isRunning() {
@@ -49,8 +49,8 @@ export class Node {
     if (this.isRunning) return;
     const { argv, env } = this.#system.commandOf(this);
     const [program, ...args] = onHost(this.host, ...argv);
-    const clock = { LD_PRELOAD: clockOffsetLibrary, CLOCK_OFFSET_FILE: join(this.folder, 'clock') };
-    const child = spawn(program, args, { cwd: this.folder, env: { PATH: process.env.PATH, ...clock, ...env } });
+    const clock = { LD_PRELOAD: clockOffsetLibrary, CLOCK_OFFSET_FILE: join(this.directory, 'clock') };
+    const child = spawn(program, args, { cwd: this.directory, env: { PATH: process.env.PATH, ...clock, ...env } });
     let lastLine = '';
     this.#child = child;
     this.hasLoggedReady = false;
@@ -92,19 +92,20 @@ export class Node {
 
   /** Deletes everything on the volume. The service must not run. */
   erase() {
-    for (const name of readdirSync(this.volume.folder)) rmSync(join(this.volume.folder, name), { recursive: true });
+    for (const name of readdirSync(this.volume.directory))
+      rmSync(join(this.volume.directory, name), { recursive: true });
   }
 
   setClockOffset(seconds) {
     const bytes = Buffer.from(BigInt64Array.of(BigInt(seconds)).buffer);
     // In place, because the process has mapped the file.
-    writeFileSync(join(this.folder, 'clock'), bytes, { flag: 'r+' });
+    writeFileSync(join(this.directory, 'clock'), bytes, { flag: 'r+' });
   }
 
   /** The resources that the running service uses. */
   measure() {
     const proc = `/proc/${this.#child?.pid}`;
-    const disk = this.volume === undefined ? undefined : statfsSync(this.volume.folder);
+    const disk = this.volume === undefined ? undefined : statfsSync(this.volume.directory);
     return {
       memoryBytes: 1024 * Number(capture(/RssAnon:\s+(\d+)/, readFileSync(join(proc, 'status'), 'utf8'))),
       descriptors: readdirSync(join(proc, 'fd')).length,

@@ -13,33 +13,33 @@ const REQUEST_TIMEOUT_MS = 10_000;
 
 export class Operator {
   #command;
-  #folder;
+  #directory;
   #env;
 
-  /** @param {{ command: string, folder: string, hosts: import('../hosts/network.mjs').Host[] }} options */
-  constructor({ command, folder, hosts }) {
+  /** @param {{ command: string, directory: string, hosts: import('../hosts/network.mjs').Host[] }} options */
+  constructor({ command, directory, hosts }) {
     const addresses = (role, port) =>
       hosts.filter((host) => host.role === role).map((host) => `${host.address}:${port}`);
     this.#command = command;
-    this.#folder = folder;
+    this.#directory = directory;
     this.bootstrap = addresses('broker', 9092).join();
     this.controllers = addresses('controller', 9093).join();
     this.#env = {
       MILENA_PROFILE: 'none',
       MILENA_BOOTSTRAP_SERVER: this.bootstrap,
       MILENA_ADMIN_SERVER: addresses('gateway', 9644).join(),
-      MILENA_COMMAND_CONFIG: join(folder, 'admin.properties'),
+      MILENA_COMMAND_CONFIG: join(directory, 'admin.properties'),
     };
   }
 
   /** What the clients need to connect. */
   get credentials() {
     return {
-      caFile: join(this.#folder, 'ca.crt'),
-      keystoreFile: join(this.#folder, `${USER}.pem`),
+      caFile: join(this.#directory, 'ca.crt'),
+      keystoreFile: join(this.#directory, `${USER}.pem`),
       user: USER,
-      passwordFile: join(this.#folder, `${USER}.password`),
-      adminPassword: capture(/sasl.password=(.*)/, readFileSync(join(this.#folder, 'admin.kcat.conf'), 'utf8')),
+      passwordFile: join(this.#directory, `${USER}.password`),
+      adminPassword: capture(/sasl.password=(.*)/, readFileSync(join(this.#directory, 'admin.kcat.conf'), 'utf8')),
     };
   }
 
@@ -80,15 +80,15 @@ export class Operator {
   }
 
   async createCertificateAuthority() {
-    await this.milena(['init', this.#folder, '--no-server']);
-    await this.milena(['certificate', this.#folder, USER]);
+    await this.milena(['init', this.#directory, '--no-server']);
+    await this.milena(['certificate', this.#directory, USER]);
   }
 
   /** Issues a certificate for a node, and renames it into place as the manual says. */
   async installCertificate({ name, host, processRole, keystoreFile }) {
     const hosts = ['--host', host.address, '--host', host.name];
-    await this.milena(['certificate', this.#folder, name, ...hosts, '--role', processRole, '--force']);
-    renameSync(join(this.#folder, `${name}.pem`), keystoreFile);
+    await this.milena(['certificate', this.#directory, name, ...hosts, '--role', processRole, '--force']);
+    renameSync(join(this.#directory, `${name}.pem`), keystoreFile);
   }
 
   /** Gives the application's user a new password. The clients read it from a file. */

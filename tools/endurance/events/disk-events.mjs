@@ -40,15 +40,15 @@ export const DISK_FAULTS = {
     return () => node.start();
   },
   async 'freeze-disk'(node) {
-    await run('fsfreeze', ['--freeze', node.volume.folder]);
-    return () => run('fsfreeze', ['--unfreeze', node.volume.folder]);
+    await run('fsfreeze', ['--freeze', node.volume.directory]);
+    return () => run('fsfreeze', ['--unfreeze', node.volume.directory]);
   },
   /** Another program uses up the volume. Milena exits once its metadata log has no space, and Apache Kafka at once. */
   async 'fill-disk'(node) {
-    const filler = join(node.volume.folder, 'filler');
+    const filler = join(node.volume.directory, 'filler');
     node.mayExit = true;
     const script = 'fallocate -l $(($(df -B1 --output=avail "$1" | tail -1) - 4000000)) "$0"; cat /dev/zero >> "$0"';
-    await run('sh', ['-c', script, filler, node.volume.folder], { anyExit: true });
+    await run('sh', ['-c', script, filler, node.volume.directory], { anyExit: true });
     return async () => {
       rmSync(filler);
       // A node that is about to exit needs a moment for that.

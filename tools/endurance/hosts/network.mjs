@@ -55,10 +55,10 @@ function firewallOf(host, hosts) {
 /**
  * Creates the hosts. They disappear with the runner's network and mount namespaces.
  * @param {{ name: string, role: string }[]} wanted
- * @param {string} folder Where the namespaces are mounted.
+ * @param {string} directory Where the namespaces are mounted.
  * @returns {Promise<Host[]>}
  */
-export async function createHosts(wanted, folder) {
+export async function createHosts(wanted, directory) {
   const ip = (commands) => ({ input: `${commands.join('\n')}\n` });
   const bridge = ['link add lan type bridge', `addr add ${OPERATOR_ADDRESS}/24 dev lan`, 'link set lan up'];
   await run('ip', ['-batch', '-'], ip(['link set lo up', ...bridge]));
@@ -66,7 +66,7 @@ export async function createHosts(wanted, folder) {
     name,
     role,
     address: `10.77.0.${index + 1}`,
-    namespace: join(folder, `${name}.net`),
+    namespace: join(directory, `${name}.net`),
   }));
   for (const host of hosts) {
     writeFileSync(host.namespace, '');
@@ -79,8 +79,8 @@ export async function createHosts(wanted, folder) {
   }
   // Java looks up the name of each address that it connects to, and no name server can be reached.
   const names = [`127.0.0.1 localhost ${hostname()}`, ...hosts.map(({ address, name }) => `${address} ${name}`)];
-  writeFileSync(join(folder, 'hosts'), `${names.join('\n')}\n`);
-  await run('mount', ['--bind', join(folder, 'hosts'), '/etc/hosts']);
+  writeFileSync(join(directory, 'hosts'), `${names.join('\n')}\n`);
+  await run('mount', ['--bind', join(directory, 'hosts'), '/etc/hosts']);
   return hosts;
 }
 

@@ -31,25 +31,25 @@ export class KafkaCluster {
   #zookeeper;
 
   /**
-   * Writes the configuration of a cluster in `folder`, on free ports. Data that `folder` already holds is used.
-   * @param {string} folder
+   * Writes the configuration of a cluster in `directory`, on free ports. Data that `directory` already holds is used.
+   * @param {string} directory
    * @param {'zookeeper' | 'kraft'} mode
    */
-  static async open(folder, mode) {
+  static async open(directory, mode) {
     const nodes = [];
     for (const id of [1, 2, 3]) {
       const port = await reservePort();
       const saslPort = await reservePort();
       const controllerPort = await reservePort();
-      const config = join(folder, `server-${id}.properties`);
-      const data = join(folder, `data-${id}`);
+      const config = join(directory, `server-${id}.properties`);
+      const data = join(directory, `data-${id}`);
       nodes.push({ id, port, saslPort, controllerPort, config, data });
     }
-    return new KafkaCluster({ folder, mode, nodes, zookeeperPort: await reservePort() });
+    return new KafkaCluster({ directory, mode, nodes, zookeeperPort: await reservePort() });
   }
 
-  constructor({ folder, mode, nodes, zookeeperPort }) {
-    this.folder = folder;
+  constructor({ directory, mode, nodes, zookeeperPort }) {
+    this.directory = directory;
     this.mode = mode;
     this.nodes = nodes;
     this.zookeeperPort = zookeeperPort;
@@ -88,7 +88,7 @@ export class KafkaCluster {
     if (this.mode !== 'zookeeper' || this.#zookeeper !== undefined) return;
     const main = 'org.apache.zookeeper.server.ZooKeeperServerMain';
     const options = ['-Dzookeeper.admin.enableServer=false', '-Dzookeeper.preAllocSize=1024'];
-    const args = [...options, main, `${this.zookeeperPort}`, join(this.folder, 'zookeeper')];
+    const args = [...options, main, `${this.zookeeperPort}`, join(this.directory, 'zookeeper')];
     this.#zookeeper = this.#spawn('zookeeper', args);
     await this.#listens(this.#zookeeper, 'zookeeper', this.zookeeperPort);
   }
@@ -117,7 +117,7 @@ export class KafkaCluster {
   }
 
   #spawn(name, args) {
-    const log = openSync(join(this.folder, `${name}.out`), 'w');
+    const log = openSync(join(this.directory, `${name}.out`), 'w');
     const quiet = ['-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'];
     const child = spawn('java', [...quiet, ...this.java, ...args], { stdio: ['ignore', log, log] });
     closeSync(log);
@@ -126,7 +126,7 @@ export class KafkaCluster {
 
   #listens(child, name, port) {
     return until(`${name} to start`, withinMs, () => {
-      const log = () => readFileSync(join(this.folder, `${name}.out`), 'utf8').slice(-4_000);
+      const log = () => readFileSync(join(this.directory, `${name}.out`), 'utf8').slice(-4_000);
       if (hasEnded(child)) expect(false, `${name} has ended\n${log()}`);
       return isOpen(port);
     });

@@ -19,8 +19,8 @@ const PAGE = 'migrate/from-apache-kafka.md';
  * @param {(text: string) => void} note
  */
 export async function adoptAndUndo(mode, note) {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-adoption-'));
-  const kafka = await KafkaCluster.open(folder, mode);
+  const directory = mkdtempSync(join(tmpdir(), 'milena-adoption-'));
+  const kafka = await KafkaCluster.open(directory, mode);
   const adopted = adoptedCluster(kafka);
   try {
     await kafka.start();
@@ -51,18 +51,18 @@ export async function adoptAndUndo(mode, note) {
   } finally {
     await kafka.kill();
     await adopted.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 
 const count = ({ records }) => Object.values(records).flat().length;
 
-function adoptedCluster({ folder, nodes, bootstrap }) {
+function adoptedCluster({ directory, nodes, bootstrap }) {
   const processes = nodes.map(({ id }) => {
     const argv = [process.execPath, milena, ...commandOf(/^server/, { 'node-1': `node-${id}` })];
-    return { role: 'broker', id, argv, cwd: folder };
+    return { role: 'broker', id, argv, cwd: directory };
   });
-  return new Cluster({ ready: { bootstrap, processes }, data: folder, errors: [] });
+  return new Cluster({ ready: { bootstrap, processes }, data: directory, errors: [] });
 }
 
 /** Returns the arguments of the first command of the manual page that matches `pattern`. */
@@ -73,10 +73,10 @@ function commandOf(pattern, values) {
 }
 
 /** Runs a command of the manual page in the cluster's directory. */
-function manual({ folder, nodes, bootstrap }, pattern, options = {}) {
+function manual({ directory, nodes, bootstrap }, pattern, options = {}) {
   const voters = nodes.map(({ id, controllerPort }) => [`kafka-${id}:9093`, `127.0.0.1:${controllerPort}`]);
   const args = commandOf(pattern, { ...Object.fromEntries(voters), 'kafka-1:9092': bootstrap, orders: 'plain' });
-  return run(process.execPath, [milena, ...args], { cwd: folder, timeoutMs: 120_000, ...options });
+  return run(process.execPath, [milena, ...args], { cwd: directory, timeoutMs: 120_000, ...options });
 }
 
 async function adopt(kafka) {

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 
 /** Returns the environment variables that make Node processes load watch.cjs and report leaks to a new directory. */
 export function watchedEnvironment() {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-canaries-'));
-  process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
-  return { CONFORMANCE_CANARIES: folder, NODE_OPTIONS: `--require "${join(import.meta.dirname, 'watch.cjs')}"` };
+  const directory = mkdtempSync(join(tmpdir(), 'milena-canaries-'));
+  process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
+  return { CONFORMANCE_CANARIES: directory, NODE_OPTIONS: `--require "${join(import.meta.dirname, 'watch.cjs')}"` };
 }
 
 /** The leaks that processes with that environment have reported. */

@@ -4,7 +4,7 @@ const fs = require('node:fs');
 const { join } = require('node:path');
 const { canaryKeys, MARK } = require('./canary-keys.cjs');
 
-const folder = process.env.CONFORMANCE_CANARIES ?? '';
+const directory = process.env.CONFORMANCE_CANARIES ?? '';
 const mark = Buffer.from(MARK);
 
 function search(way, written) {
@@ -17,7 +17,7 @@ function search(way, written) {
   // zookeeper.digest.credentials is meant to be sent to ZooKeeper.
   if (way === 'sockets' && /digest.{4}broker:/s.test(around)) return;
   const leak = { way, program: process.argv.slice(1).join(' '), around: around.replaceAll(MARK, '<canary>') };
-  fs.appendFileSync(join(folder, 'found'), `${JSON.stringify(leak)}\n`);
+  fs.appendFileSync(join(directory, 'found'), `${JSON.stringify(leak)}\n`);
 }
 
 /** Wraps `owner[name]` and searches the data that `pieces` extracts from the arguments of each call. */
@@ -68,7 +68,7 @@ function plant() {
   for (const [key, secret] of canaryKeys) process.env[`KAFKA_${key.toUpperCase().replaceAll('.', '_')}`] ??= secret;
 }
 
-if (folder !== '' && /dist[\\/]apps[\\/]|leak\.cjs$/.test(process.argv[1] ?? '')) {
+if (directory !== '' && /dist[\\/]apps[\\/]|leak\.cjs$/.test(process.argv[1] ?? '')) {
   plant();
   watchEverything();
 }

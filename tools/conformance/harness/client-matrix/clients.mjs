@@ -12,11 +12,11 @@ function versionIn(file, pattern) {
   return version;
 }
 
-const ofPython = (name, folder = name, shown = name) => ({
-  name: folder,
+const ofPython = (name, directory = name, shown = name) => ({
+  name: directory,
   shown,
   version: pythonClients.find((each) => each.startsWith(`${name}==`))?.split('==')[1],
-  command: () => [python(), [here(folder, 'client.py')]],
+  command: () => [python(), [here(directory, 'client.py')]],
 });
 const nodeFindings = (name, shown) => ({
   name,

@@ -17,8 +17,8 @@ export function startClient({ name, command, args }, bootstrap) {
   let said = '';
   let waiting;
   let timeoutMs = firstCallTimeoutMs;
-  const settle = (answer) => {
-    waiting?.(answer);
+  const settle = (response) => {
+    waiting?.(response);
     waiting = undefined;
   };
   child.stdin.on('error', () => {}); // the process exited, which is reported below
@@ -35,9 +35,9 @@ export function startClient({ name, command, args }, bootstrap) {
     new Promise((resolve) => {
       const timer = setTimeout(() => {
         child.kill('SIGKILL'); // a late response would be mistaken for that of the next call
-        settle({ error: `no answer within ${timeoutMs} ms` });
+        settle({ error: `no response within ${timeoutMs} ms` });
       }, timeoutMs);
-      waiting = (answer) => (clearTimeout(timer), resolve(answer));
+      waiting = (response) => (clearTimeout(timer), resolve(response));
       child.stdin.write(`${JSON.stringify(request)}\n`);
     });
 

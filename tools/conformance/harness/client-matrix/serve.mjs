@@ -15,11 +15,11 @@ export async function serve(actions) {
   for await (const line of createInterface({ input: process.stdin })) {
     const { action, ...options } = JSON.parse(line);
     const done = Promise.resolve(options).then(actions[action]);
-    const answer = await done.then(
+    const response = await done.then(
       (result) => ({ result: result ?? null }),
       (error) => (error instanceof Missing ? { missing: error.message } : { error: error.stack }),
     );
-    process.stdout.write(`${JSON.stringify(answer, withoutBigInts)}\n`);
+    process.stdout.write(`${JSON.stringify(response, withoutBigInts)}\n`);
   }
 }
 

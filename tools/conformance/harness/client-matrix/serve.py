@@ -1,4 +1,4 @@
-"""Has a Python client do what it is told on stdin, JSON a line, and answers on stdout (README.md)."""
+"""Makes a Python client execute the JSON commands on stdin, one per line, and responds on stdout (README.md)."""
 import json
 import os
 import sys
@@ -58,9 +58,9 @@ def serve(client):
     for line in sys.stdin:
         request = json.loads(line)
         try:
-            answer = {"result": getattr(client, request.pop("action"))(**request)}
+            response = {"result": getattr(client, request.pop("action"))(**request)}
         except Missing as missing:
-            answer = {"missing": str(missing)}
-        except Exception as error:  # whatever a client throws is an answer
-            answer = {"error": f"{type(error).__name__}: {error}"}
-        print(json.dumps(answer), flush=True)
+            response = {"missing": str(missing)}
+        except Exception as error:  # any exception of the client is a response
+            response = {"error": f"{type(error).__name__}: {error}"}
+        print(json.dumps(response), flush=True)

@@ -24,8 +24,8 @@ import org.apache.flink.core.execution.CheckpointingMode;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /**
- * A Flink job with a cluster of its own, until it is killed: {@code CopyWithFlink BOOTSTRAP INPUT OUTPUT FOLDER STRATEGY}. It copies a topic
- * into another in transactions, one a checkpoint. Checkpoints are in the folder; the newest whole one is where it goes on.
+ * A Flink job with a cluster of its own, until it is killed: {@code CopyWithFlink BOOTSTRAP INPUT OUTPUT DIRECTORY STRATEGY}. It copies a topic
+ * into another in transactions, one a checkpoint. Checkpoints are in the directory; the newest whole one is where it goes on.
  */
 public class CopyWithFlink {
     public static void main(String[] args) throws Exception {
@@ -60,21 +60,21 @@ public class CopyWithFlink {
         flink.execute("copy");
     }
 
-    private static Configuration settings(Path folder) throws IOException {
+    private static Configuration settings(Path directory) throws IOException {
         Configuration settings = new Configuration();
-        settings.set(CheckpointingOptions.CHECKPOINTS_DIRECTORY, folder.toUri().toString());
+        settings.set(CheckpointingOptions.CHECKPOINTS_DIRECTORY, directory.toUri().toString());
         settings.set(CheckpointingOptions.EXTERNALIZED_CHECKPOINT_RETENTION, ExternalizedCheckpointRetention.RETAIN_ON_CANCELLATION);
         settings.set(RestartStrategyOptions.RESTART_STRATEGY, "fixed-delay");
         settings.set(RestartStrategyOptions.RESTART_STRATEGY_FIXED_DELAY_ATTEMPTS, Integer.MAX_VALUE);
         settings.set(RestartStrategyOptions.RESTART_STRATEGY_FIXED_DELAY_DELAY, Duration.ofMillis(500));
-        newestCheckpoint(folder).ifPresent(path -> settings.set(StateRecoveryOptions.SAVEPOINT_PATH, path.toUri().toString()));
+        newestCheckpoint(directory).ifPresent(path -> settings.set(StateRecoveryOptions.SAVEPOINT_PATH, path.toUri().toString()));
         return settings;
     }
 
     /** Its metadata are written last. */
-    private static Optional<Path> newestCheckpoint(Path folder) throws IOException {
-        Files.createDirectories(folder);
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static Optional<Path> newestCheckpoint(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(path -> path.endsWith("_metadata"))
                 .max(Comparator.comparingLong(path -> path.toFile().lastModified()))
                 .map(Path::getParent);

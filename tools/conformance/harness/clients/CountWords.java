@@ -17,7 +17,7 @@ import org.apache.kafka.streams.kstream.Repartitioned;
 import org.apache.kafka.streams.kstream.TimeWindows;
 
 /**
- * A Kafka Streams application, until stdin ends: {@code CountWords BOOTSTRAP PROTOCOL APPLICATION FOLDER}. Its topics
+ * A Kafka Streams application, until stdin ends: {@code CountWords BOOTSTRAP PROTOCOL APPLICATION DIRECTORY}. Its topics
  * begin with its name. It counts the words of {@code lines} in one store over all time and in another one by century, and looks each of
  * them up in a table and a global table. Every count is written, none is held back in a cache: so exactly-once means that each number
  * stands once. What it prints are its states.

@@ -20,7 +20,7 @@ import org.apache.zookeeper.CreateMode;
 
 /**
  * Curator's recipes, each used by several sessions at once, until stdin ends: {@code CuratorRecipes HOSTS}. What it prints and how
- * it judges is the same as in kazoo_recipes.py.
+ * it checks is the same as in kazoo_recipes.py.
  */
 public class CuratorRecipes {
     private static final int SESSION_TIMEOUT_MS = 10_000;
@@ -42,7 +42,7 @@ public class CuratorRecipes {
     public static void main(String[] args) throws Exception {
         CuratorFramework first = connect(args[0]);
         for (String path : List.of("locked", "elected", "cached")) {
-            // Made already where an answer was lost and Curator asked again.
+            // It already exists if a response was lost and Curator retried.
             first.create().orSetData().creatingParentsIfNeeded().forPath("/curator/" + path, bytes(0));
         }
         List<Thread> workers = new ArrayList<>();

@@ -19,8 +19,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
  * A member of a share group until it is told to end. Prints a line for every record it is given, and one when its acknowledgement
- * was answered: what happened, when, how often the record was given to somebody, and the value. Every eleventh record it
- * releases the first time; for every thirteenth it asks for more time, and has it back with its next records.
+ * completed: what happened, when, the delivery count of the record, and the value. Every eleventh record it
+ * releases the first time; for every thirteenth it renews the lock, and gets the record back with its next records.
  */
 public class ShareMember {
     public static void main(String[] args) throws IOException {
@@ -55,7 +55,7 @@ public class ShareMember {
     private static void work(KafkaShareConsumer<String, String> consumer) {
         List<ConsumerRecord<String, String>> accepted = new ArrayList<>();
         ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(500));
-        // Where one commit goes to two brokers, the client of 4.4.0 looks for renewals only if the request that is answered last
+        // Where one commit goes to two brokers, the client of 4.4.0 looks for renewals only if the request that completes last
         // had one. Otherwise it waits for them for ever.
         boolean mayRenew = records.partitions().size() == 1;
         for (ConsumerRecord<String, String> record : records) {

@@ -82,9 +82,9 @@ function viaHttp({ http }) {
       body: JSON.stringify(request),
       signal: AbortSignal.timeout(20_000),
     });
-    const answer = JSON.parse(await response.text());
-    if (response.ok) return answer;
-    throw new AdminError(method, codeName(answer.code ?? `${response.status}`), said(answer));
+    const body = JSON.parse(await response.text());
+    if (response.ok) return body;
+    throw new AdminError(method, codeName(body.code ?? `${response.status}`), said(body));
   };
 }
 

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { expect } from '../process.mjs';
 import { dumpLog } from './kafka-tools.mjs';
 
-/** Dumps every segment and index of a partition folder, with the tool's own sanity checks. */
-export async function checkPartitionDirectory(folder) {
-  const names = readdirSync(folder);
-  const pick = (ending) => names.filter((name) => name.endsWith(ending)).map((name) => join(folder, name));
+/** Dumps every segment and index of a partition directory, with the tool's own sanity checks. */
+export async function checkPartitionDirectory(directory) {
+  const names = readdirSync(directory);
+  const pick = (ending) => names.filter((name) => name.endsWith(ending)).map((name) => join(directory, name));
   const logs = await dumpLog(pick('.log'), '--deep-iteration');
   expect(
     !/invalid|error|exception|mismatch/i.test(logs.replaceAll('isvalid: true', '')),

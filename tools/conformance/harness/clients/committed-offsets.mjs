@@ -19,7 +19,7 @@ export function watchCommitted({ bootstrap, topic, group }) {
   });
   const latest = new Map();
   const backwards = [];
-  let answers = 0;
+  let responses = 0;
   let isStopped = false;
   let problem;
 
@@ -29,7 +29,7 @@ export function watchCommitted({ bootstrap, topic, group }) {
       await admin.connect();
       while (!isStopped) {
         const [{ partitions }] = await admin.fetchOffsets({ groupId: group, topics: [topic] });
-        answers += 1;
+        responses += 1;
         for (const { partition, offset } of partitions) remember(partition, Number(offset));
         await delay(pollMs);
       }
@@ -55,15 +55,15 @@ export function watchCommitted({ bootstrap, topic, group }) {
     now: () => new Map([...latest].filter(([, offset]) => offset >= 0)),
     /** Waits for a response to a request that was sent after this call. */
     async fresh() {
-      const asked = answers + 2;
-      await until(`committed offsets of ${group}`, 30_000, () => answers >= asked).catch((error) => {
+      const awaited = responses + 2;
+      await until(`committed offsets of ${group}`, 30_000, () => responses >= awaited).catch((error) => {
         error.message += `\nlatest problem: ${problem?.message}`;
         throw error;
       });
       return this.now();
     },
     /** The current state, for failure messages. */
-    describe: () => `${answers} answers; latest problem: ${problem?.message}`,
+    describe: () => `${responses} responses; latest problem: ${problem?.message}`,
     async stop() {
       isStopped = true;
       await watching;

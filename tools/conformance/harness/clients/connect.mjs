@@ -12,8 +12,8 @@ const readyWithinMs = 90_000;
 const topics = ['config', 'offset', 'status'];
 
 /** Starts one worker of the group `connect`; every source task writes its records and their offsets in one transaction. */
-export async function startWorker({ bootstrap, folder, name }) {
-  const config = join(folder, `${name}.properties`);
+export async function startWorker({ bootstrap, directory, name }) {
+  const config = join(directory, `${name}.properties`);
   const address = `http://${host}:${await reservePort()}`;
   const storage = topics.flatMap((topic) => [
     [`${topic}.storage.topic`, `connect-${topic}`],
@@ -61,7 +61,7 @@ export async function startWorker({ bootstrap, folder, name }) {
     request,
     said: () => said,
     isReady: () =>
-      until(`worker ${name} to answer`, readyWithinMs, () => {
+      until(`worker ${name} to respond`, readyWithinMs, () => {
         expect(child.exitCode === null, `worker ${name} has ended: ${said}`);
         return request('/connectors').then(
           () => true,

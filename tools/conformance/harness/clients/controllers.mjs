@@ -54,18 +54,18 @@ export function untilQuorum(what, cluster, ids, accepts, timeoutMs = 60_000) {
  * Configures, formats and starts a new controller modelled on controller `model`. It is an observer until it is added.
  */
 export async function startJoiner(cluster, { id, model, bootstrap, set = {} }) {
-  const folder = join(cluster.data, `controller-${id}`);
-  const config = join(folder, 'server.properties');
+  const directory = join(cluster.data, `controller-${id}`);
+  const config = join(directory, 'server.properties');
   const address = `${host}:${await reservePort()}`;
   const monitor = `${host}:${await reservePort()}`;
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(directory, { recursive: true });
   writeProperties(config, {
     ...propertiesModelledOn(configOf(cluster, model), id),
     'node.id': `${id}`,
     listeners: `CONTROLLER://${address}`,
     'advertised.listeners': `CONTROLLER://${address}`,
     'monitor.listeners': `HTTP://${monitor}`,
-    'log.dirs': join(folder, 'data'),
+    'log.dirs': join(directory, 'data'),
     'controller.quorum.bootstrap.servers': [...bootstrap, address].join(),
     ...set,
   });

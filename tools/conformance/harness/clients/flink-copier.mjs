@@ -8,10 +8,10 @@ const shownChars = 6_000;
 /** Flink looks into classes of the runtime that modules hide. */
 const opened = ['lang', 'util', 'net'].flatMap((name) => ['--add-opens', `java.base/java.${name}=ALL-UNNAMED`]);
 
-/** Copies `input` to `output` until killed. A job started with the same `folder` resumes where this one stopped. */
-export function startFlinkCopier({ bootstrap, input, output, folder, strategy }) {
+/** Copies `input` to `output` until killed. A job started with the same `directory` resumes where this one stopped. */
+export function startFlinkCopier({ bootstrap, input, output, directory, strategy }) {
   const java = ['-Xmx512m', '-XX:TieredStopAtLevel=1', ...opened, '-cp', flinkClassPath(), program];
-  const child = spawn('java', [...java, bootstrap, input, output, folder, strategy], {
+  const child = spawn('java', [...java, bootstrap, input, output, directory, strategy], {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   let said = '';

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 const grpc = createRequire(import.meta.url)('@grpc/grpc-js');
 const statuses = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN'];
 
-/** Status text of the whole server at `host:port`; rejects when nothing answers within two seconds. */
+/** Status text of the whole server at `host:port`; rejects without a response within two seconds. */
 export function health(address) {
   const client = new grpc.Client(address, grpc.credentials.createInsecure());
   return new Promise((resolve, reject) => {

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { python } from '../prerequisites.mjs';
 import { until } from '../process.mjs';
 
-const answerWithinMs = 20_000;
+const responseTimeoutMs = 20_000;
 
 /** Connects to `hosts` (tried in order) with a session timeout; resolves when connected. */
 export async function startKazoo(hosts, { timeoutMs = 6_000 } = {}) {
@@ -15,7 +15,7 @@ export async function startKazoo(hosts, { timeoutMs = 6_000 } = {}) {
     events: /** @type {{ event: string, path: string, at: number }[]} */ ([]),
     connections: /** @type {string[]} */ ([]),
     followed: /** @type {{ followed: unknown, at: number }[]} */ ([]),
-    ask,
+    request,
     result,
     kill: () => child.kill('SIGKILL'),
   };
@@ -34,21 +34,22 @@ export async function startKazoo(hosts, { timeoutMs = 6_000 } = {}) {
   });
 
   /** Sends a request and returns the response: `{result, stat}` or `{error, message}`. */
-  function ask(op, path, { watch = false } = {}) {
+  function request(op, path, { watch = false } = {}) {
     const id = (next += 1);
     child.stdin.write(`${JSON.stringify({ id, op, path, watch })}\n`);
     return new Promise((resolve, reject) => {
-      const late = () => reject(new Error(`kazoo did not answer ${op} ${path ?? ''} in ${answerWithinMs} ms\n${said}`));
-      const timer = setTimeout(late, answerWithinMs);
+      const late = () =>
+        reject(new Error(`kazoo did not respond to ${op} ${path ?? ''} in ${responseTimeoutMs} ms\n${said}`));
+      const timer = setTimeout(late, responseTimeoutMs);
       waiting.set(id, (line) => (clearTimeout(timer), waiting.delete(id), resolve(line)));
     });
   }
 
   /** Sends a request and returns its result, or throws its error. */
   async function result(op, path, options) {
-    const answer = await ask(op, path, options);
-    if (answer.error !== undefined) throw new Error(`kazoo ${op} ${path}: ${answer.error} ${answer.message}`);
-    return answer.result;
+    const response = await request(op, path, options);
+    if (response.error !== undefined) throw new Error(`kazoo ${op} ${path}: ${response.error} ${response.message}`);
+    return response.result;
   }
 
   await until('kazoo to connect', 20_000, () => {

@@ -1,7 +1,7 @@
 """kazoo's recipes, each used by several sessions at once, until stdin ends: `kazoo_recipes.py HOSTS`.
 
 Prints one line of JSON: how often each was done, what was wrong, and how long the slowest step took. Whoever holds a lock or
-leads adds one to a znode without asking for its version: when two do at a time, or a write comes late, the sum is too small.
+leads adds one to a znode without checking its version: when two do at a time, or a write comes late, the sum is too small.
 """
 import json
 import sys
@@ -145,15 +145,15 @@ def take(client, queue):
     if entry is None:
         return False
     name, _ = queue.processing_element
-    answer_lost = False
+    response_lost = False
     while True:
         try:
-            if not queue.consume() and not (answer_lost and is_consumed(client, name)):
+            if not queue.consume() and not (response_lost and is_consumed(client, name)):
                 complaints.append("an entry was taken away from who had locked it")
             break
         except ConnectionLoss:
-            answer_lost = True
-        except NoNodeError:  # the answer to the deletion was lost, not the deletion
+            response_lost = True
+        except NoNodeError:  # the response to the deletion was lost, not the deletion
             break
     queue.processing_element = None
     consumed.append(int(entry))

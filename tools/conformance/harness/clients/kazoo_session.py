@@ -1,7 +1,7 @@
 """A kazoo session driven line by line: JSON commands on stdin, JSON lines on stdout.
 
     {"id": 1, "op": "children", "path": "/brokers/ids", "watch": true}
-    {"id": 1, "result": ["1", "2"], "stat": {...}}        the answer, or {"id": 1, "error": "NoNodeError"}
+    {"id": 1, "result": ["1", "2"], "stat": {...}}        the response, or {"id": 1, "error": "NoNodeError"}
     {"event": "CHILD", "state": "CONNECTED", "path": "/brokers/ids"}
     {"connection": "SUSPENDED"}
 """
@@ -73,5 +73,5 @@ for line in sys.stdin:
     try:
         result, stat = perform(request)
         say(id=request["id"], result=result, stat=stat_of(stat))
-    except Exception as error:  # the caller judges by the name
+    except Exception as error:  # the caller checks the name
         say(id=request["id"], error=type(error).__name__, message=str(error))

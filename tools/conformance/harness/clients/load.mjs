@@ -16,10 +16,10 @@ export async function startLoad({
   keyBytes = 0,
   seconds = 3600,
   set = {},
-  folder,
+  directory,
   launcher = /** @type {string[]} */ ([]),
 }) {
-  const acks = join(folder, `acks-${producer}.jsonl`);
+  const acks = join(directory, `acks-${producer}.jsonl`);
   const script = join(import.meta.dirname, 'load.py');
   const args = [
     script,
@@ -73,7 +73,7 @@ export async function startLoad({
 }
 
 /** No acknowledged record lost, none twice, each producer's records of a partition in the order sent. Returns a summary. */
-export function judge(rows, log) {
+export function verifyLoad(rows, log) {
   const acknowledged = rows.filter((row) => row.error === undefined);
   const seen = new Map();
   const last = new Map();

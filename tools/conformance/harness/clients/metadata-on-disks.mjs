@@ -8,19 +8,19 @@ import { describeQuorum } from './controllers.mjs';
 import { brokenPromises } from './metadata-writers.mjs';
 
 /** The directory of a node's metadata log. */
-function logFolder(cluster, role, id) {
+function logDirectory(cluster, role, id) {
   const { argv } = cluster.process(role, id);
   const settings = readProperties(argv[argv.indexOf('--config') + 1]);
-  const folders = (settings['metadata.log.dir'] ?? settings['log.dirs']).split(',');
-  return folders.find((folder) => existsSync(join(folder, '__cluster_metadata-0')));
+  const directories = (settings['metadata.log.dir'] ?? settings['log.dirs']).split(',');
+  return directories.find((directory) => existsSync(join(directory, '__cluster_metadata-0')));
 }
 
 /** All metadata on a node's own disk as of `offset`, as records. */
 function imageOf(cluster, { role, id, offset }) {
   return until(`${role} ${id} to have offset ${offset}`, 30_000, async () => {
-    const folder = logFolder(cluster, role, id);
-    if (folder === undefined) return undefined;
-    const args = [milena, 'metadata', 'at', `${offset}`, folder, '-o', 'ndjson'];
+    const directory = logDirectory(cluster, role, id);
+    if (directory === undefined) return undefined;
+    const args = [milena, 'metadata', 'at', `${offset}`, directory, '-o', 'ndjson'];
     const { code, stdout } = await run(process.execPath, args, { anyExit: true });
     return code === 0 ? stdout.trim().split('\n').sort() : undefined;
   });

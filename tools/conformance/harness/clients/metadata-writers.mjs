@@ -137,9 +137,9 @@ class Writer {
    */
   async #insist(topic, done, operation) {
     for (let tries = 0; tries < triesMax; tries += 1) {
-      const asked = performance.now();
+      const startedMs = performance.now();
       try {
-        await operation().finally(() => (this.slowestMs = Math.max(this.slowestMs, performance.now() - asked)));
+        await operation().finally(() => (this.slowestMs = Math.max(this.slowestMs, performance.now() - startedMs)));
         this.acknowledged += 1;
         return true;
       } catch (error) {

@@ -60,7 +60,7 @@ export async function loadMilenaClient() {
       onEnded: (why) => told.push(why),
       ...options,
     });
-    return { session, told, ask: (call) => session.request(call) };
+    return { session, told, request: (call) => session.request(call) };
   }
   return { callTo, CREATOR_ACL, pipelineCalls, open };
 }

@@ -92,12 +92,12 @@ export async function produceMutated({ bootstrap, topic, batches, seed }) {
   const below = seeded(seed);
   const accepted = { batches: 0, records: 0 };
   let received = Buffer.alloc(0);
-  const answers = socket[Symbol.asyncIterator]();
+  const responses = socket[Symbol.asyncIterator]();
   for (let sent = 0; sent < batches; sent += 1) {
     const batch = mutatedBatch(below);
     socket.write(produceFrame(topic, batch));
     while (received.length < 4 || received.length < 4 + received.readInt32BE(0)) {
-      const { value, done } = await answers.next();
+      const { value, done } = await responses.next();
       if (done) throw new Error(`the connection was closed after batch ${batch.toString('hex')}`);
       received = Buffer.concat([received, value]);
     }

@@ -23,9 +23,9 @@ export async function coordinatorOf(cluster, group) {
 /** Every offset a group ever committed for a topic, as `{ partition, offset }`, in the order of its coordinator's log. */
 export async function commitsInLog(cluster, { group, topic }) {
   const { partition, leader } = await partitionOf(cluster, group);
-  const folder = join(cluster.data, `broker-${leader}`, `${name}-${partition}`);
-  const segments = readdirSync(folder).filter((each) => each.endsWith('.log'));
-  const files = segments.sort().map((each) => join(folder, each));
+  const directory = join(cluster.data, `broker-${leader}`, `${name}-${partition}`);
+  const segments = readdirSync(directory).filter((each) => each.endsWith('.log'));
+  const files = segments.sort().map((each) => join(directory, each));
   const rows = (await dumpLog(files, '--offsets-decoder')).matchAll(/ key: (\{.*\}) payload: (\{.*\})$/gm);
   return [...rows]
     .map(([, key, payload]) => [JSON.parse(key).data, JSON.parse(payload).data])

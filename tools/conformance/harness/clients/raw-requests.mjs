@@ -38,7 +38,7 @@ export const saslAuthenticateRequest = (message) =>
   framed(Buffer.concat([header(36, 0, 0), framed(Buffer.from(message))]));
 
 /** Correlation IDs of the complete responses in `bytes`. */
-export function answeredIds(bytes) {
+export function responseIds(bytes) {
   const ids = [];
   for (let at = 0; at + 8 <= bytes.length && at + 4 + bytes.readInt32BE(at) <= bytes.length;) {
     ids.push(bytes.readInt32BE(at + 4));

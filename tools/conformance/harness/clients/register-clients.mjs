@@ -27,11 +27,11 @@ async function call(gateway, method, request) {
       body: JSON.stringify(request),
       signal: AbortSignal.timeout(callTimeoutMs),
     });
-    const answer = JSON.parse(await response.text());
-    if (response.ok) return { answer };
-    const details = (answer.details ?? []).map(({ value }) => Buffer.from(value, 'base64').toString('latin1'));
+    const body = JSON.parse(await response.text());
+    if (response.ok) return { body };
+    const details = (body.details ?? []).map(({ value }) => Buffer.from(value, 'base64').toString('latin1'));
     return {
-      reason: details.map((text) => /[A-Z]+(?:_[A-Z]+)+/.exec(text)?.[0]).find((found) => found) ?? answer.code,
+      reason: details.map((text) => /[A-Z]+(?:_[A-Z]+)+/.exec(text)?.[0]).find((found) => found) ?? body.code,
     };
   } catch (error) {
     return { didNothing: error.cause?.code === 'ECONNREFUSED' };
@@ -40,10 +40,10 @@ async function call(gateway, method, request) {
 
 /**
  * The outcome of a call: an output, or else whether the call certainly had no effect.
- * @param {{ answer?: unknown, reason?: string, didNothing?: boolean }} response
+ * @param {{ response?: unknown, reason?: string, didNothing?: boolean }} response
  */
-function outcomeOf({ answer, reason, didNothing }, outputs) {
-  if (answer !== undefined) return { output: outputs.done(answer) };
+function outcomeOf({ body, reason, didNothing }, outputs) {
+  if (body !== undefined) return { output: outputs.done(body) };
   const output = outputs.refused?.[reason ?? ''];
   if (output !== undefined) return { output };
   return { output: undefined, didNothing: didNothing === true || refusals.has(reason ?? ''), reason };
@@ -57,7 +57,7 @@ export function topicKey(name, { readConsistency }) {
     async create(gateway) {
       const topic = { name: resource, partitionCount: 1, replicationFactor: 1 };
       return outcomeOf(await call(gateway, 'TopicService/CreateTopic', { topic }), {
-        done: (answer) => ({ type: 'created', topicId: answer.topic.uid }),
+        done: (body) => ({ type: 'created', topicId: body.topic.uid }),
         refused: { TOPIC_ALREADY_EXISTS: { type: 'exists' } },
       });
     },
@@ -69,7 +69,7 @@ export function topicKey(name, { readConsistency }) {
     },
     async describe(gateway) {
       return outcomeOf(await call(gateway, 'TopicService/GetTopic', { name: resource, readConsistency }), {
-        done: (answer) => ({ type: 'described', topicId: answer.topic.uid }),
+        done: (body) => ({ type: 'described', topicId: body.topic.uid }),
         refused: missing,
       });
     },
@@ -91,11 +91,11 @@ export function configKey(topic, key, { initial, readConsistency, read }) {
   const reads = {
     async topic(gateway) {
       const told = await call(gateway, 'TopicService/GetTopic', { name: `topics/${topic}`, readConsistency });
-      return outcomeOf(told, { done: (answer) => ({ type: 'read', value: answer.topic.configs[key] }) });
+      return outcomeOf(told, { done: (body) => ({ type: 'read', value: body.topic.configs[key] }) });
     },
     async config(gateway) {
       const told = await call(gateway, 'TopicService/GetTopicConfig', { name, readConsistency });
-      return outcomeOf(told, { done: (answer) => ({ type: 'read', value: answer.config.value }) });
+      return outcomeOf(told, { done: (body) => ({ type: 'read', value: body.config.value }) });
     },
   };
   return {
@@ -129,7 +129,7 @@ export function startRegisterClients({ gateways, keys, clientsPerKey }) {
       const { output, didNothing, reason } = await key.perform(input, gateway);
       const returnedAt = performance.now();
       if (output === undefined) {
-        failures.set(reason ?? 'no answer', (failures.get(reason ?? 'no answer') ?? 0) + 1);
+        failures.set(reason ?? 'no response', (failures.get(reason ?? 'no response') ?? 0) + 1);
         if (didNothing || key.isRead(input)) continue;
       }
       history.push({ input, output, invokedAt, returnedAt });

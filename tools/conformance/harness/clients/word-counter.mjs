@@ -8,10 +8,10 @@ import { expect, until } from '../process.mjs';
 const program = join(import.meta.dirname, 'CountWords.java');
 const shownChars = 6_000;
 
-/** Starts an instance that keeps its stores in `folder`; `protocol` is `classic` or `streams`. */
-export function startWordCounter({ bootstrap, protocol, application, folder }) {
+/** Starts an instance that keeps its stores in `directory`; `protocol` is `classic` or `streams`. */
+export function startWordCounter({ bootstrap, protocol, application, directory }) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', streamsClassPath(), program];
-  const child = spawn('java', [...java, bootstrap, protocol, application, folder], { stdio: 'pipe' });
+  const child = spawn('java', [...java, bootstrap, protocol, application, directory], { stdio: 'pipe' });
   const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
   let state = '';
   let said = '';

@@ -40,7 +40,7 @@ export async function startZkCli(servers, { timeoutMs = 6_000 } = {}) {
     async command(line, pattern) {
       const from = text.length;
       child.stdin.write(`${line}\n`);
-      return until(`zkCli to answer ${line}`, 20_000, () => pattern.exec(text.slice(from)) ?? undefined).catch(
+      return until(`zkCli to respond to ${line}`, 20_000, () => pattern.exec(text.slice(from)) ?? undefined).catch(
         (error) => {
           error.message += `\n${text.slice(-2_000)}`;
           throw error;
@@ -62,10 +62,10 @@ export function fourLetters(address, word) {
   const split = address.lastIndexOf(':');
   return new Promise((resolve, reject) => {
     const socket = connect(Number(address.slice(split + 1)), address.slice(0, split), () => socket.write(word));
-    let answer = '';
-    socket.setTimeout(5_000, () => socket.destroy(new Error(`${word} was not answered`)));
-    socket.on('data', (chunk) => (answer += chunk));
-    socket.on('end', () => resolve(answer));
+    let response = '';
+    socket.setTimeout(5_000, () => socket.destroy(new Error(`${word} got no response`)));
+    socket.on('data', (chunk) => (response += chunk));
+    socket.on('end', () => resolve(response));
     socket.on('error', reject);
   });
 }

@@ -16,7 +16,7 @@ function patterns(file) {
  * Compares the differences found in `areas` with the list in `file`. Returns one line for each unlisted difference and
  * for each listed one that no longer occurs.
  */
-export function judge(found, { areas, file, reference }) {
+export function checkAgainstKnown(found, { areas, file, reference }) {
   const known = patterns(file);
   const unlisted = found.filter(({ name }) => !known.some(({ matches }) => matches.test(name)));
   const gone = known
@@ -24,6 +24,6 @@ export function judge(found, { areas, file, reference }) {
     .filter(({ matches }) => !found.some(({ name }) => matches.test(name)));
   return [
     ...unlisted.map((each) => `${each.name}\n    ${reference} ${each.reference}, Milena ${each.milena}`),
-    ...gone.map(({ text }) => `${text}\n    listed in known-differences.txt, but the answers are the same`),
+    ...gone.map(({ text }) => `${text}\n    listed in known-differences.txt, but the responses are the same`),
   ];
 }

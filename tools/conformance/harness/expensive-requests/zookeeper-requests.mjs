@@ -103,13 +103,13 @@ export async function zookeeperRequests(address) {
   });
   const createAll = () => multi(18_000, (index) => ['create', { path: `/m/${name(index)}`, data: null }]);
   const [host, port] = address.split(':');
-  const ask = (command) => text(connect({ host, port: Number(port) }).end(command));
-  const watchCount = async () => Number(capture(/^zk_watch_count\t(\d+)$/m, await ask('mntr')));
+  const fourLetterWord = (command) => text(connect({ host, port: Number(port) }).end(command));
+  const watchCount = async () => Number(capture(/^zk_watch_count\t(\d+)$/m, await fourLetterWord('mntr')));
   const word = (api) => ({
     api,
     request: '300,000 watches, 50,000 ephemeral znodes',
     async send() {
-      const response = await ask(api);
+      const response = await fourLetterWord(api);
       expect(response !== '' && !response.includes('whitelist.\n'), `the word was not executed: ${response}`);
     },
     ...(['dump', 'wchp', 'wchs'].includes(api) && { allowedMs: 250 }),

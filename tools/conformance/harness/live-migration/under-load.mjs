@@ -33,7 +33,7 @@ const BROKER_KEYS = {
  * Runs `scenario` while the clients run, and then checks every record. The scenario gets the operator, and
  * `expectService(step)`, which changes metadata and waits until new records have passed through all clients.
  * @param {(text: string) => void} note
- * @param {(scene: { operator: Operator, expectService: (step: string) => Promise<void> }) => Promise<void>} scenario
+ * @param {(fixture: { operator: Operator, expectService: (step: string) => Promise<void> }) => Promise<void>} scenario
  * @param {object} [options]
  * @param {() => Promise<{ address: string, stop(): unknown }>} [options.startZookeeper]
  * @param {Record<string, string>} [options.brokerKeys]

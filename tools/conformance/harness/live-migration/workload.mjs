@@ -1,7 +1,7 @@
 // The clients that run throughout a migration: producer -> `input` -> transactional pipeline -> `output` -> group.
 import { shared, startMember } from '../clients/group-member.mjs';
 import { readAll } from '../clients/kcat.mjs';
-import { judge, startLoad } from '../clients/load.mjs';
+import { verifyLoad, startLoad } from '../clients/load.mjs';
 import { startPipeline } from '../clients/pipeline.mjs';
 import { milena } from '../cluster.mjs';
 import { expect, run, until } from '../process.mjs';
@@ -76,7 +76,7 @@ export async function startWorkload(cluster) {
   const pipeline = await startPipeline({ bootstrap, ...copying, group: 'pipeline', id: 'pipeline', set: CONSUMER });
   await shared(members, PARTITIONS, 90_000);
   const shape = { topic: 'input', partitions: PARTITIONS, rate: RECORDS_PER_SECOND };
-  const load = await startLoad({ bootstrap, ...shape, set: CLIENT, folder: cluster.data });
+  const load = await startLoad({ bootstrap, ...shape, set: CLIENT, directory: cluster.data });
   const received = () => members.flatMap(({ records }) => records.map(({ value }) => value));
   const describe = () =>
     [
@@ -101,7 +101,7 @@ export async function startWorkload(cluster) {
     const rows = await load.stop();
     const failed = rows.filter(({ error }) => error !== undefined);
     expect(failed.length === 0, `${failed.length} records failed, first: ${JSON.stringify(failed[0])}`);
-    judge(rows, await readAll(cluster.bootstrap, 'input'));
+    verifyLoad(rows, await readAll(cluster.bootstrap, 'input'));
     await expectProgress(0);
     const { committed, restarts } = await pipeline.stop();
     const output = (await readAll(cluster.bootstrap, 'output')).map(([, , value]) => value);

@@ -21,7 +21,7 @@ const named = {
 };
 
 /** The fixture of a behaviour. */
-export function sceneOf(kafka, client, topic) {
+export function fixtureOf(kafka, client, topic) {
   const call = (action, options) =>
     client.call(action, {
       ...Object.fromEntries((named[action] ?? ['topic']).map((name) => [name, topic])),
@@ -91,8 +91,8 @@ export const behaviours = {
         faults.error('Produce', 'NOT_LEADER_OR_FOLLOWER', { topic, times: 1 }),
       'replicas are missing': ({ faults, topic }) =>
         faults.error('Produce', 'NOT_ENOUGH_REPLICAS', { topic, times: 2 }),
-      'the answer is late': ({ faults, topic }) => faults.delay('Produce', 300, { topic, times: 1 }),
-      'the answer is lost': ({ faults, topic }) => faults.dropResponse('Produce', { topic, times: 1 }),
+      'the response is late': ({ faults, topic }) => faults.delay('Produce', 300, { topic, times: 1 }),
+      'the response is lost': ({ faults, topic }) => faults.dropResponse('Produce', { topic, times: 1 }),
       'its connections were closed': ({ faults, topic }) => faults.closeConnections({ topic }),
       'the leader has moved': ({ faults, topic }) => faults.moveLeader(topic),
       'the leader is dead': async ({ faults, leader }) => faults.killBroker(await leader()),
@@ -161,7 +161,7 @@ export const behaviours = {
       await using _full = await the.faults.fillDisk();
       same(await the.asMember(), ['a']);
     },
-    'asks again when a fetch is refused': async (the) => {
+    'retries a rejected fetch': async (the) => {
       await the.seed(['a']);
       const fault = await the.faults.error('Fetch', 'NOT_LEADER_OR_FOLLOWER', { topic: the.topic, times: 1 });
       same(await the.asMember(() => fault.hit()), ['a']);
@@ -185,7 +185,7 @@ export const behaviours = {
       for (const value of 'abc') await the.transact([value], value !== 'b');
       await the.has(['a', 'c']);
     },
-    ...each({ 'skips what was aborted': true, 'sees it if it asks': false }, (committed) => async (the) => {
+    ...each({ 'skips what was aborted': true, 'sees it with read_uncommitted': false }, (committed) => async (the) => {
       await the.transact(['a'], false);
       await the.seed(['b']);
       await the.has(['b']);

@@ -13,21 +13,21 @@ export const npm = (cwd, ...args) => run('npm', [...args, '--prefix', cwd, ...fl
 
 /** Runs `use` with a project that has milena-kafka and kafkajs, and with npm's output from packing and installing. */
 export async function withPackage(use) {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-package-'));
+  const directory = mkdtempSync(join(tmpdir(), 'milena-package-'));
   try {
-    const made = join(folder, 'made');
-    const project = join(folder, 'project');
+    const made = join(directory, 'made');
+    const project = join(directory, 'project');
     await run(process.execPath, [join(root, 'tools', 'package', 'package.mjs'), made]);
-    const [{ filename, unpackedSize }] = JSON.parse((await npm(folder, 'pack', made, '--json')).stdout);
-    const tarball = join(folder, filename);
+    const [{ filename, unpackedSize }] = JSON.parse((await npm(directory, 'pack', made, '--json')).stdout);
+    const tarball = join(directory, filename);
     mkdirSync(project);
     const began = performance.now();
     const { added } = JSON.parse((await npm(project, 'install', tarball, '--json')).stdout);
     const installMs = performance.now() - began;
     cpSync(join(root, 'node_modules', 'kafkajs'), join(project, 'node_modules', 'kafkajs'), { recursive: true });
     cpSync(join(import.meta.dirname, 'project'), project, { recursive: true });
-    return await use({ folder, project, tarball, unpackedSize, added, installMs });
+    return await use({ directory, project, tarball, unpackedSize, added, installMs });
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

@@ -20,13 +20,13 @@ export async function startIssuer() {
     return issued.at(-1);
   }
 
-  async function answer({ url: path, headers }) {
+  async function respondTo({ url: path, headers }) {
     if (path === '/keys') return { keys: [{ ...(await exportJWK(pair.publicKey)), kid: pair.kid, alg }] };
     return { access_token: await token(atob(headers.authorization.split(' ')[1]).split(':')[0]) };
   }
 
   async function serve(request, response) {
-    response.setHeader('content-type', 'application/json').end(JSON.stringify(await answer(request)));
+    response.setHeader('content-type', 'application/json').end(JSON.stringify(await respondTo(request)));
   }
 
   const server = createServer((request, response) => void serve(request, response));

@@ -1,4 +1,4 @@
-// Authentication checks on the Kafka listeners. `scene` is the fixture of case `security/authentication`.
+// Authentication checks on the Kafka listeners. `fixture` belongs to case `security/authentication`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { loadSource } from '../../../generate/load-source.mjs';
@@ -11,14 +11,14 @@ const { kcat, kafkajs } = kafkaClients;
 const wrongPassword = /wrong user name or password/;
 
 /** The five ways in which user alice can authenticate. */
-export async function waysIn({ node, folder, issuer, password }) {
-  const common = { address: node.at.CLIENTS, topic: 'orders', ca: folder.file('ca.crt'), user: 'alice' };
+export async function waysIn({ node, directory, issuer, password }) {
+  const common = { address: node.at.CLIENTS, topic: 'orders', ca: directory.file('ca.crt'), user: 'alice' };
   const withPassword = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'].map((mechanism) => [
     mechanism,
     { ...common, mechanism, password },
   ]);
   return {
-    mTLS: { ...common, address: node.at.MTLS, pem: await folder.certificate('alice') },
+    mTLS: { ...common, address: node.at.MTLS, pem: await directory.certificate('alice') },
     ...Object.fromEntries(withPassword),
     OAUTHBEARER: {
       ...common,
@@ -35,17 +35,17 @@ export async function everyClient({ ways }) {
       await client(login).catch((error) => expect(false, `${name} with ${way}: ${error.message}`));
 }
 
-export async function wrongSecrets(scene) {
-  const { ways, issuer, canary } = scene;
+export async function wrongSecrets(fixture) {
+  const { ways, issuer, canary } = fixture;
   const listTopics = (login) => javaTool(login, 'kafka-topics', '--list');
   for (const client of Object.values({ ...kafkaClients, Java: listTopics }))
-    await expectRejection(scene, () => client({ ...ways['SCRAM-SHA-512'], password: canary() }), wrongPassword);
+    await expectRejection(fixture, () => client({ ...ways['SCRAM-SHA-512'], password: canary() }), wrongPassword);
   for (const login of [
     { ...ways.PLAIN, password: canary() },
     { ...ways.PLAIN, user: 'x' },
     { ...ways['SCRAM-SHA-256'], user: 'x' },
   ])
-    await expectRejection(scene, () => kafkajs(login), wrongPassword);
+    await expectRejection(fixture, () => kafkajs(login), wrongPassword);
   const [, claims] = ways.OAUTHBEARER.token.split('.');
   const tokens = [
     [await issuer.token('alice', { exp: 1 }), /the token has expired/],
@@ -55,35 +55,36 @@ export async function wrongSecrets(scene) {
     [(await issuer.token('mallory')).replace(/\..*\./, `.${claims}.`), /not valid.*signature/],
     [canary(), /not valid/],
   ];
-  for (const [token, told] of tokens) await expectRejection(scene, () => kafkajs({ ...ways.OAUTHBEARER, token }), told);
+  for (const [token, told] of tokens)
+    await expectRejection(fixture, () => kafkajs({ ...ways.OAUTHBEARER, token }), told);
   await issuer.rotate();
   await kafkajs({ ...ways.OAUTHBEARER, token: await issuer.token('alice') });
-  await expectRejection(scene, () => kafkajs(ways.OAUTHBEARER), /not valid.*key/);
+  await expectRejection(fixture, () => kafkajs(ways.OAUTHBEARER), /not valid.*key/);
 }
 
-export async function wrongCertificates(scene) {
-  const { ways, folder } = scene;
-  const [key, certificate] = ['ca.key', 'ca.crt'].map((name) => readFileSync(folder.file(name), 'utf8'));
-  const pem = folder.file('wrong.pem');
+export async function wrongCertificates(fixture) {
+  const { ways, directory } = fixture;
+  const [key, certificate] = ['ca.key', 'ca.crt'].map((name) => readFileSync(directory.file(name), 'utf8'));
+  const pem = directory.file('wrong.pem');
   const wrong = [
     [{ key, certificate }, -0.5, /CERT_HAS_EXPIRED/],
     [await createCertificateAuthority({ name: 'foreign', days: 1 }), 1, /not trusted/],
   ];
   for (const [authority, days, noted] of wrong) {
     writeFileSync(pem, Object.values(await issueCertificate(authority, { name: 'alice', days })).join(''));
-    await expectRejection(scene, () => kafkajs({ ...ways.mTLS, pem }), /connection/i, noted);
+    await expectRejection(fixture, () => kafkajs({ ...ways.mTLS, pem }), /connection/i, noted);
   }
-  await expectRejection(scene, () => kcat({ ...ways.mTLS, pem: undefined }), /certificate required/, /certificate/);
+  await expectRejection(fixture, () => kcat({ ...ways.mTLS, pem: undefined }), /certificate required/, /certificate/);
   const address = ways.PLAIN.address.replace('127.0.0.1', '127.1');
-  await expectRejection(scene, () => kcat({ ...ways.PLAIN, address }), /certificate verify failed/, /alert/);
+  await expectRejection(fixture, () => kcat({ ...ways.PLAIN, address }), /certificate verify failed/, /alert/);
 }
 
-export async function aclsByBothTools(scene) {
-  const { ways, node, folder } = scene;
-  const admin = { ...ways['SCRAM-SHA-512'], user: 'admin', password: folder.admin['sasl.password'] };
+export async function aclsByBothTools(fixture) {
+  const { ways, node, directory } = fixture;
+  const admin = { ...ways['SCRAM-SHA-512'], user: 'admin', password: directory.admin['sasl.password'] };
   const rule = '--deny-principal User:alice --operation Write --topic ord --resource-pattern-type prefixed';
   await javaTool(admin, 'kafka-acls', `--add ${rule}`);
-  await expectRejection(scene, () => kcat(ways.mTLS), /Topic authorization failed/, /"denied".*User:alice.*WRITE/);
+  await expectRejection(fixture, () => kcat(ways.mTLS), /Topic authorization failed/, /"denied".*User:alice.*WRITE/);
   const why = await node.admin('acl why alice WRITE topic orders');
   expect(why.includes('deny User:alice WRITE topic ord*'), why);
   await javaTool(admin, 'kafka-acls', `--remove --force ${rule}`);
@@ -91,8 +92,8 @@ export async function aclsByBothTools(scene) {
 }
 
 /** Checks revoked credentials. SCRAM-SHA-256 sessions expire after `loginMs` here. */
-export async function revoked(scene) {
-  const { ways, node, loginMs } = scene;
+export async function revoked(fixture) {
+  const { ways, node, loginMs } = fixture;
   const client = kafkajsClient(ways['SCRAM-SHA-256'], { reauthenticationThreshold: loginMs / 2 }).admin();
   try {
     await client.connect();
@@ -100,8 +101,8 @@ export async function revoked(scene) {
     await client.listTopics();
     await node.admin('user delete alice');
     await delay(loginMs);
-    await expectRejection(scene, () => client.listTopics(), wrongPassword);
-    await expectRejection(scene, () => kcat(ways.PLAIN), wrongPassword);
+    await expectRejection(fixture, () => client.listTopics(), wrongPassword);
+    await expectRejection(fixture, () => kcat(ways.PLAIN), wrongPassword);
   } finally {
     await client.disconnect();
   }

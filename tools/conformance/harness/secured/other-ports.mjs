@@ -1,4 +1,4 @@
-// Security checks on the gateway, inter-service and ZooKeeper ports. `scene` is the fixture of
+// Security checks on the gateway, inter-service and ZooKeeper ports. `fixture` belongs to
 // `security/authentication`.
 import { readFileSync } from 'node:fs';
 import { request } from 'node:https';
@@ -13,31 +13,31 @@ const showing = (pem) => ['-cert', pem, '-key', pem];
 const basic = (user, password) => ['-H', `authorization: Basic ${btoa(`${user}:${password}`)}`];
 
 const caller =
-  ({ folder, node }, listener) =>
+  ({ directory, node }, listener) =>
   async (as, method, body = {}) => {
-    const args = ['-cacert', folder.file('ca.crt'), ...as, '-d', JSON.stringify(body)];
+    const args = ['-cacert', directory.file('ca.crt'), ...as, '-d', JSON.stringify(body)];
     return JSON.parse((await run(grpcurl(), [...args, node.at[listener], `milena.${method}`])).stdout);
   };
 
 /** Sends an HTTPS request, a POST if there is a `body`, and returns the response body. */
 export function https(
-  { folder },
+  { directory },
   url,
   /** @type {import('node:https').RequestOptions & { body?: string }} */ { body, ...options } = {},
 ) {
   const posted = body && { method: 'POST', headers: { 'content-type': 'application/json' } };
   return new Promise((resolve, reject) =>
-    request(`https://${url}`, { ca: readFileSync(folder.file('ca.crt')), ...posted, ...options }, (answer) =>
-      resolve(text(answer)),
+    request(`https://${url}`, { ca: readFileSync(directory.file('ca.crt')), ...posted, ...options }, (incoming) =>
+      resolve(text(incoming)),
     )
       .on('error', reject)
       .end(body),
   );
 }
 
-export async function gateway(scene) {
-  const { ways, issuer, folder, node, password, canary } = scene;
-  const call = (as, method, body) => caller(scene, 'GRPC')(as, `admin.v1.${method}`, body);
+export async function gateway(fixture) {
+  const { ways, issuer, directory, node, password, canary } = fixture;
+  const call = (as, method, body) => caller(fixture, 'GRPC')(as, `admin.v1.${method}`, body);
   const alice = [
     showing(ways.mTLS.pem),
     ['-H', `authorization: Bearer ${await issuer.token('alice')}`],
@@ -48,23 +48,33 @@ export async function gateway(scene) {
     const { topics } = await call(as, 'TopicService/ListTopics');
     expect(topics.map(({ name }) => name).join() === 'topics/orders', `alice sees ${JSON.stringify(topics)}`);
     await expectRejection(
-      scene,
+      fixture,
       () => call(as, 'TopicService/DeleteTopic', hidden),
       /PermissionDenied/,
       /User:alice.*salaries/,
     );
   }
-  await expectRejection(scene, () => call([], 'TopicService/ListTopics'), /Unauthenticated/, /authentication required/);
   await expectRejection(
-    scene,
+    fixture,
+    () => call([], 'TopicService/ListTopics'),
+    /Unauthenticated/,
+    /authentication required/,
+  );
+  await expectRejection(
+    fixture,
     () => call(basic('alice', canary()), 'TopicService/ListTopics'),
     /wrong user name or password/,
   );
 
   const resource = { resourceType: 'TOPIC', resourceName: 'salaries', patternType: 'LITERAL' };
   const acl = { ...resource, principal: 'User:alice', host: '*', operation: 'DESCRIBE', permissionType: 'ALLOW' };
-  const admin = basic('admin', folder.admin['sasl.password']);
-  await expectRejection(scene, () => call(alice[0], 'AclService/CreateAcl', { acl }), /PermissionDenied/, /CreateAcl/);
+  const admin = basic('admin', directory.admin['sasl.password']);
+  await expectRejection(
+    fixture,
+    () => call(alice[0], 'AclService/CreateAcl', { acl }),
+    /PermissionDenied/,
+    /CreateAcl/,
+  );
   await call(admin, 'AclService/CreateAcl', { acl });
   expect(JSON.stringify(await call(admin, 'AclService/ListAcls')).includes('salaries'), 'the ACL is not listed');
   expect(
@@ -75,17 +85,17 @@ export async function gateway(scene) {
   await call(admin, 'GroupService/ListGroups');
 
   const pem = readFileSync(ways.mTLS.pem);
-  const list = (as) => https(scene, `${node.at.HTTP}/milena.admin.v1.TopicService/ListTopics`, { body: '{}', ...as });
+  const list = (as) => https(fixture, `${node.at.HTTP}/milena.admin.v1.TopicService/ListTopics`, { body: '{}', ...as });
   for (const as of [{ auth: `alice:${password}` }, { key: pem, cert: pem }])
     expect(JSON.parse(await list(as)).topics?.length === 1, 'alice does not see her topic alone by HTTP');
   expect((await list({})).includes('unauthenticated'), 'HTTP serves an unauthenticated client');
 }
 
-export async function betweenServices(scene) {
-  const { ways, folder, node } = scene;
-  const controller = caller(scene, 'CONTROLLER');
-  const broker = caller(scene, 'INTERNAL');
-  for (const pem of [ways.mTLS.pem, await folder.certificate('shim', '--role', 'zookeeper')]) {
+export async function betweenServices(fixture) {
+  const { ways, directory, node } = fixture;
+  const controller = caller(fixture, 'CONTROLLER');
+  const broker = caller(fixture, 'INTERNAL');
+  for (const pem of [ways.mTLS.pem, await directory.certificate('shim', '--role', 'zookeeper')]) {
     /** @type {[typeof controller, string][]} */
     const calls = [
       [controller, 'raft.v1.RaftService/Vote'],
@@ -94,16 +104,16 @@ export async function betweenServices(scene) {
     ];
     for (const [call, method] of calls)
       await expectRejection(
-        scene,
+        fixture,
         () => call(showing(pem), method),
         /PermissionDenied/,
         /the roles of its certificate/,
       );
   }
   const describe = ['quorum', 'describe', '--bootstrap-controller', node.at.CONTROLLER];
-  await milenaJson(...describe, '--command-config', folder.file('operator.properties'));
+  await milenaJson(...describe, '--command-config', directory.file('operator.properties'));
   await expectRejection(
-    scene,
+    fixture,
     () => run(grpcurl(), ['-plaintext', '-connect-timeout', '1', node.at.CONTROLLER, 'list']),
     /Failed/,
     /CONTROLLER/,
@@ -125,14 +135,14 @@ def show(path):
 show("/config")
 client.stop()`;
 
-export async function zookeeper({ ways, node, folder, canary, seen }) {
+export async function zookeeper({ ways, node, directory, canary, seen }) {
   const { ca, pem } = ways.mTLS;
   const digest = `alice:${canary()}`;
   seen.znodes = (await run(python(), ['-c', kazoo, node.at.ZOOKEEPER, ca, pem, digest])).stdout;
   const keys = {
     'client.secure': true,
     clientCnxnSocket: 'org.apache.zookeeper.ClientCnxnSocketNetty',
-    'ssl.keyStore.location': await folder.certificate('bob'),
+    'ssl.keyStore.location': await directory.certificate('bob'),
     'ssl.trustStore.location': ca,
     'ssl.trustStore.type': 'PEM',
   };

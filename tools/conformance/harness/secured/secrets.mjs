@@ -1,4 +1,4 @@
-// Plants secrets everywhere and searches for leaks afterwards. `scene` is the fixture of case
+// Plants secrets everywhere and searches for leaks afterwards. `fixture` belongs to case
 // `security/authentication`.
 import { createPrivateKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -8,17 +8,17 @@ import { javaTool } from './kafka-clients.mjs';
 import { https } from './other-ports.mjs';
 
 /** Server config with secrets: PKCS#12 stores for the MTLS listener, an inline encrypted key for HTTP, and users. */
-export async function secretKeys({ folder, canary }) {
+export async function secretKeys({ directory, canary }) {
   const own = canary();
   const trust = canary();
   const passphrase = canary();
-  const [pem, keystore, truststore] = ['node-1.pem', 'own.p12', 'trust.p12'].map(folder.file);
+  const [pem, keystore, truststore] = ['node-1.pem', 'own.p12', 'trust.p12'].map(directory.file);
   await run('openssl', ['pkcs12', '-export', '-in', pem, '-out', keystore, '-passout', `pass:${own}`]);
   await run('keytool', [
     '-importcert',
     '-noprompt',
     '-file',
-    folder.file('ca.crt'),
+    directory.file('ca.crt'),
     '-keystore',
     truststore,
     '-storepass',
@@ -50,8 +50,8 @@ export async function secretKeys({ folder, canary }) {
 }
 
 /** Sends secrets in requests. Whether accepted or rejected, they must never be echoed. */
-export async function secretsByRequests({ node, folder, ways, canary, seen }) {
-  const admin = { ...ways['SCRAM-SHA-512'], user: 'admin', password: folder.admin['sasl.password'] };
+export async function secretsByRequests({ node, directory, ways, canary, seen }) {
+  const admin = { ...ways['SCRAM-SHA-512'], user: 'admin', password: directory.admin['sasl.password'] };
   await javaTool(admin, 'kafka-configs', `--alter --user carol --add-config SCRAM-SHA-256=[password=${canary()}]`);
   for (const key of ['ssl.key.password', 'listener.name.clients.ssl.key.password', 'sasl.jaas.config', 'plugin.secret'])
     seen[key] = await node
@@ -60,25 +60,25 @@ export async function secretsByRequests({ node, folder, ways, canary, seen }) {
   seen.configuration = await javaTool(admin, 'kafka-configs', '--describe --broker 1 --all');
 }
 
-export async function nowhereTold(scene) {
-  const { node, folder, issuer, canary, canaries, seen, audit } = scene;
+export async function nowhereTold(fixture) {
+  const { node, directory, issuer, canary, canaries, seen, audit } = fixture;
   const command = async (...args) => (await run(process.execPath, [milena, ...args])).stdout;
-  for (const secret of [folder.admin['sasl.password'], ...issuer.issued.map((token) => token.slice(-40))])
+  for (const secret of [directory.admin['sasl.password'], ...issuer.issued.map((token) => token.slice(-40))])
     canary(secret);
   await until('traces of the gateway', 20_000, () => seen.traces.includes('CreateAcl'));
   const places = {
     ...seen,
     log: node.log,
     audit: audit(),
-    metrics: await https(scene, `${node.at.MONITOR}/metrics`),
-    dump: await command('metadata', 'dump', folder.file('data'), '-o', 'json'),
-    image: await command('metadata', 'at', new Date().toISOString(), folder.file('data'), '-o', 'json'),
+    metrics: await https(fixture, `${node.at.MONITOR}/metrics`),
+    dump: await command('metadata', 'dump', directory.file('data'), '-o', 'json'),
+    image: await command('metadata', 'at', new Date().toISOString(), directory.file('data'), '-o', 'json'),
   };
   for (const [place, text] of Object.entries(places))
     for (const secret of [...canaries, 'storedKey', 'stored_key']) {
       const at = text.indexOf(secret);
       expect(at < 0, `a secret is in ${place}: ${text.slice(Math.max(0, at - 200), at + 50)}`);
     }
-  await command('audit', 'verify', folder.file('node-1.audit'));
+  await command('audit', 'verify', directory.file('node-1.audit'));
   return `${canaries.length} secrets in none of ${Object.values(places).join('').length} characters`;
 }

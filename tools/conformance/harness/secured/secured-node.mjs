@@ -26,15 +26,15 @@ function configuration({ keys }, at) {
 /**
  * Starts the node. `at` has each listener's address and `log` the node's output; `admin` runs the CLI as administrator.
  */
-export async function startSecuredNode(folder, { set = {}, env = {} } = {}) {
+export async function startSecuredNode(directory, { set = {}, env = {} } = {}) {
   const at = {};
   for (const name of names) at[name] = `127.0.0.1:${await reservePort()}`;
-  const config = folder.file('server.properties');
-  const data = folder.file('data');
-  writeProperties(config, { ...configuration(folder, at), ...set });
+  const config = directory.file('server.properties');
+  const data = directory.file('data');
+  writeProperties(config, { ...configuration(directory, at), ...set });
   // Format again, because the initial voter now has a different port.
   rmSync(data, { recursive: true, force: true });
-  const first = `SCRAM-SHA-512=[name=admin,password=${folder.admin['sasl.password']}]`;
+  const first = `SCRAM-SHA-512=[name=admin,password=${directory.admin['sasl.password']}]`;
   const format = ['--cluster-id', 'MkU3OEVBNTcwNTJENDM2Qg', '--config', config, '--standalone', '--add-scram', first];
   await run(process.execPath, [milena, 'storage', 'format', ...format]);
 
@@ -49,7 +49,7 @@ export async function startSecuredNode(folder, { set = {}, env = {} } = {}) {
     environment: { ...process.env, ...env },
     log,
   });
-  const asAdmin = ['-b', at.CLIENTS, '--command-config', folder.file('admin.properties')];
+  const asAdmin = ['-b', at.CLIENTS, '--command-config', directory.file('admin.properties')];
   const admin = async (words, options) =>
     (await run(process.execPath, [milena, ...words.split(' '), ...asAdmin], options)).stdout.trim();
   const node = { at, log: '', admin, pid: cluster.restart('broker', 1).pid, stop: () => cluster.stop() };

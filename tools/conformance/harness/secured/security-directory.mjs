@@ -7,9 +7,9 @@ import { run } from '../process.mjs';
 import { readProperties } from '../properties.mjs';
 
 export async function makeSecurityDirectory() {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-secured-'));
-  const file = (name) => join(folder, name);
-  await run(process.execPath, [milena, 'init', folder]);
+  const directory = mkdtempSync(join(tmpdir(), 'milena-secured-'));
+  const file = (name) => join(directory, name);
+  await run(process.execPath, [milena, 'init', directory]);
   const keys = readProperties(file('server.properties'));
   return {
     file,
@@ -20,7 +20,7 @@ export async function makeSecurityDirectory() {
     admin: readProperties(file('admin.kcat.conf')),
     /** Issues a certificate and returns the path of its file. */
     certificate: async (...args) =>
-      (await run(process.execPath, [milena, 'certificate', folder, ...args])).stdout.trim(),
-    remove: () => rmSync(folder, { recursive: true, force: true }),
+      (await run(process.execPath, [milena, 'certificate', directory, ...args])).stdout.trim(),
+    remove: () => rmSync(directory, { recursive: true, force: true }),
   };
 }

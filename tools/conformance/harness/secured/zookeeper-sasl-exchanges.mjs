@@ -36,9 +36,9 @@ function respond(challenge, { password = users.ann, ...changes }) {
 
 /** Authenticates with `changes` applied to the directives and `spoil` applied to their text. */
 async function logIn(session, changes = {}, spoil = (text) => text) {
-  const challenge = `${(await session.ask('sasl', { token: Buffer.alloc(0) })).token}`;
+  const challenge = `${(await session.request('sasl', { token: Buffer.alloc(0) })).token}`;
   const { text, rspauth } = respond(challenge, changes);
-  const { error, zxid, token } = await session.ask('sasl', { token: Buffer.from(spoil(text)) });
+  const { error, zxid, token } = await session.request('sasl', { token: Buffer.from(spoil(text)) });
   return { challenge: challenge.replace(/nonce=".*?"/, 'nonce'), error, zxid, isProven: `${token}` === rspauth };
 }
 
@@ -49,26 +49,26 @@ const trying = (changes, spoil) => async (session) => [await logIn(session, chan
 const stories = {
   'a login, and znodes for the user alone': async (session) => [
     await logIn(session),
-    await session.ask('create', { path: '/named', acl: only('sasl', 'ann') }),
-    await session.ask('create', { path: '/own', acl: only('auth', '') }),
-    await session.ask('create', { path: '/of-bob', acl: only('sasl', 'bob') }),
-    (await session.ask('getACL', { path: '/own' })).acl,
-    (await session.ask('getData', { path: '/named' })).error,
-    (await session.ask('getData', { path: '/of-bob' })).error,
+    await session.request('create', { path: '/named', acl: only('sasl', 'ann') }),
+    await session.request('create', { path: '/own', acl: only('auth', '') }),
+    await session.request('create', { path: '/of-bob', acl: only('sasl', 'bob') }),
+    (await session.request('getACL', { path: '/own' })).acl,
+    (await session.request('getData', { path: '/named' })).error,
+    (await session.request('getData', { path: '/of-bob' })).error,
   ],
   'another user': async (session) => [
     await logIn(session, { username: 'bob', password: users.bob }),
-    (await session.ask('getData', { path: '/own' })).error,
-    (await session.ask('getData', { path: '/of-bob' })).error,
+    (await session.request('getData', { path: '/own' })).error,
+    (await session.request('getData', { path: '/of-bob' })).error,
   ],
-  'a read without a login': async (session) => [await session.ask('getData', { path: '/named' })],
-  'a write without a login': async (session) => [await session.ask('create', { path: '/open' })],
-  'a ping without a login': async (session) => [await session.ask('ping')],
-  'a digest is no login': async (session) => [await session.ask('auth', { scheme: 'digest', auth: 'ann:pencil' })],
-  'half a login': async (session) => [(await session.ask('sasl', { token: Buffer.from('noise') })).error],
+  'a read without a login': async (session) => [await session.request('getData', { path: '/named' })],
+  'a write without a login': async (session) => [await session.request('create', { path: '/open' })],
+  'a ping without a login': async (session) => [await session.request('ping')],
+  'a digest is no login': async (session) => [await session.request('auth', { scheme: 'digest', auth: 'ann:pencil' })],
+  'half a login': async (session) => [(await session.request('sasl', { token: Buffer.from('noise') })).error],
   'sasl in an auth packet': async (session) => [
     await logIn(session),
-    await session.ask('auth', { scheme: 'sasl', auth: 'bob' }),
+    await session.request('auth', { scheme: 'sasl', auth: 'bob' }),
   ],
   'as oneself': trying({ authzid: 'ann' }),
   'a password in ISO 8859-1': trying({ username: 'jo', password: Buffer.from(users.jo, 'latin1') }),
@@ -89,8 +89,8 @@ const stories = {
 };
 
 /** Zxids differ between servers, so only whether one is 0 is compared. */
-const comparable = (answer) =>
-  answer?.zxid === undefined ? answer : { ...answer, zxid: Number(answer.zxid) === 0, rest: undefined };
+const comparable = (response) =>
+  response?.zxid === undefined ? response : { ...response, zxid: Number(response.zxid) === 0, rest: undefined };
 
 /** Runs every scenario against the server at `address` and returns the responses by scenario. */
 export async function runSaslExchanges(address) {
@@ -98,8 +98,8 @@ export async function runSaslExchanges(address) {
   for (const [name, story] of Object.entries(stories)) {
     const session = new ZookeeperSession(address);
     await session.begin();
-    const answers = [...(await story(session)), await session.ask('whoAmI')];
-    told[name] = JSON.parse(JSON.stringify(answers.map(comparable), inOrder));
+    const responses = [...(await story(session)), await session.request('whoAmI')];
+    told[name] = JSON.parse(JSON.stringify(responses.map(comparable), inOrder));
     session.drop();
   }
   return told;

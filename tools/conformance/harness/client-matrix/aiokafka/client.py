@@ -16,7 +16,7 @@ CLASSIC_ONLY = "it speaks the classic group protocol only"
 
 
 def succeeded(responses, code):
-    """Its administrator gives answers as they came: an error code in them is not thrown."""
+    """Its administrator returns raw responses: an error code in them is not thrown."""
     codes = [code(each) for response in responses for each in response]
     if any(codes):
         raise RuntimeError(f"error codes {codes}")

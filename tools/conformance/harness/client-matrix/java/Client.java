@@ -49,13 +49,13 @@ public class Client {
         ObjectMapper json = new ObjectMapper();
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in));
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-            Map<String, Object> answer = new HashMap<>();
+            Map<String, Object> response = new HashMap<>();
             try {
-                answer.put("result", client.perform(json.readTree(line)));
+                response.put("result", client.perform(json.readTree(line)));
             } catch (Exception error) {
-                answer.put("error", error.toString());
+                response.put("error", error.toString());
             }
-            System.out.println(json.writeValueAsString(answer));
+            System.out.println(json.writeValueAsString(response));
         }
         System.exit(0);
     }

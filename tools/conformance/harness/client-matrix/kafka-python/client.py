@@ -104,9 +104,9 @@ class Client(Members):
 
     def setConfig(self, topic, key, value):
         resource = ConfigResource(ConfigResourceType.TOPIC, topic, {key: value})
-        answer = self.admin.alter_configs([resource])["topic"][topic]
-        if answer != "OK":
-            raise RuntimeError(answer)
+        response = self.admin.alter_configs([resource])["topic"][topic]
+        if response != "OK":
+            raise RuntimeError(response)
 
     def groups(self):
         return [group["group_id"] for group in self.admin.list_groups()]

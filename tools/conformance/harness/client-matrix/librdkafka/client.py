@@ -57,8 +57,8 @@ class Client(Members):
 
     def readSince(self, topic, timestamp):
         def since(consumer, partition):
-            asked = TopicPartition(partition.topic, partition.partition, timestamp)
-            return consumer.offsets_for_times([asked], 10)[0].offset
+            query = TopicPartition(partition.topic, partition.partition, timestamp)
+            return consumer.offsets_for_times([query], 10)[0].offset
 
         return self.read_from(topic, since)
 

@@ -104,4 +104,4 @@ export const writeRequest = (name, body, xid) =>
 export const ownXid = (name) => ownXids[name];
 
 /** Reads the body of a successful response. */
-export const readAnswer = (name, input) => record(operations[name][2]).read(input);
+export const readResponse = (name, input) => record(operations[name][2]).read(input);

@@ -1,7 +1,7 @@
 // A low-level ZooKeeper connection that exposes every packet, and the order of watch events relative to replies.
 import { connect } from 'node:net';
 import { bytes, flag, Input, int, long, record, text } from './fields.mjs';
-import { ownXid, readAnswer, writeRequest } from './operations.mjs';
+import { ownXid, readResponse, writeRequest } from './operations.mjs';
 
 const eventXid = -1;
 const connectRequest = { protocol: int, zxid: long, timeoutMs: int, sessionId: long, password: bytes };
@@ -38,13 +38,13 @@ export class ZookeeperSession {
     const request = { ...newSession, ...more, ...(readOnly === undefined ? {} : { readOnly }) };
     return this.exchange(record(fields).write(request), (packet) => {
       const input = new Input(packet);
-      const answer = connectResponse.read(input);
-      return input.rest.length > 0 ? { ...answer, readOnly: flag.read(input) } : answer;
+      const response = connectResponse.read(input);
+      return input.rest.length > 0 ? { ...response, readOnly: flag.read(input) } : response;
     });
   }
 
   /** Sends a request. Returns the response with its `error` and `zxid`, and the `events` that preceded it. */
-  ask(operation, body = {}) {
+  request(operation, body = {}) {
     const xid = ownXid(operation) ?? (this.#xid += 1);
     return this.exchange(writeRequest(operation, body, xid), (packet) => readReply(packet, operation, xid));
   }
@@ -99,7 +99,7 @@ export class ZookeeperSession {
 function readReply(packet, operation, expected) {
   const input = new Input(packet);
   const { xid, zxid, error } = replyHeader.read(input);
-  const body = error === 0 && operation !== undefined ? readAnswer(operation, input) : {};
+  const body = error === 0 && operation !== undefined ? readResponse(operation, input) : {};
   const odd = {
     ...(xid === expected ? {} : { xid }),
     ...(input.rest.length === 0 ? {} : { rest: input.rest.toString('hex') }),

@@ -11,13 +11,13 @@ export async function run(scenario) {
   const { cluster } = scenario;
   const session = new ZookeeperSession(cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER'));
   await session.begin();
-  const pings = setInterval(() => void session.ask('ping'), 2_000);
+  const pings = setInterval(() => void session.request('ping'), 2_000);
   const acl = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
-  const create = (path, data = '', flags = 0) => session.ask('create', { path, data, acl, flags });
+  const create = (path, data = '', flags = 0) => session.request('create', { path, data, acl, flags });
   try {
     await Promise.all([create('/html'), create(`/html/${NAME}`, DATA, EPHEMERAL), create('/many')]);
     await Promise.all(Array.from({ length: 51 }, (_, index) => create(`/many/child-${100 + index}`)));
-    await session.ask('getData', { path: `/html/${NAME}`, watch: 1 });
+    await session.request('getData', { path: `/html/${NAME}`, watch: 1 });
     await browse(scenario);
   } finally {
     clearInterval(pings);

@@ -6,7 +6,7 @@ import { Comparison } from '../comparison.mjs';
  * user, and one with SASL.
  */
 export const comparison = new Comparison({
-  folder: import.meta.dirname,
+  directory: import.meta.dirname,
   reference: 'Kafka',
   open: ([open, guarded], run) =>
     Object.assign(new RecordingKafkaClient(open, run), { saslClient: () => new RecordingKafkaClient(guarded, run) }),

@@ -31,8 +31,8 @@ export function aclOf(user, sentence) {
 
 /** Authenticates with SCRAM-SHA-256 and returns whether that succeeded. */
 async function logIn(client, user) {
-  const say = (text) => client.ask('SASLAuthenticate', 2, { SASLAuthBytes: btoa(text) });
-  if ((await client.ask('SASLHandshake', 1, { Mechanism: 'SCRAM-SHA-256' })).ErrorCode !== 0) return false;
+  const say = (text) => client.request('SASLAuthenticate', 2, { SASLAuthBytes: btoa(text) });
+  if ((await client.request('SASLHandshake', 1, { Mechanism: 'SCRAM-SHA-256' })).ErrorCode !== 0) return false;
   const first = `n=${user},r=nonce`;
   const challenge = atob((await say(`n,,${first}`)).SASLAuthBytes ?? '');
   const final = `c=biws,${challenge.split(',')[0]}`;
@@ -48,26 +48,26 @@ async function logIn(client, user) {
 export async function asUser(broker, name, sentences, use) {
   const user = broker.named(name);
   if (sentences.length > 0)
-    await broker.ask('CreateACLs', 3, { Creations: sentences.map((each) => aclOf(user, each)) });
+    await broker.request('CreateACLs', 3, { Creations: sentences.map((each) => aclOf(user, each)) });
   const credential = {
     Mechanism: 1,
     Iterations: iterations,
     Salt: salt.toString('base64'),
     SaltedPassword: salted.toString('base64'),
   };
-  await broker.ask('AlterUserSCRAMCredentials', 0, { Upsertions: [{ Name: user, ...credential }] });
+  await broker.request('AlterUserSCRAMCredentials', 0, { Upsertions: [{ Name: user, ...credential }] });
   await until(`the ACLs of ${user}`, 10_000, async () => {
-    const { Resources } = await broker.ask('DescribeACLs', 3, { ...anyAcl, Principal: `User:${user}` });
+    const { Resources } = await broker.request('DescribeACLs', 3, { ...anyAcl, Principal: `User:${user}` });
     return (Resources ?? []).flatMap(({ ACLs }) => ACLs).length === sentences.length;
   });
   const client = broker.saslClient();
   try {
     const comeIn = () => until(`${user} to log in`, 10_000, () => logIn(client, user));
     await comeIn();
-    await use(async (...question) => {
-      const answer = await client.ask(...question);
-      if (answer.failure !== undefined) await comeIn();
-      return answer;
+    await use(async (...request) => {
+      const response = await client.request(...request);
+      if (response.failure !== undefined) await comeIn();
+      return response;
     });
   } finally {
     client.close();

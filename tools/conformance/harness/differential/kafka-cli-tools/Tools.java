@@ -21,13 +21,13 @@ public class Tools {
 
     public static void main(String[] args) throws Exception {
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in));
-        PrintStream answers = System.out;
+        PrintStream responses = System.out;
         Exit.setExitProcedure((code, message) -> end(code));
         Exit.setHaltProcedure((code, message) -> end(code));
         Exit.setShutdownHookAdder((name, hook) -> { });
         ObjectMapper json = new ObjectMapper();
         for (String line = lines.readLine(); line != null; line = lines.readLine())
-            answers.println(json.writeValueAsString(run(json.readTree(line))));
+            responses.println(json.writeValueAsString(run(json.readTree(line))));
         System.exit(0);
     }
 

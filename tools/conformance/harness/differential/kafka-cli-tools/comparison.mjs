@@ -5,7 +5,7 @@ import { RecordingCliRunner } from './recording-cli-runner.mjs';
  * The comparison of case `differential/kafka-cli-tools`: output and exit codes of Kafka's tools against both servers.
  */
 export const comparison = new Comparison({
-  folder: import.meta.dirname,
+  directory: import.meta.dirname,
   reference: 'Kafka',
   open: (address) => new RecordingCliRunner(address),
 });

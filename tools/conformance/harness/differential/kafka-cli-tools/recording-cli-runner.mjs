@@ -12,7 +12,7 @@ const accidental = [
   [/(errors\.\w+Exception): .*/, '$1'],
   [/(Error while executing \w+ command :) .*/, '$1'],
   [/(Could not upgrade \S+ to \d+\.) .*/, '$1'],
-  [/\/tmp\/[^",]*/g, 'FOLDER'],
+  [/\/tmp\/[^",]*/g, 'DIRECTORY'],
   [/127\.0\.0\.1:\d+/g, 'ADDRESS'],
   [/\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, 'UUID'],
   [/(?<![\w-])[\w-]{22}(?![\w-])/g, 'ID'],
@@ -24,26 +24,26 @@ const isChange = / (--create|--alter|--delete|--execute|upgrade)\b/;
 /** Whether a line is blank, part of a stack trace or an SLF4J notice. */
 const isNoise = (line) => line.trim() === '' || /^(SLF4J|\s+at |\s+\.\.\. \d+ more)/.test(line);
 
-/** Runs Apache Kafka's tools against one broker and records their output in `answers`, by name. */
+/** Runs Apache Kafka's tools against one broker and records their output in `responses`, by name. */
 export class RecordingCliRunner {
-  answers = new Map();
+  responses = new Map();
   #child;
   #lines;
-  #folder = mkdtempSync(join(tmpdir(), 'tools-'));
+  #directory = mkdtempSync(join(tmpdir(), 'tools-'));
 
   constructor(address) {
     this.address = address;
     const java = ['-Xmx512m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath()];
     this.#child = spawn('java', [...java, join(import.meta.dirname, 'Tools.java')], {
       stdio: ['pipe', 'pipe', 'ignore'],
-      cwd: this.#folder,
+      cwd: this.#directory,
     });
     this.#lines = createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]();
   }
 
   /** Writes a file that a tool is given, and gives its path. */
   file(name, content) {
-    const path = join(this.#folder, name);
+    const path = join(this.#directory, name);
     writeFileSync(path, typeof content === 'string' ? content : JSON.stringify(content));
     return path;
   }
@@ -51,17 +51,17 @@ export class RecordingCliRunner {
   /**
    * Runs a tool with its command-line arguments, preceded by `--bootstrap-server`. `without` are patterns of measured
    * values to ignore, and `only` selects the lines to compare.
-   * @param {string} question
+   * @param {string} title
    * @param {string} command
    * @param {{ input?: string, without?: RegExp[], only?: RegExp, addressed?: boolean }} [options]
    */
-  async ask(question, command, { input, without = [], only = /./, addressed } = {}) {
+  async compare(title, command, { input, without = [], only = /./, addressed } = {}) {
     const { code, output } = await this.#run(command, { input, addressed });
     if (code === 0 && isChange.test(command)) await this.#untilApplied();
     const replaced = [...without.map((pattern) => [pattern, 'MEASURED']), ...accidental];
     const plain = (line) => replaced.reduce((text, [pattern, name]) => text.replace(pattern, name), line).trim();
     const lines = output.split('\n').filter((line) => !isNoise(line) && only.test(line));
-    this.answers.set(question, { ExitCode: code, Output: lines.map((line) => ({ Name: plain(line) })) });
+    this.responses.set(title, { ExitCode: code, Output: lines.map((line) => ({ Name: plain(line) })) });
     return output;
   }
 
@@ -81,7 +81,7 @@ export class RecordingCliRunner {
    */
   async #untilApplied() {
     const quotas = 'kafka-configs --entity-type clients --entity-name later';
-    const quota = `producer_byte_rate=${1000 + this.answers.size}`;
+    const quota = `producer_byte_rate=${1000 + this.responses.size}`;
     await this.#run(`${quotas} --alter --add-config ${quota}`);
     await until('a change to be applied', 30_000, async () =>
       (await this.#run(`${quotas} --describe`)).output.includes(quota),
@@ -90,6 +90,6 @@ export class RecordingCliRunner {
 
   close() {
     this.#child.kill('SIGKILL');
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }

@@ -3,7 +3,7 @@ import { ReadAfterWriteBroker } from './read-after-write-broker.mjs';
 
 /** The comparison of case `differential/kafka-protocol`, between Apache Kafka and Milena. */
 export const comparison = new Comparison({
-  folder: import.meta.dirname,
+  directory: import.meta.dirname,
   reference: 'Kafka',
   open: (address, run) => new ReadAfterWriteBroker(address, run),
 });

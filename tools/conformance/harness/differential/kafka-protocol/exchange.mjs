@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 
-const answerWithinMs = 3_000;
+const responseTimeoutMs = 3_000;
 
 /** Sends bytes on a connection of their own. Gives the first frame that comes back as hex, else 'closed' or 'nothing'. */
 export function exchange(address, bytes) {
@@ -9,7 +9,7 @@ export function exchange(address, bytes) {
     const socket = connect({ host, port: Number(port) });
     let received = Buffer.alloc(0);
     const end = (outcome) => (socket.destroy(), resolve(outcome));
-    socket.setTimeout(answerWithinMs, () => end('nothing'));
+    socket.setTimeout(responseTimeoutMs, () => end('nothing'));
     socket.on('connect', () => socket.write(bytes));
     socket.on('data', (chunk) => {
       received = Buffer.concat([received, chunk]);

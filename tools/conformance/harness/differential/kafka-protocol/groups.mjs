@@ -11,11 +11,14 @@ export const noPartitions = Buffer.from('\0\0\0\0\0\0\xff\xff\xff\xff', 'latin1'
 export async function newGroup(broker, name) {
   const group = broker.named(name);
   await until(`a coordinator of ${group}`, 30_000, async () => {
-    const { Coordinators } = await broker.ask('FindCoordinator', 4, { CoordinatorType: 0, CoordinatorKeys: [group] });
+    const { Coordinators } = await broker.request('FindCoordinator', 4, {
+      CoordinatorType: 0,
+      CoordinatorKeys: [group],
+    });
     if (Coordinators[0].ErrorCode !== 0) return false;
     for (const Group of [group, ''])
-      if ((await broker.ask('OffsetFetch', 7, { Group, Topics: null })).ErrorCode !== 0) return false;
-    return (await broker.ask('ListGroups', 4, {})).ErrorCode === 0;
+      if ((await broker.request('OffsetFetch', 7, { Group, Topics: null })).ErrorCode !== 0) return false;
+    return (await broker.request('ListGroups', 4, {})).ErrorCode === 0;
   });
   return group;
 }
@@ -34,11 +37,11 @@ export const joining = (group, more) => ({
 /** Makes a group with one member that has its assignment; gives what later requests of the member carry. */
 export async function stableGroup(broker, name, more = {}) {
   const group = await newGroup(broker, name);
-  const { MemberID: id } = await broker.ask('JoinGroup', 5, joining(group, more));
-  const { Generation } = await broker.ask('JoinGroup', 5, joining(group, { ...more, MemberID: id }));
+  const { MemberID: id } = await broker.request('JoinGroup', 5, joining(group, more));
+  const { Generation } = await broker.request('JoinGroup', 5, joining(group, { ...more, MemberID: id }));
   const member = { Group: group, Generation, MemberID: id };
   const assignments = [{ MemberID: id, MemberAssignment: noPartitions }];
-  const { ErrorCode } = await broker.ask('SyncGroup', 4, { ...member, GroupAssignment: assignments });
+  const { ErrorCode } = await broker.request('SyncGroup', 4, { ...member, GroupAssignment: assignments });
   if (ErrorCode !== 0) throw new Error(`${group} is not stable: ${ErrorCode}`);
   return member;
 }

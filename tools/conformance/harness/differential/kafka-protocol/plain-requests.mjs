@@ -15,18 +15,18 @@ export async function plainRequests(broker) {
   const none = broker.named('none');
   await until('a coordinator of transactions', 30_000, async () => {
     const body = { CoordinatorType: transactions, CoordinatorKeys: [none] };
-    if ((await broker.ask('FindCoordinator', 4, body)).Coordinators[0].ErrorCode !== 0) return false;
-    const { TransactionStates } = await broker.ask('DescribeTransactions', 0, { TransactionalIDs: [none] });
+    if ((await broker.request('FindCoordinator', 4, body)).Coordinators[0].ErrorCode !== 0) return false;
+    const { TransactionStates } = await broker.request('DescribeTransactions', 0, { TransactionalIDs: [none] });
     return ![14, 15, 16].includes(TransactionStates[0].ErrorCode);
   });
   const producer = { ProducerID: 77, ProducerEpoch: 0 };
   const member = await stableGroup(broker, 'plain', { SessionTimeoutMillis: 300_000 });
-  const asked = requestsAbout({ topic, topicId, member, producer, none });
-  const { ApiKeys } = await broker.ask('ApiVersions', 0);
+  const bodies = requestsAbout({ topic, topicId, member, producer, none });
+  const { ApiKeys } = await broker.request('ApiVersions', 0);
   // Every advertised API must have a request here.
-  if (ApiKeys.length > Object.keys(asked).length)
-    throw new Error(`${ApiKeys.length} APIs are advertised, and questions are there for ${Object.keys(asked).length}`);
-  return asked;
+  if (ApiKeys.length > Object.keys(bodies).length)
+    throw new Error(`${ApiKeys.length} APIs are advertised, but there are requests for ${Object.keys(bodies).length}`);
+  return bodies;
 }
 
 function requestsAbout({ topic, topicId, member, none, producer }) {
@@ -47,7 +47,7 @@ function requestsAbout({ topic, topicId, member, none, producer }) {
     SyncGroup: { ...member, MemberID: 'x' },
     Heartbeat: member,
     DescribeGroups: { Groups: [group] },
-    ApiVersions: { ClientSoftwareName: 'questions', ClientSoftwareVersion: '1' },
+    ApiVersions: { ClientSoftwareName: 'differential', ClientSoftwareVersion: '1' },
     CreateTopics: { Topics: existing, TimeoutMillis: 5_000 },
     DeleteTopics: { TopicNames: [none], Topics: [{ Topic: none }], TimeoutMillis: 5_000 },
     DeleteRecords: { TimeoutMillis: 5_000, Topics: [{ Topic: topic, Partitions: [{ Partition: 0, Offset: 0 }] }] },

@@ -13,6 +13,6 @@ export const newProducer = {
 /** Waits until the broker gives out producer ids; one that has just started may have none yet. */
 export function producerIds(broker) {
   return until('producer ids', readyWithinMs, async () => {
-    return (await broker.ask('InitProducerID', 4, newProducer)).ErrorCode === 0;
+    return (await broker.request('InitProducerID', 4, newProducer)).ErrorCode === 0;
   });
 }

@@ -10,8 +10,8 @@ const METADATA_WRITES = new Set([
 /** A broker whose every request sees the metadata changes that were requested before it. */
 export class ReadAfterWriteBroker extends RecordingKafkaClient {
   /** @override */
-  async ask(api, version, body = {}, options = {}) {
-    const response = await super.ask(api, version, body, options);
+  async request(api, version, body = {}, options = {}) {
+    const response = await super.request(api, version, body, options);
     if (METADATA_WRITES.has(api) && !body.ValidateOnly && response.failure === undefined) {
       // Changes are applied in order. The marker is removed again, so that no later request finds it.
       await this.#setMarker(true);
@@ -24,10 +24,10 @@ export class ReadAfterWriteBroker extends RecordingKafkaClient {
   async #setMarker(isSet) {
     const name = this.named('metadata-marker');
     const Ops = [{ Key: 'producer_byte_rate', Value: 1, Remove: !isSet }];
-    await super.ask('AlterClientQuotas', 1, { Entries: [{ Entity: [{ Type: 'client-id', Name: name }], Ops }] });
+    await super.request('AlterClientQuotas', 1, { Entries: [{ Entity: [{ Type: 'client-id', Name: name }], Ops }] });
     await until('the broker to apply a metadata change', 30_000, async () => {
       const Components = [{ EntityType: 'client-id', MatchType: 0, Match: name }];
-      const { Entries } = await super.ask('DescribeClientQuotas', 1, { Components });
+      const { Entries } = await super.request('DescribeClientQuotas', 1, { Components });
       return (Entries ?? []).length > 0 === isSet;
     });
   }

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { rawClient } from '../../prerequisites.mjs';
 import { comparable } from './comparable.mjs';
 
-const answerWithinMs = 10_000;
+const responseTimeoutMs = 10_000;
 
 /** Lets a request have 64-bit values as bigints. */
 const writeBigInt = (_key, value) =>
@@ -17,7 +17,7 @@ function readLargeInteger(_key, value, /** @type {{ source?: string }} */ { sour
 
 export class RecordingKafkaClient {
   /** The responses to compare, by request name. */
-  answers = new Map();
+  responses = new Map();
   #client;
   #lines;
   #complaint = '';
@@ -39,30 +39,30 @@ export class RecordingKafkaClient {
   }
 
   /** Sends one request and gives the response with kmsg's field names, or `{ failure }` when none came. */
-  async ask(api, version, body = {}, { timeoutMs = answerWithinMs } = {}) {
+  async request(api, version, body = {}, { timeoutMs = responseTimeoutMs } = {}) {
     this.#client.stdin.write(`${JSON.stringify({ api, version, body, timeoutMs }, writeBigInt)}\n`);
     const { value, done } = await this.#lines.next();
     if (done) throw new Error(`${api} version ${version}: ${this.#complaint.trim()}`);
     return JSON.parse(value, readLargeInteger);
   }
 
-  /** Sends a request and records the response under the name `question` for the comparison. */
-  async compare(question, api, version, body) {
-    const answer = await this.ask(api, version, body);
-    this.keep(question, answer);
-    return answer;
+  /** Sends a request and records the response under the name `title` for the comparison. */
+  async compare(title, api, version, body) {
+    const response = await this.request(api, version, body);
+    this.keep(title, response);
+    return response;
   }
 
   /** Sends a request and records only the top-level error code. */
-  async compareError(question, api, version, body) {
-    const { ErrorCode, failure } = await this.ask(api, version, body);
-    this.keep(question, failure ?? ErrorCode);
+  async compareError(title, api, version, body) {
+    const { ErrorCode, failure } = await this.request(api, version, body);
+    this.keep(title, failure ?? ErrorCode);
   }
 
   /** Records any other value that both brokers must agree on. */
-  keep(question, value) {
-    if (this.answers.has(question)) throw new Error(`two questions are called '${question}'`);
-    this.answers.set(question, comparable(value, { run: this.run, members: this.#members }));
+  keep(title, value) {
+    if (this.responses.has(title)) throw new Error(`two requests are named '${title}'`);
+    this.responses.set(title, comparable(value, { run: this.run, members: this.#members }));
   }
 
   close() {

@@ -7,7 +7,7 @@ const mebibyte = 1024 * 1024;
 /** Creates a topic and waits until it can be written to; gives its name and id. */
 export async function newTopic(broker, name, { partitions = 1, configs = {} } = {}) {
   const topic = broker.named(name);
-  const created = await broker.ask('CreateTopics', 7, {
+  const created = await broker.request('CreateTopics', 7, {
     TimeoutMillis: readyWithinMs,
     Topics: [
       {
@@ -23,7 +23,7 @@ export async function newTopic(broker, name, { partitions = 1, configs = {} } = 
   // Kafka names a leader before that leader serves.
   await until(`${topic} to be served`, readyWithinMs, async () => {
     const indexes = Array.from({ length: partitions }, (_, index) => index);
-    const { Topics } = await broker.ask('ListOffsets', 8, offsetOf(topic, -1, indexes));
+    const { Topics } = await broker.request('ListOffsets', 8, offsetOf(topic, -1, indexes));
     return Topics[0].Partitions.every((each) => each.ErrorCode === 0);
   });
   return { topic, topicId: TopicID };
@@ -31,8 +31,8 @@ export async function newTopic(broker, name, { partitions = 1, configs = {} } = 
 
 /** Body of a ListOffsets request. */
 export function offsetOf(topic, timestamp, partitions = [0], more = {}) {
-  const asked = partitions.map((index) => ({ Partition: index, CurrentLeaderEpoch: -1, Timestamp: timestamp }));
-  return { ReplicaID: -1, Topics: [{ Topic: topic, Partitions: asked }], ...more };
+  const requested = partitions.map((index) => ({ Partition: index, CurrentLeaderEpoch: -1, Timestamp: timestamp }));
+  return { ReplicaID: -1, Topics: [{ Topic: topic, Partitions: requested }], ...more };
 }
 
 /** Body of a sessionless Fetch of one partition of `topic`, which is a name or an ID. */
@@ -42,7 +42,7 @@ export function fetching(
   /** @type {Record<string, unknown>} */
   { partition = 0, epoch = -1, bytesMax = mebibyte, partitionBytesMax = mebibyte, ...more } = {},
 ) {
-  const asked = {
+  const requested = {
     Partition: partition,
     CurrentLeaderEpoch: epoch,
     FetchOffset: offset,
@@ -50,7 +50,7 @@ export function fetching(
     LogStartOffset: -1,
     PartitionMaxBytes: partitionBytesMax,
   };
-  const topics = [{ ...topic, Partitions: [asked] }];
+  const topics = [{ ...topic, Partitions: [requested] }];
   return {
     ReplicaID: -1,
     MaxWaitMillis: 0,
@@ -70,7 +70,7 @@ export function recordsTo(topic, records, { partition = 0, acks = -1 } = {}) {
 
 /** Produces records that a later request needs. Throws on an error. */
 export async function store(broker, topic, records) {
-  const { Topics } = await broker.ask('Produce', 9, recordsTo(topic, records));
+  const { Topics } = await broker.request('Produce', 9, recordsTo(topic, records));
   const [{ ErrorCode }] = Topics[0].Partitions;
   if (ErrorCode !== 0) throw new Error(`records for ${topic} were refused: ${ErrorCode}`);
 }

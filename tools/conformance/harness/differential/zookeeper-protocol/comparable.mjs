@@ -26,8 +26,8 @@ export class Comparable {
   /**
    * Records which request produced a zxid. A request that changed nothing may return the zxid of the previous change.
    */
-  changed(asked, zxid) {
-    if (!this.#changes.has(zxid)) this.#changes.set(zxid, asked);
+  changed(title, zxid) {
+    if (!this.#changes.has(zxid)) this.#changes.set(zxid, title);
   }
 
   /** Returns the normalized response, which must be equal on both servers. */

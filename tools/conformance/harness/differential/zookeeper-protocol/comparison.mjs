@@ -3,7 +3,7 @@ import { RecordingZookeeperClient } from './recording-zookeeper-client.mjs';
 
 /** The comparison of case `differential/zookeeper-protocol`, between Apache ZooKeeper and Milena's shim. */
 export const comparison = new Comparison({
-  folder: import.meta.dirname,
+  directory: import.meta.dirname,
   reference: 'ZooKeeper',
   open: (address, run) => new RecordingZookeeperClient(address, run),
 });

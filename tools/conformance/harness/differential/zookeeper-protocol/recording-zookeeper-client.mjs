@@ -5,7 +5,7 @@ import { until } from '../../process.mjs';
 import { Comparable } from './comparable.mjs';
 import { requestName } from './request-name.mjs';
 
-const answerWithinMs = 5_000;
+const responseTimeoutMs = 5_000;
 /** Time allowed for session expiry and container deletion. */
 const eventWithinMs = 30_000;
 
@@ -19,13 +19,13 @@ export class RecordingZookeeperClient {
   /** `run` separates this run's znodes from those of earlier runs on the same server. */
   constructor(address, run) {
     this.#address = address;
-    this.#branch = `/judged-${run}`;
+    this.#branch = `/tested-${run}`;
     this.#comparable = new Comparable(this.#branch);
   }
 
   /** The responses to compare, by request name. */
-  get answers() {
-    return new Map([...this.#kept].map(([asked, answer]) => [asked, this.#comparable.of(answer)]));
+  get responses() {
+    return new Map([...this.#kept].map(([title, response]) => [title, this.#comparable.of(response)]));
   }
 
   /**
@@ -34,34 +34,34 @@ export class RecordingZookeeperClient {
    */
   async session(name, handshake = {}) {
     const session = this.connection(name);
-    const answer = await session.begin(handshake);
-    if (this.#sessions.length === 1) await session.ask('create', '~');
-    return Object.assign(session, { sessionId: answer.sessionId, password: answer.password });
+    const response = await session.begin(handshake);
+    if (this.#sessions.length === 1) await session.request('create', '~');
+    return Object.assign(session, { sessionId: response.sessionId, password: response.password });
   }
 
   /** Opens a connection without a handshake. */
   connection(name) {
-    const session = new AskedSession(name, new ZookeeperSession(this.#address), this);
+    const session = new RecordingSession(name, new ZookeeperSession(this.#address), this);
     this.#sessions.push(session);
     return session;
   }
 
   /** Sends a four-letter word and records the response as transformed by `shown`. */
-  async word(word, shown = (answer) => answer) {
+  async word(word, shown = (response) => response) {
     this.keep(`word ${word}`, shown(await fourLetters(this.#address, word)));
   }
 
   /** Records a value that both servers must agree on. A repeated name gets a number. */
-  keep(asked, answer) {
-    let name = asked;
-    for (let copy = 2; this.#kept.has(name); copy += 1) name = `${asked} (${copy})`;
-    this.#kept.set(name, answer);
+  keep(title, response) {
+    let name = title;
+    for (let copy = 2; this.#kept.has(name); copy += 1) name = `${title} (${copy})`;
+    this.#kept.set(name, response);
     return name;
   }
 
   /** Remembers the zxid of what was changed. */
-  changed(asked, zxid) {
-    this.#comparable.changed(asked, zxid);
+  changed(title, zxid) {
+    this.#comparable.changed(title, zxid);
   }
 
   /** Replaces `~` with the area's subtree in every path. */
@@ -87,7 +87,7 @@ const isChange = (operation, { error, steps }) =>
   changes.test(operation) && error === 0 && !steps?.some((step) => 'error' in step);
 
 /** A session that records every response with the events that preceded it. */
-class AskedSession {
+class RecordingSession {
   #name;
   #session;
   #server;
@@ -100,25 +100,25 @@ class AskedSession {
   }
 
   async begin(handshake) {
-    const answer = await this.#within(this.#session.begin(handshake));
-    if (answer.sessionId !== undefined) this.#server.name(this.#name, answer.sessionId);
+    const response = await this.#within(this.#session.begin(handshake));
+    if (response.sessionId !== undefined) this.#server.name(this.#name, response.sessionId);
     const { sessionId, password, ...rest } = handshake;
-    this.#keep(requestName(sessionId === undefined ? 'begin' : 'take up', rest), answer);
-    return answer;
+    this.#keep(requestName(sessionId === undefined ? 'begin' : 'take up', rest), response);
+    return response;
   }
 
-  /** Sends a request and records the response. Most operations have a path: `ask('create', '~/a', { flags: 1 })`. */
-  async ask(operation, ...rest) {
+  /** Sends a request and records the response. Most operations have a path: `request('create', '~/a', { flags: 1 })`. */
+  async request(operation, ...rest) {
     const body = typeof rest[0] === 'string' ? { path: rest[0], ...rest[1] } : (rest[0] ?? {});
-    const answer = await this.#within(this.#session.ask(operation, this.#server.placed(body)));
-    const asked = this.#keep(requestName(operation, body), answer);
-    if (isChange(operation, answer)) this.#server.changed(asked, answer.zxid);
-    return answer;
+    const response = await this.#within(this.#session.request(operation, this.#server.placed(body)));
+    const title = this.#keep(requestName(operation, body), response);
+    if (isChange(operation, response)) this.#server.changed(title, response.zxid);
+    return response;
   }
 
   /** Sends a request whose response is nondeterministic and is not recorded. */
   send(operation, path, fields) {
-    void this.#session.ask(operation, this.#server.placed({ path, ...fields }));
+    void this.#session.request(operation, this.#server.placed({ path, ...fields }));
   }
 
   /** Waits for a watch event without sending a request, and records the events received. */
@@ -129,9 +129,9 @@ class AskedSession {
 
   /** Sends a packet of any content. */
   async packet(what, payload) {
-    const answer = await this.#within(this.#session.exchange(payload));
-    this.#keep(what, answer);
-    return answer;
+    const response = await this.#within(this.#session.exchange(payload));
+    this.#keep(what, response);
+    return response;
   }
 
   /** Sends bytes that need not be a packet. */
@@ -143,15 +143,15 @@ class AskedSession {
     this.#session.drop();
   }
 
-  #keep(asked, answer) {
-    if (this.#isClosed) throw new Error(`nobody was asked '${asked}': ${this.#name} had been closed`);
-    this.#isClosed = answer.closed === true;
-    return this.#server.keep(`${this.#name}: ${asked}`, answer);
+  #keep(title, response) {
+    if (this.#isClosed) throw new Error(`cannot send '${title}': ${this.#name} had been closed`);
+    this.#isClosed = response.closed === true;
+    return this.#server.keep(`${this.#name}: ${title}`, response);
   }
 
-  async #within(answer) {
-    const late = AbortSignal.timeout(answerWithinMs);
+  async #within(response) {
+    const late = AbortSignal.timeout(responseTimeoutMs);
     const nothing = new Promise((resolve) => late.addEventListener('abort', () => resolve({ nothing: true })));
-    return Promise.race([answer, nothing]);
+    return Promise.race([response, nothing]);
   }
 }

@@ -1,4 +1,4 @@
-// kafkajs as the tests of this folder use it; what is connected here is disconnected when its test ends.
+// kafkajs as the tests of this directory use it; what is connected here is disconnected when its test ends.
 import kafkajs from 'kafkajs';
 
 const { Kafka, logLevel, Partitioners } = kafkajs;

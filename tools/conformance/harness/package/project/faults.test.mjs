@@ -101,7 +101,7 @@ test('brokers are restarted in turn: a group reads everything', async (t) => {
   }
 });
 
-test('a moved leader: the producer asks the wrong broker, then the right one', async (t) => {
+test('a moved leader: the producer sends to the wrong broker, then the right one', async (t) => {
   const kafka = await start({ brokers: 2 });
   const producer = await producerOf(t, kafka, impatient);
   await producer.write('a');

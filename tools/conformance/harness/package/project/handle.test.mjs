@@ -149,9 +149,9 @@ describe('a Kafka', () => {
     t.after(() => consumer.disconnect());
     const seen = [];
     await consumer.subscribe({ topic: 'orders', fromBeginning: true });
-    const asked = await kafka.faults.delay('Fetch', 0, { times: 1 });
+    const fetches = await kafka.faults.delay('Fetch', 0, { times: 1 });
     await consumer.run({ eachMessage: async ({ message }) => void seen.push(`${message.value}`) });
-    await asked.hit(1, patiently);
+    await fetches.hit(1, patiently);
     await new Promise((next) => consumer.on(consumer.events.FETCH_START, next));
     await kafka.offsets('orders');
     const held = await kafka.faults.delay('Fetch', '1h');
@@ -222,7 +222,7 @@ describe('a Kafka', () => {
     // @ts-expect-error not a duration, on purpose
     [() => kafka.clock.advance('a week'), /invalid duration/],
   ];
-  for (const [ask, told] of mistakes) test(`says ${told}`, () => assert.rejects(ask, told));
+  for (const [mistake, told] of mistakes) test(`says ${told}`, () => assert.rejects(mistake, told));
 });
 
 describe('a Kafka with SASL', () => {

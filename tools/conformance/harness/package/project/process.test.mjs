@@ -26,13 +26,13 @@ test('a process that forgets to stop it ends', async () => {
 });
 
 test('the compile cache is written once, rebuilt when corrupt, and skipped when it cannot be written', async () => {
-  const folder = 'node_modules/.cache/milena-kafka';
-  const kept = `${folder}/${process.versions.v8}-${process.arch}`;
+  const directory = 'node_modules/.cache/milena-kafka';
+  const kept = `${directory}/${process.versions.v8}-${process.arch}`;
   async function runAWhile() {
     const { ended } = await script(`${starting({})} setTimeout(() => 0, 2e3);`);
     assert.equal(await ended, 0);
   }
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
   await runAWhile();
   const first = readFileSync(kept);
   await runAWhile();
@@ -41,10 +41,10 @@ test('the compile cache is written once, rebuilt when corrupt, and skipped when 
   writeFileSync(kept, damaged);
   await runAWhile();
   assert.ok(!readFileSync(kept).equals(damaged), 'what is damaged stays');
-  rmSync(folder, { recursive: true });
-  writeFileSync(folder, 'in the way');
+  rmSync(directory, { recursive: true });
+  writeFileSync(directory, 'in the way');
   await runAWhile();
-  rmSync(folder);
+  rmSync(directory);
 });
 
 test('kill -9 leaves no process, no port and no lock, 20 times', async () => {

@@ -22,10 +22,10 @@ const filters = [
 ];
 const sentences = ['allow READ topic ab', 'deny ALL topic a*', 'allow WRITE topic', 'allow READ group ab* 10.0.0.1'];
 
-export async function ask(broker) {
-  await asUser(broker, 'filtered', [...sentences, 'allow ALTER cluster'], async (asks) => {
+export async function sendRequests(broker) {
+  await asUser(broker, 'filtered', [...sentences, 'allow ALTER cluster'], async (send) => {
     for (const change of odd) {
-      const { failure, Results } = await asks('CreateACLs', 3, {
+      const { failure, Results } = await send('CreateACLs', 3, {
         Creations: [{ ...aclOf('odd', sentences[0]), ...change }],
       });
       broker.keep(`made with ${JSON.stringify(change)}`, failure ?? Results[0].ErrorCode);
@@ -39,9 +39,9 @@ export async function ask(broker) {
     for (const filter of filters)
       broker.keep(
         `found by ${JSON.stringify(filter)}`,
-        sorted((await asks('DescribeACLs', 3, { ...own, ...filter })).Resources),
+        sorted((await send('DescribeACLs', 3, { ...own, ...filter })).Resources),
       );
-    const { Results } = await asks('DeleteACLs', 3, {
+    const { Results } = await send('DeleteACLs', 3, {
       Filters: [
         { ...own, Operation: 3 },
         { ...own, ResourceType: 2 },

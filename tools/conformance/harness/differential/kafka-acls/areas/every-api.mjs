@@ -26,13 +26,13 @@ function decided(value, field = '') {
 async function servedVersions(broker, api, body) {
   const served = [];
   for (let version = api === 'Produce' ? 3 : 0; version <= 4 || served.at(-1) === version - 1; version += 1) {
-    if ((await broker.ask(api, version, body)).failure === undefined) served.push(version);
-    else await until('another connection', 10_000, async () => !(await broker.ask('ApiVersions', 0)).failure);
+    if ((await broker.request(api, version, body)).failure === undefined) served.push(version);
+    else await until('another connection', 10_000, async () => !(await broker.request('ApiVersions', 0)).failure);
   }
   return new Set([served[0], served.at(-1)]);
 }
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const requests = await plainRequests(broker);
   for (const beforeAuthentication of ['ApiVersions', 'SASLHandshake', 'SASLAuthenticate'])
     delete requests[beforeAuthentication];
@@ -44,12 +44,12 @@ export async function ask(broker) {
   requests.Metadata.IncludeTopicAuthorizedOperations = true;
   requests.DescribeCluster.IncludeClusterAuthorizedOperations = true;
   requests.DescribeGroups.IncludeAuthorizedOperations = true;
-  const questions = [];
+  const versioned = [];
   for (const [api, body] of Object.entries(requests))
-    for (const version of await servedVersions(broker, api, body)) questions.push([api, version, body]);
+    for (const version of await servedVersions(broker, api, body)) versioned.push([api, version, body]);
   for (const [index, [name, sentences]] of grants.entries())
-    await asUser(broker, `user-${index}`, sentences, async (asks) => {
-      for (const [api, version, body] of questions)
-        broker.keep(`${api} ${version} with ${name}`, decided(await asks(api, version, body)).join(' '));
+    await asUser(broker, `user-${index}`, sentences, async (send) => {
+      for (const [api, version, body] of versioned)
+        broker.keep(`${api} ${version} with ${name}`, decided(await send(api, version, body)).join(' '));
     });
 }

@@ -3,7 +3,7 @@ import { seededRandom } from '../../../seeded-random.mjs';
 import { newTopic } from '../../kafka-protocol/topics.mjs';
 import { asUser } from '../users.mjs';
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const topics = [];
   for (const name of ['a', 'ab', 'abc', 'b']) topics.push((await newTopic(broker, name)).topic);
   const { pick } = seededRandom(1);
@@ -18,8 +18,8 @@ export async function ask(broker) {
     const sentences = [
       ...new Set(Array.from({ length: 1 + (index % 8) }, () => words.map((some) => pick(some)).join(' '))),
     ];
-    await asUser(broker, `patterned-${index}`, sentences, async (asks) => {
-      const { Topics } = await asks('Metadata', 12, { Topics: null, IncludeTopicAuthorizedOperations: true });
+    await asUser(broker, `patterned-${index}`, sentences, async (send) => {
+      const { Topics } = await send('Metadata', 12, { Topics: null, IncludeTopicAuthorizedOperations: true });
       const seen = topics.map(
         (topic) => Topics?.find(({ Topic }) => Topic === topic)?.AuthorizedOperations ?? 'unseen',
       );

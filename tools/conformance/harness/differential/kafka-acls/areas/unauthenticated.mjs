@@ -15,13 +15,13 @@ const conversations = {
   'an unknown user': [scram, say('n,,n=x,r=y')],
 };
 
-export async function ask(broker) {
-  for (const [name, questions] of Object.entries(conversations)) {
+export async function sendRequests(broker) {
+  for (const [name, requests] of Object.entries(conversations)) {
     const client = broker.saslClient();
     const outcomes = [];
-    for (const question of questions) {
-      const { failure, ErrorCode } = await client.ask(...question);
-      outcomes.push(failure === undefined ? (ErrorCode ?? 'answered') : 'closed');
+    for (const request of requests) {
+      const { failure, ErrorCode } = await client.request(...request);
+      outcomes.push(failure === undefined ? (ErrorCode ?? 'responded') : 'closed');
     }
     client.close();
     broker.keep(name, outcomes.join(' '));

@@ -1,21 +1,20 @@
-const client = { ClientSoftwareName: 'questions', ClientSoftwareVersion: '1' };
+const client = { ClientSoftwareName: 'differential', ClientSoftwareVersion: '1' };
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   for (const version of [0, 3, 4, 5]) {
-    const answer = await broker.ask('ApiVersions', version, client);
-    const { ApiKeys, SupportedFeatures, FinalizedFeatures, ...rest } = answer;
+    const response = await broker.request('ApiVersions', version, client);
+    const { ApiKeys, SupportedFeatures, FinalizedFeatures, ...rest } = response;
     broker.keep(`version ${version}`, rest);
     if (version !== 4) continue;
     broker.keep('table', ApiKeys);
     broker.keep('supported features', SupportedFeatures);
     broker.keep('finalized features', FinalizedFeatures);
   }
-  const versions = (question, version, more) =>
-    broker.compareError(question, 'ApiVersions', version, { ...client, ...more });
+  const versions = (title, version, more) => broker.compareError(title, 'ApiVersions', version, { ...client, ...more });
   await versions('an empty client name', 3, { ClientSoftwareName: '' });
   await versions('a blank client version', 3, { ClientSoftwareVersion: ' ' });
   await versions('a name with signs', 3, { ClientSoftwareName: 'a_b' });
-  const { ClusterID } = await broker.ask('DescribeCluster', 0);
+  const { ClusterID } = await broker.request('DescribeCluster', 0);
   await versions('the right broker', 5, { ClusterID, NodeID: 1 });
   await versions('another cluster', 5, { ClusterID: 'another', NodeID: 1 });
   await versions('another node', 5, { ClusterID, NodeID: 9 });

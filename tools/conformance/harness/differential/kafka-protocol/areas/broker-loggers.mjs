@@ -20,17 +20,17 @@ const changes = {
   'a valid and an invalid change': [root('WARN'), { Name: 'no.such.logger', Op: set, Value: 'WARN' }],
 };
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const resource = (name, more) => ({ Resources: [{ ResourceType: loggers, ResourceName: name, ...more }] });
-  const alter = (question, name, Configs, ValidateOnly = false) =>
-    broker.compare(question, 'IncrementalAlterConfigs', 1, { ...resource(name, { Configs }), ValidateOnly });
-  const describe = (question, name) =>
-    broker.compare(question, 'DescribeConfigs', 4, {
+  const alter = (title, name, Configs, ValidateOnly = false) =>
+    broker.compare(title, 'IncrementalAlterConfigs', 1, { ...resource(name, { Configs }), ValidateOnly });
+  const describe = (title, name) =>
+    broker.compare(title, 'DescribeConfigs', 4, {
       ...resource(name, { ConfigNames: ['root'] }),
       IncludeSynonyms: true,
     });
   await alter('set', '1', [root('ERROR')]);
-  for (const [question, configs] of Object.entries(changes)) await alter(question, '1', configs);
+  for (const [title, configs] of Object.entries(changes)) await alter(title, '1', configs);
   for (const level of ['TRACE', 'FATAL']) await alter(`${level} validated only`, '1', [root(level)], true);
   for (const name of ['9', 'x', '']) {
     await alter(`set on broker '${name}'`, name, [root('WARN')]);

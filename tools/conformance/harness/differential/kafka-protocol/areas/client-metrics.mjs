@@ -1,9 +1,9 @@
 const clientMetrics = 16;
 
 /** Client metrics subscriptions, and the errors for pushes at the wrong time (KIP-714). */
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const set = (name, configs) =>
-    broker.ask('IncrementalAlterConfigs', 1, {
+    broker.request('IncrementalAlterConfigs', 1, {
       Resources: [
         {
           ResourceType: clientMetrics,
@@ -12,19 +12,23 @@ export async function ask(broker) {
         },
       ],
     });
-  const subscribe = async (question, ClientInstanceID) => {
-    const answer = await broker.ask('GetTelemetrySubscriptions', 0, { ClientInstanceID });
+  const subscribe = async (title, ClientInstanceID) => {
+    const response = await broker.request('GetTelemetrySubscriptions', 0, { ClientInstanceID });
     // The subscription ID differs between servers.
-    broker.keep(question, { ...answer, SubscriptionID: 'a number', RequestedMetrics: answer.RequestedMetrics?.sort() });
-    return answer;
+    broker.keep(title, {
+      ...response,
+      SubscriptionID: 'a number',
+      RequestedMetrics: response.RequestedMetrics?.sort(),
+    });
+    return response;
   };
   const nobody = Array(16).fill(0);
-  const push = (question, body) => broker.compare(question, 'PushTelemetry', 0, { Metrics: '', ...body });
+  const push = (title, body) => broker.compare(title, 'PushTelemetry', 0, { Metrics: '', ...body });
 
-  const unasked = await subscribe('nothing is wanted', nobody);
-  await subscribe('asked again at once', unasked.ClientInstanceID);
+  const initial = await subscribe('nothing is wanted', nobody);
+  await subscribe('requested again at once', initial.ClientInstanceID);
   await push('without an id', {});
-  const own = { ClientInstanceID: unasked.ClientInstanceID, SubscriptionID: unasked.SubscriptionID };
+  const own = { ClientInstanceID: initial.ClientInstanceID, SubscriptionID: initial.SubscriptionID };
   await push('nothing', own);
   await push('again at once', own);
   await push('the last time', { ...own, Terminating: true });
@@ -35,14 +39,14 @@ export async function ask(broker) {
   await new Promise((resolve) => setTimeout(resolve, 1_500)); // until the brokers have applied the config
   const { ClientInstanceID, SubscriptionID } = await subscribe('some are wanted', nobody);
   await push('of another subscription', { ClientInstanceID, SubscriptionID: SubscriptionID ^ 1 });
-  await subscribe('asked again after that', ClientInstanceID);
-  for (const [question, body] of Object.entries({
+  await subscribe('requested again after that', ClientInstanceID);
+  for (const [title, body] of Object.entries({
     'an unknown codec': { CompressionType: 9, Metrics: 'AAAA' },
     'damaged metrics': { CompressionType: 4, Metrics: 'AAAA' },
     'too much': { Metrics: Buffer.alloc(1_048_577).toString('base64') },
   })) {
-    const client = await broker.ask('GetTelemetrySubscriptions', 0, { ClientInstanceID: nobody });
-    await push(question, { ClientInstanceID: client.ClientInstanceID, SubscriptionID: client.SubscriptionID, ...body });
+    const client = await broker.request('GetTelemetrySubscriptions', 0, { ClientInstanceID: nobody });
+    await push(title, { ClientInstanceID: client.ClientInstanceID, SubscriptionID: client.SubscriptionID, ...body });
   }
   await set('everything', { metrics: '*', match: 'client_id=raw-client' });
   await new Promise((resolve) => setTimeout(resolve, 1_500));

@@ -4,8 +4,8 @@ import { newTopic, store } from '../topics.mjs';
 const brokers = 1;
 const controllers = 2;
 
-export async function ask(broker) {
-  const describe = (question, version, body) => broker.compare(question, 'DescribeCluster', version, body);
+export async function sendRequests(broker) {
+  const describe = (title, version, body) => broker.compare(title, 'DescribeCluster', version, body);
   for (const version of [0, 1, 2]) await describe(`brokers in version ${version}`, version, { EndpointType: brokers });
   await describe('controllers', 1, { EndpointType: controllers });
   await describe('an unknown kind of endpoint', 1, { EndpointType: 9 });
@@ -16,19 +16,19 @@ export async function ask(broker) {
   await broker.compareError('config resources of an unknown kind', 'ListConfigResources', 1, { ResourceTypes: [99] });
   await broker.compare('client metrics resources', 'ListConfigResources', 0, {});
 
-  const quorum = async (question, topic, ...partitions) => {
-    const asked = partitions.map((partition) => ({ Partition: partition }));
-    const answer = await broker.ask('DescribeQuorum', 2, { Topics: [{ Topic: topic, Partitions: asked }] });
+  const quorum = async (title, topic, ...partitions) => {
+    const requested = partitions.map((partition) => ({ Partition: partition }));
+    const response = await broker.request('DescribeQuorum', 2, { Topics: [{ Topic: topic, Partitions: requested }] });
     // Log offsets differ between servers.
-    const errors = answer.Topics?.flatMap(({ Partitions }) => Partitions.map(({ ErrorCode }) => ErrorCode));
-    broker.keep(question, { error: answer.ErrorCode, errors });
+    const errors = response.Topics?.flatMap(({ Partitions }) => Partitions.map(({ ErrorCode }) => ErrorCode));
+    broker.keep(title, { error: response.ErrorCode, errors });
   };
   await quorum('quorum', '__cluster_metadata', 0);
   await quorum('quorum of another partition', '__cluster_metadata', 1);
   await quorum('quorum of two partitions', '__cluster_metadata', 0, 1);
   await quorum('quorum of another topic', 'x', 0);
   await features(broker);
-  const unregister = (question, id) => broker.compare(question, 'UnregisterBroker', 0, { BrokerID: id });
+  const unregister = (title, id) => broker.compare(title, 'UnregisterBroker', 0, { BrokerID: id });
   await unregister('unregister an unknown broker', 77);
 }
 
@@ -36,23 +36,22 @@ async function logDirs(broker) {
   const { topic } = await newTopic(broker, 'on-disk', { partitions: 2 });
   await store(broker, topic, recordBatch(['a']));
   const none = broker.named('none');
-  const describe = (question, version, topics) =>
-    broker.compare(question, 'DescribeLogDirs', version, { Topics: topics });
+  const describe = (title, version, topics) => broker.compare(title, 'DescribeLogDirs', version, { Topics: topics });
   const some = [{ Topic: topic, Partitions: [0, 1, 7] }];
   for (const version of [1, 2, 3, 4, 5]) await describe(`log directories in version ${version}`, version, some);
   await describe('log directories: an unknown topic', 4, [{ Topic: none, Partitions: [0] }]);
   await describe('log directories: nothing', 4, []);
   await describe('log directories: no partition', 4, [{ Topic: topic, Partitions: [] }]);
   await describe('log directories: one topic twice', 4, [...some, ...some]);
-  const { Dirs } = await broker.ask('DescribeLogDirs', 4, { Topics: null });
+  const { Dirs } = await broker.request('DescribeLogDirs', 4, { Topics: null });
   broker.keep(
     'log directories: all',
     Dirs.map(({ Topics }) => Topics.filter((each) => each.Topic === topic)),
   );
   const [{ Dir: home }] = Dirs;
-  const place = (question, Dir, partitions = [0], name = topic) => {
+  const place = (title, Dir, partitions = [0], name = topic) => {
     const body = { Dirs: [{ Dir, Topics: [{ Topic: name, Partitions: partitions }] }] };
-    return broker.compare(`a replica's log directory: ${question}`, 'AlterReplicaLogDirs', 2, body);
+    return broker.compare(`a replica's log directory: ${title}`, 'AlterReplicaLogDirs', 2, body);
   };
   await place('where it is', home);
   await place('unknown', '/nowhere');
@@ -63,8 +62,8 @@ async function logDirs(broker) {
 }
 
 async function features(broker) {
-  const update = (question, name, level, upgradeType = 1, more = {}) =>
-    broker.compare(question, 'UpdateFeatures', 1, {
+  const update = (title, name, level, upgradeType = 1, more = {}) =>
+    broker.compare(title, 'UpdateFeatures', 1, {
       TimeoutMillis: 5_000,
       ValidateOnly: true,
       FeatureUpdates: [{ Feature: name, MaxVersionLevel: level, UpgradeType: upgradeType }],

@@ -52,7 +52,7 @@ const values = {
   },
 };
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const { topic } = await newTopic(broker, 'valued');
   const name = { [topics]: topic, [brokers]: '', [clientMetrics]: 'mine', [groups]: 'mine' };
   for (const [type, keys] of Object.entries(values)) {
@@ -63,8 +63,8 @@ export async function ask(broker) {
           ResourceName: name[type],
           Configs: [{ Name: key, Op: 0, Value: text }],
         };
-        const question = `${type} ${key}=${JSON.stringify(text)}`;
-        await broker.compare(question, 'IncrementalAlterConfigs', 1, { Resources: [resource], ValidateOnly: true });
+        const title = `${type} ${key}=${JSON.stringify(text)}`;
+        await broker.compare(title, 'IncrementalAlterConfigs', 1, { Resources: [resource], ValidateOnly: true });
       }
     }
   }
@@ -90,7 +90,7 @@ async function kept(broker) {
 /** Waits for a config value, because Kafka responds before its broker has applied the change. */
 async function eventually(broker, described, value) {
   for (let attempt = 0; attempt < 100; attempt++) {
-    const { Resources } = await broker.ask('DescribeConfigs', 4, described);
+    const { Resources } = await broker.request('DescribeConfigs', 4, described);
     if (Resources[0].Configs.some((config) => config.Value === value)) return;
     await new Promise((resolve) => setTimeout(resolve, 20));
   }

@@ -11,11 +11,11 @@ const brokerKeys = [
   ...['broker.rack', 'compression.type', 'log.cleaner.threads'],
 ];
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const { topic } = await newTopic(broker, 'configured', { configs: { 'retention.ms': '5000' } });
   const none = broker.named('none');
-  const describe = (question, type, name, /** @type {string[] | null} */ keys = null, more = {}) =>
-    broker.compare(question, 'DescribeConfigs', 4, {
+  const describe = (title, type, name, /** @type {string[] | null} */ keys = null, more = {}) =>
+    broker.compare(title, 'DescribeConfigs', 4, {
       Resources: [{ ResourceType: type, ResourceName: name, ConfigNames: keys }],
       IncludeSynonyms: true,
       ...more,
@@ -50,12 +50,12 @@ const changes = {
 };
 
 async function altered(broker, topic, none) {
-  const alter = (question, name, configs, type = topics) =>
-    broker.compare(question, 'IncrementalAlterConfigs', 1, {
+  const alter = (title, name, configs, type = topics) =>
+    broker.compare(title, 'IncrementalAlterConfigs', 1, {
       Resources: [{ ResourceType: type, ResourceName: name, Configs: configs }],
     });
-  for (const [question, [key, operation, value]] of Object.entries(changes))
-    await alter(question, topic, [{ Name: key, Op: operation, Value: value }]);
+  for (const [title, [key, operation, value]] of Object.entries(changes))
+    await alter(title, topic, [{ Name: key, Op: operation, Value: value }]);
   const change = { Name: 'retention.ms', Op: set, Value: '77' };
   await alter('one key twice', topic, [change, change]);
   await alter('nothing', topic, []);

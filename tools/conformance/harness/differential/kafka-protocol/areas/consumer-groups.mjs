@@ -3,12 +3,12 @@ import { newTopic } from '../topics.mjs';
 
 const joins = { MemberEpoch: 0, RebalanceTimeoutMillis: 10_000, SubscribedTopicNames: ['x'], Topics: [] };
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const { topic, topicId } = await newTopic(broker, 'consumed', { partitions: 2 });
   const reads = { ...joins, SubscribedTopicNames: [topic] };
   const group = await newGroup(broker, 'consumers');
-  const beat = (question, more, version = 1) =>
-    broker.compare(question, 'ConsumerGroupHeartbeat', version, { Group: group, MemberID: 'a', ...more });
+  const beat = (title, more, version = 1) =>
+    broker.compare(title, 'ConsumerGroupHeartbeat', version, { Group: group, MemberID: 'a', ...more });
   await senseless(beat);
   await beat('an unknown group', { MemberEpoch: 3 });
   await beat('an unknown group left', { MemberEpoch: -1 });
@@ -48,8 +48,7 @@ async function senseless(beat) {
 }
 
 async function described(broker, group) {
-  const describe = (question, version, Groups) =>
-    broker.compare(question, 'ConsumerGroupDescribe', version, { Groups });
+  const describe = (title, version, Groups) => broker.compare(title, 'ConsumerGroupDescribe', version, { Groups });
   await describe('described', 1, [group]);
   await describe('described in version 0', 0, [group]);
   await describe('described: an unknown one', 1, [broker.named('none')]);
@@ -58,8 +57,8 @@ async function described(broker, group) {
 }
 
 async function offsets(broker, { group, topic }) {
-  const commit = (question, more, version = 9) =>
-    broker.compare(question, 'OffsetCommit', version, {
+  const commit = (title, more, version = 9) =>
+    broker.compare(title, 'OffsetCommit', version, {
       Group: group,
       Generation: 2,
       MemberID: 'a',
@@ -72,8 +71,8 @@ async function offsets(broker, { group, topic }) {
   await commit('committed in a later epoch', { Generation: 3 });
   await commit('committed by an unknown member', { MemberID: 'x' });
   await commit('committed by nobody', { Generation: -1, MemberID: '' });
-  const fetch = (question, more) =>
-    broker.compare(question, 'OffsetFetch', 9, {
+  const fetch = (title, more) =>
+    broker.compare(title, 'OffsetFetch', 9, {
       Groups: [{ Group: group, MemberID: 'a', MemberEpoch: 2, Topics: [{ Topic: topic, Partitions: [0] }], ...more }],
     });
   await fetch('fetched');
@@ -95,8 +94,8 @@ async function classicRequests(broker, group) {
 
 async function staticMembers(broker, reads) {
   const group = await newGroup(broker, 'static-consumers');
-  const beat = (question, MemberID, more) =>
-    broker.compare(question, 'ConsumerGroupHeartbeat', 1, { Group: group, MemberID, InstanceID: 'i', ...more });
+  const beat = (title, MemberID, more) =>
+    broker.compare(title, 'ConsumerGroupHeartbeat', 1, { Group: group, MemberID, InstanceID: 'i', ...more });
   await beat('static', 's1', reads);
   await beat('static: while the first is there', 's2', reads);
   await beat('static: of an unknown instance', 's1', { MemberEpoch: 2, InstanceID: 'j' });
@@ -109,10 +108,10 @@ async function staticMembers(broker, reads) {
 /** A classic group is upgraded when its first KIP-848 member joins, and downgraded when the last one leaves. */
 async function upgrade(broker, reads) {
   const group = await newGroup(broker, 'upgraded');
-  const { MemberID: id } = await broker.ask('JoinGroup', 5, joining(group));
-  await broker.ask('JoinGroup', 5, joining(group, { MemberID: id }));
+  const { MemberID: id } = await broker.request('JoinGroup', 5, joining(group));
+  await broker.request('JoinGroup', 5, joining(group, { MemberID: id }));
   const classic = { Group: group, Generation: 1, MemberID: id };
-  const beat = (question, more) => broker.compare(question, 'Heartbeat', 4, { ...classic, ...more });
+  const beat = (title, more) => broker.compare(title, 'Heartbeat', 4, { ...classic, ...more });
   await broker.compare('upgraded', 'ConsumerGroupHeartbeat', 1, { Group: group, MemberID: 'n', ...reads });
   await beat('upgraded: the classic member has to join again');
   await beat('upgraded: another generation', { Generation: 7 });

@@ -31,12 +31,12 @@ const damages = {
   'of 1970': recordBatch(['a'], { firstTimestamp: 0 }),
 };
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const { topic } = await newTopic(broker, 'damaged', { partitions: Object.keys(damages).length });
-  for (const [partition, [question, bytes]] of Object.entries(damages).entries())
-    await broker.compare(question, 'Produce', 9, recordsTo(topic, bytes, { partition }));
+  for (const [partition, [title, bytes]] of Object.entries(damages).entries())
+    await broker.compare(title, 'Produce', 9, recordsTo(topic, bytes, { partition }));
 
-  const produce = (question, version, body) => broker.compare(question, 'Produce', version, body);
+  const produce = (title, version, body) => broker.compare(title, 'Produce', version, body);
   const other = (await newTopic(broker, 'whole')).topic;
   await produce('good', 9, recordsTo(other, good));
   await produce('good, acknowledged by the leader', 9, recordsTo(other, good, { acks: 1 }));

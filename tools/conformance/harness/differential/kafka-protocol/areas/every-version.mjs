@@ -8,22 +8,22 @@ const unsupportedVersion = 35;
 /** APIs whose responses describe the broker itself, so only the error code is compared. */
 const ofItself = ['ApiVersions', 'DescribeQuorum', 'GetTelemetrySubscriptions', 'ListGroups'];
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   for (const [api, body] of Object.entries(await plainRequests(broker))) await everyVersion(broker, api, body);
 }
 
-const isAnswered = async (broker) => (await broker.ask('ApiVersions', 0)).failure === undefined;
+const isResponding = async (broker) => (await broker.request('ApiVersions', 0)).failure === undefined;
 
 /** Sends the request in every supported version and in the unsupported versions next to them. */
 async function everyVersion(broker, api, body) {
   let isServed = false;
   for (let version = 0; ; version += 1) {
-    const answer = await broker.ask(api, version, body);
-    const { failure, ErrorCode } = answer;
-    broker.keep(`${api} ${version}`, ofItself.includes(api) ? (failure ?? ErrorCode) : answer);
+    const response = await broker.request(api, version, body);
+    const { failure, ErrorCode } = response;
+    broker.keep(`${api} ${version}`, ofItself.includes(api) ? (failure ?? ErrorCode) : response);
     const isRefused = failure !== undefined || (api === 'ApiVersions' && ErrorCode === unsupportedVersion);
     // Wait for a working connection: after a rejected request Kafka sometimes closes the next connection too.
-    if (failure !== undefined) await until('another connection', 10_000, () => isAnswered(broker));
+    if (failure !== undefined) await until('another connection', 10_000, () => isResponding(broker));
     if (isRefused && (isServed || version >= firstVersionMax)) return;
     isServed ||= !isRefused;
   }

@@ -2,7 +2,7 @@
 import { recordBatch } from '../record-batch.mjs';
 import { fetching, newTopic, store } from '../topics.mjs';
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const [one, other] = [await newTopic(broker, 'in-session'), await newTopic(broker, 'in-session-too')].map(
     ({ topic }) => topic,
   );
@@ -10,22 +10,22 @@ export async function ask(broker) {
   let session = 0;
   /** `offsets` has the fetch offset of each topic to include in the request. */
   const fetch = async (
-    question,
+    title,
     SessionEpoch,
     offsets = {},
     { forgotten = /** @type {string[]} */ ([]), version = 12 } = {},
   ) => {
-    const answer = await broker.ask('Fetch', version, {
+    const response = await broker.request('Fetch', version, {
       ...fetching({}, 0, { SessionID: session, SessionEpoch }),
       Topics: Object.entries(offsets).flatMap(([Topic, offset]) => fetching({ Topic }, offset).Topics),
       ForgottenTopics: forgotten.map((Topic) => ({ Topic, Partitions: [0] })),
     });
-    const told = (answer.Topics ?? []).flatMap(({ Topic, Partitions }) =>
+    const told = (response.Topics ?? []).flatMap(({ Topic, Partitions }) =>
       Partitions.map((each) => `${Topic} ${each.ErrorCode} ${each.HighWatermark} ${(each.RecordBatches ?? '').length}`),
     );
-    const id = answer.SessionID === 0 ? 'none' : answer.SessionID === session ? 'the same' : 'new';
-    broker.keep(question, { error: answer.ErrorCode, id, told });
-    if (id === 'new') session = answer.SessionID;
+    const id = response.SessionID === 0 ? 'none' : response.SessionID === session ? 'the same' : 'new';
+    broker.keep(title, { error: response.ErrorCode, id, told });
+    if (id === 'new') session = response.SessionID;
   };
   await fetch('begun', 0, { [one]: 1 });
   await fetch('nothing new', 1);

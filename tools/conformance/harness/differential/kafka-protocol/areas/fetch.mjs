@@ -6,13 +6,13 @@ const batches = 5;
 const perBatch = 3;
 const end = batches * perBatch;
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const { topic, topicId } = await newTopic(broker, 'fetched');
   for (let batch = 0; batch < batches; batch += 1)
     await store(broker, topic, recordBatch(Array(perBatch).fill('x'.repeat(1_000))));
 
   const fetch = async (
-    question,
+    title,
     offset,
     /** @type {{ version?: number, of?: object, [field: string]: unknown }} */ {
       version = 12,
@@ -20,11 +20,11 @@ export async function ask(broker) {
       ...more
     } = {},
   ) => {
-    const answer = await broker.ask('Fetch', version, fetching(of, offset, more));
-    for (const { Partitions } of answer.Topics ?? [])
+    const response = await broker.request('Fetch', version, fetching(of, offset, more));
+    for (const { Partitions } of response.Topics ?? [])
       // The timestamps in the batches differ between servers, so only the size is compared.
       for (const each of Partitions) each.RecordBatches = Buffer.from(each.RecordBatches ?? '', 'base64').length;
-    broker.keep(question, answer);
+    broker.keep(title, response);
   };
   await fetch('from the start', 0);
   await fetch('from the middle of a batch', 4);
@@ -64,8 +64,8 @@ async function sessions(fetch) {
 }
 
 async function deleted(broker, topic, fetch) {
-  const remove = (question, offset, partition = 0, name = topic) =>
-    broker.compare(question, 'DeleteRecords', 2, {
+  const remove = (title, offset, partition = 0, name = topic) =>
+    broker.compare(title, 'DeleteRecords', 2, {
       TimeoutMillis: 5_000,
       Topics: [{ Topic: name, Partitions: [{ Partition: partition, Offset: offset }] }],
     });

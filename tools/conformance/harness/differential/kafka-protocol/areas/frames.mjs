@@ -70,11 +70,11 @@ const errorDigits = 12;
 /** APIs that only controllers serve, or that Kafka 4 has removed. */
 const notForClients = [4, 5, 6, 7, 52, 53, 54, 55, 56, 58, 59, 62, 63, 67, 70, 73, 82];
 
-export async function ask(broker) {
-  const answers = (named) =>
+export async function sendRequests(broker) {
+  const responses = (named) =>
     Promise.all(Object.entries(named).map(async ([name, frame]) => [name, await exchange(broker.address, frame)]));
-  for (const [question, answer] of await answers(frames)) broker.keep(question, answer);
-  for (const [question, answer] of await answers(versions)) broker.keep(question, answer.slice(0, errorDigits));
+  for (const [title, response] of await responses(frames)) broker.keep(title, response);
+  for (const [title, response] of await responses(versions)) broker.keep(title, response.slice(0, errorDigits));
   const inner = notForClients.map((key) => [`api ${key}`, frame(key, 0, `${noClient} 0000000000000000`)]);
-  for (const [question, answer] of await answers(Object.fromEntries(inner))) broker.keep(question, answer);
+  for (const [title, response] of await responses(Object.fromEntries(inner))) broker.keep(title, response);
 }

@@ -1,21 +1,21 @@
 import { newGroup, stableGroup } from '../groups.mjs';
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const member = await stableGroup(broker, 'described');
   const group = member.Group;
   const none = broker.named('none');
-  const describe = (question, version, groups, more) =>
-    broker.compare(question, 'DescribeGroups', version, { Groups: groups, ...more });
+  const describe = (title, version, groups, more) =>
+    broker.compare(title, 'DescribeGroups', version, { Groups: groups, ...more });
   for (const version of [0, 5, 6]) await describe(`described in version ${version}`, version, [group, none, '']);
   await describe('described, nobody', 5, []);
   await describe('described, one twice', 5, [none, none]);
   await describe('described with operations', 5, [group, none], { IncludeAuthorizedOperations: true });
 
-  const list = async (question, version, filters) => {
-    const answer = await broker.ask('ListGroups', version, filters);
+  const list = async (title, version, filters) => {
+    const response = await broker.request('ListGroups', version, filters);
     // Ignore the groups of other areas.
-    answer.Groups = answer.Groups?.filter(({ Group }) => Group === group) ?? null;
-    broker.keep(question, answer);
+    response.Groups = response.Groups?.filter(({ Group }) => Group === group) ?? null;
+    broker.keep(title, response);
   };
   for (const version of [0, 3, 4, 5]) await list(`listed in version ${version}`, version, {});
   await list('listed by state', 5, { StatesFilter: ['stable'] });
@@ -25,10 +25,10 @@ export async function ask(broker) {
   await list('listed by another type', 5, { TypesFilter: ['consumer'] });
   await list('listed by an unknown type', 5, { TypesFilter: ['Nonsense'] });
 
-  const remove = (question, groups) => broker.compare(question, 'DeleteGroups', 2, { Groups: groups });
+  const remove = (title, groups) => broker.compare(title, 'DeleteGroups', 2, { Groups: groups });
   await remove('deleted with members', [group, none, '']);
   await remove('deleted, nobody', []);
-  await broker.ask('LeaveGroup', 4, { Group: group, Members: [{ MemberID: member.MemberID }] });
+  await broker.request('LeaveGroup', 4, { Group: group, Members: [{ MemberID: member.MemberID }] });
   await describe('described without members', 5, [group]);
   await remove('deleted', [group]);
   await remove('deleted again', [group]);

@@ -4,12 +4,12 @@ import { newTopic } from '../topics.mjs';
 
 const outside = { Generation: -1, MemberID: '' };
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const member = await stableGroup(broker, 'committing');
   const { topic } = await newTopic(broker, 'committed');
   const none = broker.named('none');
   const commit = (
-    question,
+    title,
     /** @type {{ as?: object, [field: string]: unknown }} */ {
       as = member,
       version = 8,
@@ -21,7 +21,7 @@ export async function ask(broker) {
     const offset = { Partition: partition, Offset: 5, LeaderEpoch: -1, Metadata: 'hi', ...more };
     const topics = [{ Topic: to, Partitions: [offset] }];
     const body = { ...member, RetentionTimeMillis: -1, ...as, Topics: topics };
-    return broker.compare(question, 'OffsetCommit', version, body);
+    return broker.compare(title, 'OffsetCommit', version, body);
   };
   await commit('committed');
   await commit('from outside of a group with members', { as: outside });
@@ -36,12 +36,11 @@ export async function ask(broker) {
   for (const version of [2, 5, 7, 9]) await commit(`in version ${version}`, { version });
   await fetched(broker, member.Group, topic);
 
-  const remove = (question, group, topics) =>
-    broker.compare(question, 'OffsetDelete', 0, { Group: group, Topics: topics });
+  const remove = (title, group, topics) => broker.compare(title, 'OffsetDelete', 0, { Group: group, Topics: topics });
   const both = [{ Topic: topic, Partitions: [{ Partition: 0 }, { Partition: 9 }] }];
   await remove('deleted in use', member.Group, both);
   await remove('deleted from an unknown group', none, []);
-  await broker.ask('LeaveGroup', 4, { Group: member.Group, Members: [{ MemberID: member.MemberID }] });
+  await broker.request('LeaveGroup', 4, { Group: member.Group, Members: [{ MemberID: member.MemberID }] });
   await commit('by a member that has left');
   await commit('from outside of an empty group', { as: outside });
   await remove('deleted', member.Group, both);
@@ -51,7 +50,7 @@ export async function ask(broker) {
 
 async function fetched(broker, group, topic) {
   const none = broker.named('none');
-  const fetch = (question, version, body) => broker.compare(question, 'OffsetFetch', version, body);
+  const fetch = (title, version, body) => broker.compare(title, 'OffsetFetch', version, body);
   const some = [
     { Topic: topic, Partitions: [0, 3] },
     { Topic: none, Partitions: [0] },
@@ -75,9 +74,9 @@ async function afterTheirTopic(broker) {
   const offset = { Partition: 0, Offset: 7, LeaderEpoch: -1 };
   const body = { Group: group, ...outside, Topics: [{ Topic: topic, Partitions: [offset] }] };
   await broker.compare('committed before the topic goes', 'OffsetCommit', 8, body);
-  await broker.ask('DeleteTopics', 5, { TopicNames: [topic], TimeoutMillis: 5_000 });
+  await broker.request('DeleteTopics', 5, { TopicNames: [topic], TimeoutMillis: 5_000 });
   const all = { Group: group, Topics: null };
-  await until('the offsets to go', 20_000, async () => !(await broker.ask('OffsetFetch', 7, all)).Topics?.length);
+  await until('the offsets to go', 20_000, async () => !(await broker.request('OffsetFetch', 7, all)).Topics?.length);
   await newTopic(broker, 'gone');
   const same = { Group: group, Topics: [{ Topic: topic, Partitions: [0] }] };
   await broker.compare('fetched of a new topic with the name', 'OffsetFetch', 7, same);

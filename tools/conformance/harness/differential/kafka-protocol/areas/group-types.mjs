@@ -9,7 +9,7 @@ const intruder = 'AAAAAAAAAAAAAAAAAAAAAg';
 const withUserData = Buffer.from('\0\0\0\0\0\0\0\0\0\x01u', 'latin1').toString('base64');
 const withEmptyUserData = Buffer.alloc(10).toString('base64');
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const { topic } = await newTopic(broker, 'group-types');
   const requests = requestsOf(broker, topic);
   let count = 0;
@@ -20,12 +20,12 @@ export async function ask(broker) {
       const group = await newGroup(broker, `typed-${(count += 1)}`);
       await create(group);
       const { ErrorCode } = await send(group, intruder);
-      const { Groups } = await broker.ask('ListGroups', 5, {});
+      const { Groups } = await broker.request('ListGroups', 5, {});
       const types = Groups.filter(({ Group }) => Group === group).map(({ GroupType }) => GroupType);
       broker.keep(`${request} to ${type} group`, { ErrorCode, types: types.join() });
       // A later area lists the streams groups.
       for (const member of [owner, intruder]) await requests['streams heartbeat'](group, member, -1);
-      await broker.ask('DeleteGroups', 2, { Groups: [group] });
+      await broker.request('DeleteGroups', 2, { Groups: [group] });
     }
   }
 }
@@ -42,7 +42,7 @@ function requestsOf(broker, topic) {
   };
   return {
     'consumer heartbeat': (Group, MemberID, MemberEpoch = 0) =>
-      broker.ask('ConsumerGroupHeartbeat', 1, {
+      broker.request('ConsumerGroupHeartbeat', 1, {
         Group,
         MemberID,
         MemberEpoch,
@@ -51,9 +51,9 @@ function requestsOf(broker, topic) {
         Topics: [],
       }),
     'share heartbeat': (GroupID, MemberID, MemberEpoch = 0) =>
-      broker.ask('ShareGroupHeartbeat', 1, { GroupID, MemberID, MemberEpoch, SubscribedTopicNames: ['x'] }),
+      broker.request('ShareGroupHeartbeat', 1, { GroupID, MemberID, MemberEpoch, SubscribedTopicNames: ['x'] }),
     'streams heartbeat': (Group, MemberID, MemberEpoch = 0) =>
-      broker.ask('StreamsGroupHeartbeat', 0, {
+      broker.request('StreamsGroupHeartbeat', 0, {
         Group,
         MemberID,
         MemberEpoch,
@@ -65,20 +65,20 @@ function requestsOf(broker, topic) {
         Topology: MemberEpoch === 0 ? { Epoch: 0, Subtopologies: [subtopology] } : null,
       }),
     'share offsets': (GroupID) =>
-      broker.ask('AlterShareGroupOffsets', 0, {
+      broker.request('AlterShareGroupOffsets', 0, {
         GroupID,
         Topics: [{ Topic: topic, Partitions: [{ Partition: 0, StartOffset: 0 }] }],
       }),
     'join of an unknown member': (group, MemberID) =>
-      broker.ask('JoinGroup', 5, joining(group, { MemberID, ProtocolType: 'other' })),
+      broker.request('JoinGroup', 5, joining(group, { MemberID, ProtocolType: 'other' })),
   };
 }
 
 function groupsOf(broker, requests) {
-  const joined = (Group) => broker.ask('JoinGroup', 3, joining(Group));
+  const joined = (Group) => broker.request('JoinGroup', 3, joining(Group));
   const classic = (MemberAssignment) => async (Group) => {
     const { MemberID, Generation } = await joined(Group);
-    await broker.ask('SyncGroup', 4, {
+    await broker.request('SyncGroup', 4, {
       Group,
       Generation,
       MemberID,

@@ -7,7 +7,7 @@ import { fetching, newTopic, offsetOf, recordsTo } from '../topics.mjs';
 const values = { 'Long.MAX': 2n ** 63n - 1n, '2^53 + 1': 2n ** 53n + 1n, 'Long.MIN': -(2n ** 63n) };
 const nanoseconds = 1_700_000_000_000_000_000;
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const { topic } = await newTopic(broker, 'large');
   await timestamps(broker, topic);
   const group = await newGroup(broker, 'large');
@@ -36,7 +36,7 @@ async function timestamps(broker, createTimeTopic) {
   };
   for (const [name, batch] of Object.entries(batches)) {
     await broker.compare(`${name} with LogAppendTime`, 'Produce', 9, recordsTo(topic, batch));
-    const { Topics } = await broker.ask('Produce', 9, recordsTo(createTimeTopic, batch));
+    const { Topics } = await broker.request('Produce', 9, recordsTo(createTimeTopic, batch));
     broker.keep(`${name} with CreateTime`, Topics[0].Partitions[0].ErrorCode);
   }
   await broker.compare('first record with LogAppendTime', 'ListOffsets', 8, offsetOf(topic, 0));

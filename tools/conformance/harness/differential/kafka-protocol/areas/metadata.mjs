@@ -3,10 +3,10 @@ import { newTopic } from '../topics.mjs';
 
 const unknownId = Array.from({ length: 16 }, () => 7);
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const { topic, topicId } = await newTopic(broker, 'm', { partitions: 2 });
   const named = (...names) => ({ Topics: names.map((name) => ({ Topic: name })) });
-  const metadata = (question, version, body) => broker.compare(question, 'Metadata', version, body);
+  const metadata = (title, version, body) => broker.compare(title, 'Metadata', version, body);
   await metadata('by name', 12, named(topic));
   await metadata('by id', 12, { Topics: [{ Topic: null, TopicID: topicId }] });
   await metadata('by name and id', 12, { Topics: [{ Topic: topic, TopicID: topicId }] });
@@ -24,20 +24,20 @@ export async function ask(broker) {
   await metadata('operations on the cluster', 9, { ...named(topic), IncludeClusterAuthorizedOperations: true });
 
   const wanted = { ...named(broker.named('wanted')), AllowAutoTopicCreation: true };
-  await metadata('a topic made by the question', 9, wanted);
+  await metadata('a topic created by the request', 9, wanted);
   await until('the topic to be there', 10_000, async () => {
-    const [{ ErrorCode, Partitions }] = (await broker.ask('Metadata', 9, wanted)).Topics;
+    const [{ ErrorCode, Partitions }] = (await broker.request('Metadata', 9, wanted)).Topics;
     return ErrorCode === 0 && Partitions.every((each) => each.ErrorCode === 0);
   });
-  await metadata('a topic made by the question before', 9, wanted);
+  await metadata('a topic created by the request before', 9, wanted);
   await pages(broker, topic);
 }
 
 /** DescribeTopicPartitions goes through topics in pages. */
 async function pages(broker, topic) {
   const other = (await newTopic(broker, 'other', { partitions: 3 })).topic;
-  const describe = (question, names, limit, /** @type {object | null} */ cursor = null) =>
-    broker.compare(question, 'DescribeTopicPartitions', 0, {
+  const describe = (title, names, limit, /** @type {object | null} */ cursor = null) =>
+    broker.compare(title, 'DescribeTopicPartitions', 0, {
       Topics: names.map((name) => ({ Topic: name })),
       ResponsePartitionLimit: limit,
       Cursor: cursor,
@@ -46,7 +46,7 @@ async function pages(broker, topic) {
   await describe('pages: the first', [topic, other], 1);
   await describe('pages: the next', [topic, other], 2, { Topic: topic, Partition: 1 });
   await describe('pages: behind the end', [topic, other], 2, { Topic: other, Partition: 9 });
-  await describe('pages: from a topic not asked for', [topic], 2, { Topic: other, Partition: 0 });
+  await describe('pages: from a topic not requested', [topic], 2, { Topic: other, Partition: 0 });
   await describe('pages: from a missing topic', [topic, other], 10, { Topic: broker.named('nothing'), Partition: 0 });
   await describe('pages: from a negative partition', [topic, other], 2, { Topic: topic, Partition: -1 });
   await describe('pages: a missing topic', [broker.named('none'), topic], 10);

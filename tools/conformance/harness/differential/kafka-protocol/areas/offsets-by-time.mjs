@@ -8,10 +8,10 @@ const special = [-1, -2, -3, -4, -5, -6, -7];
 const later = [-1, 0, 1, 2, 3, 9, 10, 11, 32, 33, 1e12];
 const outOfOrder = [0, 2, 1].map((timestampDelta) => ({ value: 'a', timestampDelta }));
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const { topic } = await newTopic(broker, 'times');
   for (const ms of [0, 10, 20, 30]) await store(broker, topic, recordBatch(outOfOrder, { firstTimestamp: start + ms }));
-  const list = (question, version, ...asked) => broker.compare(question, 'ListOffsets', version, offsetOf(...asked));
+  const list = (title, version, ...query) => broker.compare(title, 'ListOffsets', version, offsetOf(...query));
   for (const timestamp of special) await list(`${timestamp}`, 8, topic, timestamp);
   for (const ms of later) await list(`start + ${ms}`, 8, topic, start + ms);
   await list('at 0', 8, topic, 0);

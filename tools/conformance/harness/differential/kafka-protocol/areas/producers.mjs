@@ -27,18 +27,18 @@ const batches = [
   ['long ago', 0, 1, 1],
 ];
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const { topic } = await newTopic(broker, 'idempotent', { partitions: 2 });
   await producerIds(broker);
-  const init = (question, more) => broker.compare(question, 'InitProducerID', 4, { ...newProducer, ...more });
+  const init = (title, more) => broker.compare(title, 'InitProducerID', 4, { ...newProducer, ...more });
   const { ProducerID: producerId } = await init('a producer id');
-  const produce = (question, header, values = ['x']) =>
-    broker.compare(question, 'Produce', 9, recordsTo(topic, recordBatch(values, { producerId, ...header })));
-  for (const [question, baseSequence, count = 1, producerEpoch = 0] of batches)
-    await produce(question, { baseSequence, producerEpoch }, Array(count).fill('x'));
+  const produce = (title, header, values = ['x']) =>
+    broker.compare(title, 'Produce', 9, recordsTo(topic, recordBatch(values, { producerId, ...header })));
+  for (const [title, baseSequence, count = 1, producerEpoch = 0] of batches)
+    await produce(title, { baseSequence, producerEpoch }, Array(count).fill('x'));
 
-  const describe = (question, name, partitions) =>
-    broker.compare(question, 'DescribeProducers', 0, { Topics: [{ Topic: name, Partitions: partitions }] });
+  const describe = (title, name, partitions) =>
+    broker.compare(title, 'DescribeProducers', 0, { Topics: [{ Topic: name, Partitions: partitions }] });
   await describe('described', topic, [0, 1, 3]);
   await describe('described: an unknown topic', broker.named('none'), [0]);
   await describe('described: an invalid name', 'bad name!', [0]);

@@ -2,13 +2,13 @@ const exact = 0;
 const byDefault = 1;
 const any = 2;
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const alice = broker.named('alice');
   const app = broker.named('app');
   const entity = (components) => Object.entries(components).map(([Type, Name]) => ({ Type, Name }));
   const limit = (Key, Value) => ({ Key, Value });
-  const alter = (question, components, Ops, more = {}) =>
-    broker.compare(question, 'AlterClientQuotas', 1, { Entries: [{ Entity: entity(components), Ops }], ...more });
+  const alter = (title, components, Ops, more = {}) =>
+    broker.compare(title, 'AlterClientQuotas', 1, { Entries: [{ Entity: entity(components), Ops }], ...more });
   const user = { user: alice };
   await alter('a user', user, [limit('producer_byte_rate', 1000), limit('request_percentage', 12.5)]);
   await alter('a user at a client', { ...user, 'client-id': app }, [limit('consumer_byte_rate', 2000)]);
@@ -45,13 +45,13 @@ async function refused(alter, user, limit) {
 
 async function described(broker, { alice, app }) {
   const describe = async (whom, Components, Strict = false) => {
-    const answer = await broker.ask('DescribeClientQuotas', 1, { Components, Strict });
+    const response = await broker.request('DescribeClientQuotas', 1, { Components, Strict });
     // Sorted, because the order of Java's maps is arbitrary.
-    const entries = answer.Entries?.map(({ Entity, Values }) => {
+    const entries = response.Entries?.map(({ Entity, Values }) => {
       const names = Entity.map(({ Type, Name }) => `${Type}=${Name}`).sort();
       return { Name: names.join(), Values: Object.fromEntries(Values.map(({ Key, Value }) => [Key, Value])) };
     });
-    broker.keep(`described: ${whom}`, { ...answer, Entries: entries ?? null });
+    broker.keep(`described: ${whom}`, { ...response, Entries: entries ?? null });
   };
   const component = (EntityType, MatchType, Match = null) => ({ EntityType, MatchType, Match });
   await describe('everything of a user', [component('user', exact, alice)]);

@@ -11,7 +11,7 @@ const shared = 2;
 const textOf = (id) => Buffer.from(id).toString('base64url');
 const joins = { MemberEpoch: 0, SubscribedTopicNames: ['x'] };
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const { topic, topicId } = await newTopic(broker, 'shared', { configs: { 'retention.ms': '-1' } });
   await store(broker, topic, recordBatch(['a', 'b', 'c', 'd', 'e', 'f']));
   const group = await newGroup(broker, 'sharing');
@@ -26,20 +26,20 @@ export async function ask(broker) {
 
 async function earliest(broker, group) {
   const Configs = [{ Name: 'share.auto.offset.reset', Op: 0, Value: 'earliest' }];
-  await broker.ask('IncrementalAlterConfigs', 1, {
+  await broker.request('IncrementalAlterConfigs', 1, {
     Resources: [{ ResourceType: 32, ResourceName: group, Configs }],
   });
 }
 
 async function coordinators({ broker, group, topicId }) {
   const uuid = textOf(topicId);
-  const find = async (question, version, key) => {
+  const find = async (title, version, key) => {
     const body = { CoordinatorType: shared, CoordinatorKeys: [key] };
-    broker.keep(question, (await broker.ask('FindCoordinator', version, body)).Coordinators[0].ErrorCode);
+    broker.keep(title, (await broker.request('FindCoordinator', version, body)).Coordinators[0].ErrorCode);
   };
   await until('a coordinator of shared partitions', 30_000, async () => {
     const body = { CoordinatorType: shared, CoordinatorKeys: [`${group}:${uuid}:0`] };
-    return (await broker.ask('FindCoordinator', 6, body)).Coordinators[0].ErrorCode === 0;
+    return (await broker.request('FindCoordinator', 6, body)).Coordinators[0].ErrorCode === 0;
   });
   await find('coordinator in version 5', 5, `${group}:${uuid}:0`);
   await find('coordinator of a group', 6, group);
@@ -48,8 +48,8 @@ async function coordinators({ broker, group, topicId }) {
 }
 
 async function members({ broker, group, topic }) {
-  const beat = (question, more) =>
-    broker.compare(question, 'ShareGroupHeartbeat', 1, { GroupID: group, MemberID: first, ...more });
+  const beat = (title, more) =>
+    broker.compare(title, 'ShareGroupHeartbeat', 1, { GroupID: group, MemberID: first, ...more });
   await beat('an empty group', { ...joins, GroupID: '' });
   await beat('an empty member', { ...joins, MemberID: '' });
   await beat('an empty rack', { ...joins, RackID: '' });
@@ -57,17 +57,21 @@ async function members({ broker, group, topic }) {
   await beat('an epoch of -2', { MemberEpoch: -2 });
   await beat('an unknown group', { MemberEpoch: 3 });
   await beat('an unknown group left', { MemberEpoch: -1 });
-  await broker.ask('ShareGroupHeartbeat', 1, {
+  await broker.request('ShareGroupHeartbeat', 1, {
     GroupID: group,
     MemberID: first,
     MemberEpoch: 0,
     SubscribedTopicNames: [topic],
   });
   await until('partitions to be shared', 20_000, async () => {
-    const { Groups } = await broker.ask('ShareGroupDescribe', 1, { GroupIDs: [group] });
+    const { Groups } = await broker.request('ShareGroupDescribe', 1, { GroupIDs: [group] });
     const [member] = Groups[0].Members ?? [];
     if (member?.Assignment?.TopicPartitions?.length === 1) return true;
-    await broker.ask('ShareGroupHeartbeat', 1, { GroupID: group, MemberID: first, MemberEpoch: member?.MemberEpoch });
+    await broker.request('ShareGroupHeartbeat', 1, {
+      GroupID: group,
+      MemberID: first,
+      MemberEpoch: member?.MemberEpoch,
+    });
     return false;
   });
   await beat('an unknown member', { MemberID: second, MemberEpoch: 2 });
@@ -87,18 +91,25 @@ async function records({ broker, group, topicId }) {
   const partition = (AcknowledgementBatches) => [
     { TopicID: topicId, Partitions: [{ Partition: 0, AcknowledgementBatches }] },
   ];
-  const asked = { GroupID: group, MaxWaitMillis: 500, MinBytes: 1, MaxBytes: 1_000_000, MaxRecords: 4, BatchSize: 4 };
-  const fetch = async (question, more) => {
-    const body = { ...asked, MemberID: first, ShareAcquireMode: 1, ...more };
-    const answer = await broker.ask('ShareFetch', 2, body);
-    const partition = answer.Topics?.[0]?.Partitions[0];
+  const requested = {
+    GroupID: group,
+    MaxWaitMillis: 500,
+    MinBytes: 1,
+    MaxBytes: 1_000_000,
+    MaxRecords: 4,
+    BatchSize: 4,
+  };
+  const fetch = async (title, more) => {
+    const body = { ...requested, MemberID: first, ShareAcquireMode: 1, ...more };
+    const response = await broker.request('ShareFetch', 2, body);
+    const partition = response.Topics?.[0]?.Partitions[0];
     // The bytes carry the time at which they were stored.
     if (partition !== undefined) partition.Records = partition.Records.length;
-    broker.keep(question, answer);
+    broker.keep(title, response);
   };
   const said = (from, to, ...AcknowledgeTypes) => [{ FirstOffset: from, LastOffset: to, AcknowledgeTypes }];
-  const acknowledge = (question, epoch, batches, more) =>
-    broker.compare(question, 'ShareAcknowledge', 2, {
+  const acknowledge = (title, epoch, batches, more) =>
+    broker.compare(title, 'ShareAcknowledge', 2, {
       GroupID: group,
       MemberID: first,
       ShareSessionEpoch: epoch,
@@ -109,15 +120,15 @@ async function records({ broker, group, topicId }) {
   await acknowledge('acknowledged without a session', 3, said(0, 0, 1));
   await acknowledge('acknowledged to begin with', 0, said(0, 0, 1));
   await fetch('fetched nothing, with words about records', { ShareSessionEpoch: 0, Topics: partition(said(0, 0, 1)) });
-  await broker.ask('ShareFetch', 2, {
-    ...asked,
+  await broker.request('ShareFetch', 2, {
+    ...requested,
     MemberID: second,
     MaxRecords: 1,
     ShareAcquireMode: 1,
     ShareSessionEpoch: 0,
     Topics: partition([]),
   });
-  await broker.ask('ShareAcknowledge', 2, {
+  await broker.request('ShareAcknowledge', 2, {
     GroupID: group,
     MemberID: second,
     ShareSessionEpoch: -1,
@@ -139,7 +150,7 @@ async function records({ broker, group, topicId }) {
   await acknowledge('rejected', 12, said(1, 1, 3));
   await fetch('fetched with a word', { ShareSessionEpoch: 13, Topics: partition(said(4, 5, 1)) });
   await broker.compare('an unknown topic', 'ShareFetch', 2, {
-    ...asked,
+    ...requested,
     MemberID: second,
     ShareSessionEpoch: 0,
     Topics: [{ TopicID: Array(16).fill(7), Partitions: [{ Partition: 0 }] }],
@@ -149,20 +160,20 @@ async function records({ broker, group, topicId }) {
 }
 
 async function offsets({ broker, group, topic }) {
-  const describe = (question, GroupID, Topics) =>
-    broker.compare(question, 'DescribeShareGroupOffsets', 1, { Groups: [{ GroupID, Topics }] });
+  const describe = (title, GroupID, Topics) =>
+    broker.compare(title, 'DescribeShareGroupOffsets', 1, { Groups: [{ GroupID, Topics }] });
   await describe('offsets', group, [{ Topic: topic, Partitions: [0] }]);
   await describe('all offsets', group, null);
   await describe('offsets of an unknown topic', group, [{ Topic: broker.named('none'), Partitions: [0] }]);
   await describe('offsets of an unknown group', broker.named('none'), null);
-  const alter = (question, partition, StartOffset, more) =>
-    broker.compare(question, 'AlterShareGroupOffsets', 0, {
+  const alter = (title, partition, StartOffset, more) =>
+    broker.compare(title, 'AlterShareGroupOffsets', 0, {
       GroupID: group,
       Topics: [{ Topic: topic, Partitions: [{ Partition: partition, StartOffset }] }],
       ...more,
     });
-  const forget = (question, Topic, more) =>
-    broker.compare(question, 'DeleteShareGroupOffsets', 0, { GroupID: group, Topics: [{ Topic }], ...more });
+  const forget = (title, Topic, more) =>
+    broker.compare(title, 'DeleteShareGroupOffsets', 0, { GroupID: group, Topics: [{ Topic }], ...more });
   await alter('altered with members', 0, 2);
   await forget('forgotten with members', topic);
   await broker.compare('left', 'ShareGroupHeartbeat', 1, { GroupID: group, MemberID: first, MemberEpoch: -1 });
@@ -184,17 +195,17 @@ async function states({ broker, topicId }) {
   const ofPartition = (more) => ({ GroupID, Topics: [{ TopicID: topicId, Partitions: [{ Partition: 0, ...more }] }] });
   await until('a coordinator of the state', 30_000, async () => {
     const body = { CoordinatorType: shared, CoordinatorKeys: [`${GroupID}:${uuid}:0`] };
-    if ((await broker.ask('FindCoordinator', 6, body)).Coordinators[0].ErrorCode !== 0) return false;
-    const { Topics } = await broker.ask('ReadShareGroupStateSummary', 0, ofPartition({ LeaderEpoch: 0 }));
+    if ((await broker.request('FindCoordinator', 6, body)).Coordinators[0].ErrorCode !== 0) return false;
+    const { Topics } = await broker.request('ReadShareGroupStateSummary', 0, ofPartition({ LeaderEpoch: 0 }));
     return ![14, 15, 16].includes(Topics[0].Partitions[0].ErrorCode);
   });
-  const initialize = (question, more) => broker.compare(question, 'InitializeShareGroupState', 0, ofPartition(more));
-  const read = async (question, LeaderEpoch) => {
-    await broker.compare(`${question}: state`, 'ReadShareGroupState', 0, ofPartition({ LeaderEpoch }));
-    await broker.compare(`${question}: summary`, 'ReadShareGroupStateSummary', 1, ofPartition({ LeaderEpoch }));
+  const initialize = (title, more) => broker.compare(title, 'InitializeShareGroupState', 0, ofPartition(more));
+  const read = async (title, LeaderEpoch) => {
+    await broker.compare(`${title}: state`, 'ReadShareGroupState', 0, ofPartition({ LeaderEpoch }));
+    await broker.compare(`${title}: summary`, 'ReadShareGroupStateSummary', 1, ofPartition({ LeaderEpoch }));
   };
-  const write = (question, batches, more) =>
-    broker.compare(question, 'WriteShareGroupState', 1, {
+  const write = (title, batches, more) =>
+    broker.compare(title, 'WriteShareGroupState', 1, {
       ...ofPartition({
         StateEpoch: 3,
         LeaderEpoch: 0,

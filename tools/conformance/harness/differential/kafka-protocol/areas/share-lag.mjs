@@ -10,14 +10,14 @@ const ACCEPT = 1;
 const GROUP_RESOURCE = 32;
 const TRANSACTIONAL = 0x10;
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const { topic, topicId } = await newTopic(broker, 'share-lag');
   const GroupID = await newGroup(broker, 'share-lag');
   const Configs = [
     { Name: 'share.auto.offset.reset', Op: 0, Value: 'earliest' },
     { Name: 'share.isolation.level', Op: 0, Value: 'read_committed' },
   ];
-  await broker.ask('IncrementalAlterConfigs', 1, {
+  await broker.request('IncrementalAlterConfigs', 1, {
     Resources: [{ ResourceType: GROUP_RESOURCE, ResourceName: GroupID, Configs }],
   });
   await store(broker, topic, recordBatch(['a']));
@@ -32,7 +32,7 @@ async function shareConsumer(broker, { GroupID, topic, topicId }) {
   let MemberEpoch = 0;
   await until('the partition to be assigned', 30_000, async () => {
     const body = { GroupID, MemberID, MemberEpoch, SubscribedTopicNames: [topic] };
-    const response = await broker.ask('ShareGroupHeartbeat', 1, body);
+    const response = await broker.request('ShareGroupHeartbeat', 1, body);
     MemberEpoch = response.MemberEpoch;
     return response.Assignment?.TopicPartitions?.length === 1;
   });
@@ -43,7 +43,7 @@ async function shareConsumer(broker, { GroupID, topic, topicId }) {
       const AcknowledgementBatches = acquired.map(({ FirstOffset, LastOffset }) => {
         return { FirstOffset, LastOffset, AcknowledgeTypes: [ACCEPT] };
       });
-      const { Topics } = await broker.ask('ShareFetch', 2, {
+      const { Topics } = await broker.request('ShareFetch', 2, {
         GroupID,
         MemberID,
         ShareSessionEpoch: epoch++,
@@ -54,7 +54,7 @@ async function shareConsumer(broker, { GroupID, topic, topicId }) {
         Topics: [{ TopicID: topicId, Partitions: [{ Partition: 0, AcknowledgementBatches }] }],
       });
       acquired = Topics?.[0]?.Partitions[0]?.AcquiredRecords ?? [];
-      const { Groups } = await broker.ask('DescribeShareGroupOffsets', 1, {
+      const { Groups } = await broker.request('DescribeShareGroupOffsets', 1, {
         Groups: [{ GroupID, Topics: [{ Topic: topic, Partitions: [0] }] }],
       });
       const { Lag } = Groups[0].Topics[0].Partitions[0];
@@ -64,17 +64,17 @@ async function shareConsumer(broker, { GroupID, topic, topicId }) {
 
 async function abortTransaction(broker, topic) {
   const TransactionalID = broker.named('share-lag');
-  await broker.ask('FindCoordinator', 4, { CoordinatorType: 1, CoordinatorKeys: [TransactionalID] });
+  await broker.request('FindCoordinator', 4, { CoordinatorType: 1, CoordinatorKeys: [TransactionalID] });
   const { ProducerID, ProducerEpoch } = await until('a producer', 30_000, async () => {
-    const response = await broker.ask('InitProducerID', 4, { ...newProducer, TransactionalID });
+    const response = await broker.request('InitProducerID', 4, { ...newProducer, TransactionalID });
     return response.ErrorCode === 0 && response;
   });
   const producer = { producerId: ProducerID, producerEpoch: ProducerEpoch, baseSequence: 0 };
   const batch = recordBatch(['aborted'], { attributes: TRANSACTIONAL, ...producer });
-  await broker.ask('Produce', 12, { ...recordsTo(topic, batch), TransactionID: TransactionalID });
-  await broker.ask('EndTxn', 5, { TransactionalID, ProducerID, ProducerEpoch, Commit: false });
+  await broker.request('Produce', 12, { ...recordsTo(topic, batch), TransactionID: TransactionalID });
+  await broker.request('EndTxn', 5, { TransactionalID, ProducerID, ProducerEpoch, Commit: false });
   await until('the abort marker', 20_000, async () => {
-    const { Topics } = await broker.ask('ListOffsets', 8, offsetOf(topic, -1));
+    const { Topics } = await broker.request('ListOffsets', 8, offsetOf(topic, -1));
     return Topics[0].Partitions[0].Offset === 3;
   });
 }

@@ -26,12 +26,12 @@ const joins = (subtopologies, more) => ({
   ...more,
 });
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const { topic } = await newTopic(broker, 'streamed', { partitions: 2 });
   const group = await newGroup(broker, 'streams');
   // Disable the rebalance delays of this group.
   const settings = { 'streams.initial.rebalance.delay.ms': '0', 'streams.assignment.interval.ms': '0' };
-  await broker.ask('IncrementalAlterConfigs', 1, {
+  await broker.request('IncrementalAlterConfigs', 1, {
     Resources: [
       {
         ResourceType: 32,
@@ -41,8 +41,8 @@ export async function ask(broker) {
     ],
   });
   const plain = joins([subtopology('0', { SourceTopics: [topic] })]);
-  const beat = (question, more, version = 1) =>
-    broker.compare(question, 'StreamsGroupHeartbeat', version, { Group: group, MemberID: 'a', ...more });
+  const beat = (title, more, version = 1) =>
+    broker.compare(title, 'StreamsGroupHeartbeat', version, { Group: group, MemberID: 'a', ...more });
   await senseless(beat, plain);
   await beat('an unknown group', { MemberEpoch: 3 });
   await beat('an unknown group left', { MemberEpoch: -1 });
@@ -97,7 +97,7 @@ async function senseless(beat, plain) {
 }
 
 async function described(broker, group) {
-  const describe = (question, version, Groups) => broker.compare(question, 'StreamsGroupDescribe', version, { Groups });
+  const describe = (title, version, Groups) => broker.compare(title, 'StreamsGroupDescribe', version, { Groups });
   await describe('streams described', 1, [group]);
   await describe('streams described in version 0', 0, [group]);
   await describe('streams described: an unknown one', 1, [broker.named('none')]);
@@ -108,8 +108,8 @@ async function described(broker, group) {
 }
 
 async function offsets(broker, { group, topic }) {
-  const commit = (question, more, version = 9) =>
-    broker.compare(question, 'OffsetCommit', version, {
+  const commit = (title, more, version = 9) =>
+    broker.compare(title, 'OffsetCommit', version, {
       Group: group,
       Generation: 2,
       MemberID: 'a',
@@ -121,8 +121,8 @@ async function offsets(broker, { group, topic }) {
   await commit('streams committed in an old epoch', { Generation: 1 });
   await commit('streams committed by an unknown member', { MemberID: 'x' });
   await commit('streams committed by nobody', { Generation: -1, MemberID: '' });
-  const fetch = (question, more) =>
-    broker.compare(question, 'OffsetFetch', 9, {
+  const fetch = (title, more) =>
+    broker.compare(title, 'OffsetFetch', 9, {
       Groups: [{ Group: group, MemberID: 'a', MemberEpoch: 2, Topics: [{ Topic: topic, Partitions: [0] }], ...more }],
     });
   await fetch('streams fetched');

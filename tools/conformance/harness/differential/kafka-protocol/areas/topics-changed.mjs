@@ -2,7 +2,7 @@ import { newTopic } from '../topics.mjs';
 
 const unknownId = Array.from({ length: 16 }, () => 9);
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   await partitionsAdded(broker);
   await deleted(broker);
   await ledElsewhere(broker);
@@ -11,7 +11,7 @@ export async function ask(broker) {
 async function partitionsAdded(broker) {
   const { topic } = await newTopic(broker, 'grown', { partitions: 2 });
   const add = (
-    question,
+    title,
     count,
     /** @type {{ assignment?: number[][] | null, [field: string]: unknown }} */ {
       to = topic,
@@ -19,7 +19,7 @@ async function partitionsAdded(broker) {
       ...more
     } = {},
   ) =>
-    broker.compare(question, 'CreatePartitions', 3, {
+    broker.compare(title, 'CreatePartitions', 3, {
       TimeoutMillis: 5_000,
       Topics: [{ Topic: to, Count: count, Assignment: assignment?.map((ids) => ({ Replicas: ids })) ?? null }],
       ...more,
@@ -40,8 +40,8 @@ async function partitionsAdded(broker) {
 
 async function deleted(broker) {
   const { topic, topicId } = await newTopic(broker, 'deleted');
-  const remove = (question, version, body) =>
-    broker.compare(question, 'DeleteTopics', version, { TimeoutMillis: 5_000, ...body });
+  const remove = (title, version, body) =>
+    broker.compare(title, 'DeleteTopics', version, { TimeoutMillis: 5_000, ...body });
   await remove('an unknown id', 6, { Topics: [{ Topic: null, TopicID: unknownId }] });
   await remove('a name and an id', 6, { Topics: [{ Topic: topic, TopicID: topicId }] });
   await remove('neither name nor id', 6, { Topics: [{ Topic: null }] });
@@ -54,8 +54,8 @@ async function deleted(broker) {
 
 async function ledElsewhere(broker) {
   const { topic } = await newTopic(broker, 'led');
-  const elect = (question, type, topics) =>
-    broker.compare(question, 'ElectLeaders', 2, { ElectionType: type, Topics: topics, TimeoutMillis: 5_000 });
+  const elect = (title, type, topics) =>
+    broker.compare(title, 'ElectLeaders', 2, { ElectionType: type, Topics: topics, TimeoutMillis: 5_000 });
   const missing = broker.named('none');
   await elect('preferred leaders of what is not there', 0, [{ Topic: missing, Partitions: [0] }]);
   await elect('the preferred leader leads', 0, [{ Topic: topic, Partitions: [0, 7] }]);
@@ -63,8 +63,8 @@ async function ledElsewhere(broker) {
   await elect('an unknown kind of election', 5, [{ Topic: topic, Partitions: [0] }]);
   await elect('an election of nobody', 0, []);
 
-  const reassign = (question, partition, replicas, to = topic) =>
-    broker.compare(question, 'AlterPartitionAssignments', 0, {
+  const reassign = (title, partition, replicas, to = topic) =>
+    broker.compare(title, 'AlterPartitionAssignments', 0, {
       TimeoutMillis: 5_000,
       Topics: [{ Topic: to, Partitions: [{ Partition: partition, Replicas: replicas }] }],
     });
@@ -75,8 +75,8 @@ async function ledElsewhere(broker) {
   await reassign('nothing to cancel', 0, null);
   await reassign('an unknown partition', 5, [1]);
   await reassign('an unknown topic', 0, [1], missing);
-  const list = (question, topics) =>
-    broker.compare(question, 'ListPartitionReassignments', 0, { TimeoutMillis: 5_000, Topics: topics });
+  const list = (title, topics) =>
+    broker.compare(title, 'ListPartitionReassignments', 0, { TimeoutMillis: 5_000, Topics: topics });
   await list('all reassignments', null);
   await list('reassignments of some', [{ Topic: topic, Partitions: [0, 9] }]);
   await list('reassignments of nothing', []);

@@ -29,19 +29,19 @@ const refusals = {
 };
 const names = ['bad name!', '', '.', '..', 'x'.repeat(250), 'x/y', '\u00e9'];
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   const create = async (
-    question,
+    title,
     topics,
     /** @type {Record<string, unknown>} */ { withConfigs = false, ...more } = {},
   ) => {
-    const answer = await broker.ask('CreateTopics', 7, { TimeoutMillis: 8_000, Topics: topics, ...more });
-    if (!withConfigs) for (const topic of answer.Topics ?? []) delete topic.Configs;
-    broker.keep(question, answer);
+    const response = await broker.request('CreateTopics', 7, { TimeoutMillis: 8_000, Topics: topics, ...more });
+    if (!withConfigs) for (const topic of response.Topics ?? []) delete topic.Configs;
+    broker.keep(title, response);
   };
   for (const name of names) await create(`named '${name.slice(0, 10)}'`, [{ Topic: name, ...defaults }]);
-  for (const [index, [question, topic]] of Object.entries(refusals).entries())
-    await create(question, [{ Topic: broker.named(`refused${index}`), ...topic }]);
+  for (const [index, [title, topic]] of Object.entries(refusals).entries())
+    await create(title, [{ Topic: broker.named(`refused${index}`), ...topic }]);
 
   await create('defaults of the broker', [{ Topic: broker.named('d'), NumPartitions: -1, ReplicationFactor: -1 }]);
   await create('placed by hand', [{ Topic: broker.named('placed'), ...placedOn([1, 1], [0, 1]) }]);

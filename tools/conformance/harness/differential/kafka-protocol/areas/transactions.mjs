@@ -20,44 +20,45 @@ class Transactional {
   }
 
   /** Sends InitProducerId with the extra fields `more`, retrying until the previous transaction has completed. */
-  async init(question, more) {
+  async init(title, more) {
     const body = { ...newProducer, TransactionalID: this.id, ...more };
-    const answer = await until('a producer', 30_000, async () => {
-      const { ErrorCode, ...rest } = await this.broker.ask('InitProducerID', 4, body);
+    const response = await until('a producer', 30_000, async () => {
+      const { ErrorCode, ...rest } = await this.broker.request('InitProducerID', 4, body);
       return onItsWay.includes(ErrorCode) || ErrorCode === concurrent ? false : { ErrorCode, ...rest };
     });
-    if (question !== undefined) this.broker.keep(question, answer);
-    if (answer.ErrorCode === 0) this.producer = { ProducerID: answer.ProducerID, ProducerEpoch: answer.ProducerEpoch };
-    return answer;
+    if (title !== undefined) this.broker.keep(title, response);
+    if (response.ErrorCode === 0)
+      this.producer = { ProducerID: response.ProducerID, ProducerEpoch: response.ProducerEpoch };
+    return response;
   }
 
   /** Sends a request with the producer's IDs and epoch. */
-  ask(question, api, version, more) {
-    return this.#askInTime(question, api, version, { TransactionalID: this.id, ...this.producer, ...more });
+  compare(title, api, version, more) {
+    return this.#compareWithRetries(title, api, version, { TransactionalID: this.id, ...this.producer, ...more });
   }
 
   /** Sends a request, retrying on CONCURRENT_TRANSACTIONS. */
-  async #askInTime(question, api, version, body) {
-    const answer = await until(question, 30_000, async () => {
-      const given = await this.broker.ask(api, version, body);
+  async #compareWithRetries(title, api, version, body) {
+    const response = await until(title, 30_000, async () => {
+      const given = await this.broker.request(api, version, body);
       return JSON.stringify(given).includes(`"ErrorCode":${concurrent}`) ? false : given;
     });
-    this.broker.keep(question, answer);
-    return answer;
+    this.broker.keep(title, response);
+    return response;
   }
 
   /** Ends the transaction and adopts the producer ID and epoch of the response. */
-  async end(question, version, Commit) {
-    const answer = await this.ask(question, 'EndTxn', version, { Commit });
-    if (version >= 5 && answer.ErrorCode === 0)
-      this.producer = { ProducerID: answer.ProducerID, ProducerEpoch: answer.ProducerEpoch };
-    return answer;
+  async end(title, version, Commit) {
+    const response = await this.compare(title, 'EndTxn', version, { Commit });
+    if (version >= 5 && response.ErrorCode === 0)
+      this.producer = { ProducerID: response.ProducerID, ProducerEpoch: response.ProducerEpoch };
+    return response;
   }
 
-  produce(question, version, topic, baseSequence, value = 'x') {
+  produce(title, version, topic, baseSequence, value = 'x') {
     const { ProducerID: producerId, ProducerEpoch: producerEpoch } = this.producer;
     const batch = recordBatch([value], { attributes: transactional, producerId, producerEpoch, baseSequence });
-    return this.#askInTime(question, 'Produce', version, { ...recordsTo(topic, batch), TransactionID: this.id });
+    return this.#compareWithRetries(title, 'Produce', version, { ...recordsTo(topic, batch), TransactionID: this.id });
   }
 }
 
@@ -65,7 +66,7 @@ async function coordinator(broker) {
   const id = broker.named('transactional');
   const wanted = { CoordinatorType: 1, CoordinatorKeys: [id] };
   await until('a coordinator', 30_000, async () => {
-    const [{ ErrorCode }] = (await broker.ask('FindCoordinator', 4, wanted)).Coordinators;
+    const [{ ErrorCode }] = (await broker.request('FindCoordinator', 4, wanted)).Coordinators;
     return ErrorCode === 0;
   });
   await broker.compare('coordinator', 'FindCoordinator', 4, wanted);
@@ -119,12 +120,12 @@ async function before(broker, topic) {
   const old = new Transactional(broker, 'before');
   await old.init();
   await old.produce('written without being added', 9, topic, 0);
-  await old.ask('added: a topic nobody knows', 'AddPartitionsToTxn', 3, {
+  await old.compare('added: a topic nobody knows', 'AddPartitionsToTxn', 3, {
     Topics: [...place(topic, 0).Topics, ...place(broker.named('none'), 0).Topics],
   });
-  await old.ask('added: a partition that does not exist', 'AddPartitionsToTxn', 3, place(topic, 0, 99));
-  await old.ask('added', 'AddPartitionsToTxn', 3, place(topic, 0));
-  await old.ask('added again', 'AddPartitionsToTxn', 0, place(topic, 0));
+  await old.compare('added: a partition that does not exist', 'AddPartitionsToTxn', 3, place(topic, 0, 99));
+  await old.compare('added', 'AddPartitionsToTxn', 3, place(topic, 0));
+  await old.compare('added again', 'AddPartitionsToTxn', 0, place(topic, 0));
   await old.produce('written after being added', 9, topic, 0);
   await old.produce('written again', 9, topic, 0);
   await old.end('committed by an older client', 4, true);
@@ -132,17 +133,17 @@ async function before(broker, topic) {
   await old.end('aborted by it after it was committed', 4, false);
   await old.produce('written late', 9, topic, 1);
   const wrongProducer = { ProducerID: 4_000_000 };
-  await old.ask('added for a wrong producer id', 'AddPartitionsToTxn', 3, { ...place(topic, 0), ...wrongProducer });
-  await old.ask('ended for a wrong producer id', 'EndTxn', 4, { Commit: true, ...wrongProducer });
+  await old.compare('added for a wrong producer id', 'AddPartitionsToTxn', 3, { ...place(topic, 0), ...wrongProducer });
+  await old.compare('ended for a wrong producer id', 'EndTxn', 4, { Commit: true, ...wrongProducer });
   for (const version of [1, 3]) {
     const epoch = { ProducerEpoch: 7 };
-    await old.ask(`added in another epoch, version ${version}`, 'AddPartitionsToTxn', version, {
+    await old.compare(`added in another epoch, version ${version}`, 'AddPartitionsToTxn', version, {
       ...place(topic, 0),
       ...epoch,
     });
-    await old.ask(`ended in another epoch, version ${version}`, 'EndTxn', version, { Commit: true, ...epoch });
+    await old.compare(`ended in another epoch, version ${version}`, 'EndTxn', version, { Commit: true, ...epoch });
   }
-  await old.ask('ended without an id', 'EndTxn', 4, { Commit: true, TransactionalID: '' });
+  await old.compare('ended without an id', 'EndTxn', 4, { Commit: true, TransactionalID: '' });
 }
 
 /** Offsets of a group that are committed in a transaction. */
@@ -155,33 +156,33 @@ async function offsets(broker, topic) {
     Generation: -1,
     Topics: [{ Topic: topic, Partitions: [{ Partition: 0, Offset, LeaderEpoch: -1, Metadata: 'm' }] }],
   });
-  const fetched = (question, RequireStable) =>
-    broker.compare(question, 'OffsetFetch', 7, { Group, RequireStable, Topics: [{ Topic: topic, Partitions: [0] }] });
-  await moving.ask('offsets without the group', 'TxnOffsetCommit', 3, at(1));
-  await moving.ask('the group', 'AddOffsetsToTxn', 3, { Group });
-  await moving.ask('offsets with the group', 'TxnOffsetCommit', 3, at(2));
+  const fetched = (title, RequireStable) =>
+    broker.compare(title, 'OffsetFetch', 7, { Group, RequireStable, Topics: [{ Topic: topic, Partitions: [0] }] });
+  await moving.compare('offsets without the group', 'TxnOffsetCommit', 3, at(1));
+  await moving.compare('the group', 'AddOffsetsToTxn', 3, { Group });
+  await moving.compare('offsets with the group', 'TxnOffsetCommit', 3, at(2));
   await fetched('offsets while it is open', false);
   await fetched('stable offsets while it is open', true);
   await moving.end('offsets committed', 5, true);
   await until('the offsets', 30_000, async () => {
-    const { Topics } = await broker.ask('OffsetFetch', 7, {
+    const { Topics } = await broker.request('OffsetFetch', 7, {
       Group,
       RequireStable: true,
       Topics: [{ Topic: topic, Partitions: [0] }],
     });
     return Topics[0].Partitions[0].Offset === 2;
   });
-  await moving.ask('offsets of today', 'TxnOffsetCommit', 5, at(3));
+  await moving.compare('offsets of today', 'TxnOffsetCommit', 5, at(3));
   await moving.end('offsets aborted', 5, false);
   await moving.init('a producer after its offsets');
   await fetched('offsets after all', true);
-  await moving.ask('offsets in another epoch', 'TxnOffsetCommit', 3, { ...at(4), ProducerEpoch: 0 });
-  await moving.ask('offsets of a generation nobody knows', 'TxnOffsetCommit', 5, {
+  await moving.compare('offsets in another epoch', 'TxnOffsetCommit', 3, { ...at(4), ProducerEpoch: 0 });
+  await moving.compare('offsets of a generation nobody knows', 'TxnOffsetCommit', 5, {
     ...at(4),
     Generation: 7,
     MemberID: 'm',
   });
-  await moving.ask('a group without a name', 'AddOffsetsToTxn', 3, { Group: '' });
+  await moving.compare('a group without a name', 'AddOffsetsToTxn', 3, { Group: '' });
 }
 
 /** The admin requests for a hanging transaction. */
@@ -190,12 +191,12 @@ async function hanging(broker, topic) {
   await open.init();
   await open.init();
   await open.produce('written and left open', 12, topic, 0);
-  const described = (question) =>
-    broker.compare(question, 'DescribeProducers', 0, { Topics: [{ Topic: topic, Partitions: [0] }] });
+  const described = (title) =>
+    broker.compare(title, 'DescribeProducers', 0, { Topics: [{ Topic: topic, Partitions: [0] }] });
   await described('producers with an open transaction');
   const marker = { ...open.producer, Committed: false, CoordinatorEpoch: 0, ...place(topic, 0) };
-  const write = (question, version, more) =>
-    broker.compare(question, 'WriteTxnMarkers', version, { Markers: [{ ...marker, ...more }] });
+  const write = (title, version, more) =>
+    broker.compare(title, 'WriteTxnMarkers', version, { Markers: [{ ...marker, ...more }] });
   await write('ended: a topic nobody knows', 1, place(broker.named('none'), 0));
   await write('ended in the epoch before', 1, { ProducerEpoch: 0 });
   await write('ended by a former coordinator', 1, { CoordinatorEpoch: -1 });
@@ -205,14 +206,14 @@ async function hanging(broker, topic) {
   await open.produce('written after it was ended', 12, topic, 1);
 }
 
-export async function ask(broker) {
+export async function sendRequests(broker) {
   await coordinator(broker);
   await producers(broker);
   const { topic } = await newTopic(broker, 'transacted');
   await today(broker, topic);
   await before(broker, topic);
   await hanging(broker, topic);
-  const read = await broker.ask('Fetch', 12, fetching({ Topic: topic }, 0, { IsolationLevel: 1 }));
+  const read = await broker.request('Fetch', 12, fetching({ Topic: topic }, 0, { IsolationLevel: 1 }));
   for (const each of read.Topics[0].Partitions) each.RecordBatches = Buffer.from(each.RecordBatches, 'base64').length;
   broker.keep('read with what was aborted', read);
   await offsets(broker, topic);

@@ -36,18 +36,18 @@ const lists = {
   super: [entry(31, 'super', 'ann')],
 };
 
-export async function ask(server) {
+export async function sendRequests(server) {
   const a = await server.session('a');
   const b = await server.session('b');
-  await a.ask('whoAmI');
-  await a.ask('auth', { scheme: 'digest', auth: ann });
-  await a.ask('whoAmI');
+  await a.request('whoAmI');
+  await a.request('auth', { scheme: 'digest', auth: ann });
+  await a.request('whoAmI');
   for (const [what, acl] of Object.entries(lists))
     for (const [name, session] of Object.entries({ a, b })) {
       const path = `~/${what} by ${name}`;
-      await session.ask('create', path, { acl });
-      await a.ask('getACL', path);
-      await b.ask('getACL', path);
+      await session.request('create', path, { acl });
+      await a.request('getACL', path);
+      await b.request('getACL', path);
     }
   await permissions(a, b);
   await changes(a, b);
@@ -58,9 +58,9 @@ export async function ask(server) {
 async function permissions(a, b) {
   for (const permission of [1, 2, 4, 8, 16]) {
     const path = `~/only${permission}`;
-    await a.ask('create', path);
-    await a.ask('create', `${path}/child`);
-    await a.ask('setACL', path, { acl: [...anyone(permission), entry(31, 'digest', digestOf(ann))] });
+    await a.request('create', path);
+    await a.request('create', `${path}/child`);
+    await a.request('setACL', path, { acl: [...anyone(permission), entry(31, 'digest', digestOf(ann))] });
     for (const operation of [
       'getData',
       'getChildren',
@@ -70,49 +70,49 @@ async function permissions(a, b) {
       'setData',
       'getAllChildrenNumber',
     ])
-      await b.ask(operation, path);
-    await b.ask('create', `${path}/new`);
-    await b.ask('delete', `${path}/child`);
-    await b.ask('multi', { steps: [['check', { path }]] });
-    await b.ask('multiRead', {
+      await b.request(operation, path);
+    await b.request('create', `${path}/new`);
+    await b.request('delete', `${path}/child`);
+    await b.request('multi', { steps: [['check', { path }]] });
+    await b.request('multiRead', {
       steps: [
         ['getData', { path }],
         ['getChildren', { path }],
       ],
     });
-    await b.ask('setACL', path, { acl: anyone(permission) });
-    await b.ask('delete', path);
+    await b.request('setACL', path, { acl: anyone(permission) });
+    await b.request('delete', path);
   }
 }
 
 async function changes(a, b) {
-  await a.ask('create', '~/v');
-  await a.ask('setACL', '~/v', { acl: anyone(31), version: 0 });
-  await a.ask('setACL', '~/v', { acl: anyone(31), version: 0 });
-  await a.ask('setACL', '~/v', { acl: anyone(17), version: 1 });
-  await a.ask('setACL', '~/v', { acl: [] });
-  await a.ask('setACL', '~/none');
-  await b.ask('setData', '~/v');
+  await a.request('create', '~/v');
+  await a.request('setACL', '~/v', { acl: anyone(31), version: 0 });
+  await a.request('setACL', '~/v', { acl: anyone(31), version: 0 });
+  await a.request('setACL', '~/v', { acl: anyone(17), version: 1 });
+  await a.request('setACL', '~/v', { acl: [] });
+  await a.request('setACL', '~/none');
+  await b.request('setData', '~/v');
   // A client without READ permission gets no watch events.
-  await a.ask('create', '~/hidden');
-  await b.ask('exists', '~/hidden', { watch: 1 });
-  await a.ask('setACL', '~/hidden', { acl: [entry(31, 'digest', digestOf(ann))] });
-  await a.ask('setData', '~/hidden');
-  await b.ask('ping');
-  await b.ask('exists', '~/hidden');
-  await b.ask('exists', '~/hidden/none');
-  await a.ask('delete', '~/hidden');
-  await b.ask('ping');
+  await a.request('create', '~/hidden');
+  await b.request('exists', '~/hidden', { watch: 1 });
+  await a.request('setACL', '~/hidden', { acl: [entry(31, 'digest', digestOf(ann))] });
+  await a.request('setData', '~/hidden');
+  await b.request('ping');
+  await b.request('exists', '~/hidden');
+  await b.request('exists', '~/hidden/none');
+  await a.request('delete', '~/hidden');
+  await b.request('ping');
 }
 
 /** Adding further identities to a connection, valid and invalid. */
 async function identities(server, b) {
-  await b.ask('auth', { scheme: 'digest', auth: 'bob:1' });
-  await b.ask('auth', { scheme: 'digest', auth: 'bob:2' });
-  await b.ask('auth', { scheme: 'digest', auth: 'bob:2' });
-  await b.ask('whoAmI');
-  await b.ask('create', '~/bobs', { acl: [entry(31, 'auth', '')] });
-  await b.ask('getACL', '~/bobs');
+  await b.request('auth', { scheme: 'digest', auth: 'bob:1' });
+  await b.request('auth', { scheme: 'digest', auth: 'bob:2' });
+  await b.request('auth', { scheme: 'digest', auth: 'bob:2' });
+  await b.request('whoAmI');
+  await b.request('create', '~/bobs', { acl: [entry(31, 'auth', '')] });
+  await b.request('getACL', '~/bobs');
   for (const [scheme, auth] of Object.entries({
     unknown: 'x',
     world: 'anyone',
@@ -121,7 +121,7 @@ async function identities(server, b) {
     digest: 'nobody',
   })) {
     const session = await server.session(`with ${scheme || 'no'}`);
-    await session.ask('auth', { scheme, auth });
-    await session.ask('whoAmI');
+    await session.request('auth', { scheme, auth });
+    await session.request('whoAmI');
   }
 }

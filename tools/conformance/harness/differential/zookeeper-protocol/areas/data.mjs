@@ -1,28 +1,28 @@
 /** Znode data, versions and Stat fields. */
-export async function ask(server) {
+export async function sendRequests(server) {
   const a = await server.session('a');
-  await a.ask('create', '~/d', { data: 'first' });
-  await a.ask('getData', '~/d');
-  await a.ask('setData', '~/d', { data: 'second', version: 0 });
-  await a.ask('setData', '~/d', { data: 'third', version: 0 });
-  await a.ask('setData', '~/d', { data: 'third', version: 1 });
-  await a.ask('setData', '~/d', { data: 'third', version: -1 });
-  await a.ask('setData', '~/d', { data: 'fourth', version: -2 });
-  await a.ask('setData', '~/d', { data: 'same' });
-  await a.ask('setData', '~/d', { data: 'same' });
-  await a.ask('getData', '~/d');
-  await a.ask('setData', '~/d', { data: '' });
-  await a.ask('getData', '~/d');
-  await a.ask('setData', '~/d', { data: null });
-  await a.ask('getData', '~/d');
-  await a.ask('exists', '~/d');
-  await a.ask('create', '~/null', { data: null });
-  await a.ask('getData', '~/null');
-  await a.ask('create', '~/empty', { data: '' });
-  await a.ask('getData', '~/empty');
-  await a.ask('create', '~/large', { data: Buffer.alloc(1_000_000, 'l') });
-  await a.ask('exists', '~/large');
-  await a.ask('setData', '~/none');
+  await a.request('create', '~/d', { data: 'first' });
+  await a.request('getData', '~/d');
+  await a.request('setData', '~/d', { data: 'second', version: 0 });
+  await a.request('setData', '~/d', { data: 'third', version: 0 });
+  await a.request('setData', '~/d', { data: 'third', version: 1 });
+  await a.request('setData', '~/d', { data: 'third', version: -1 });
+  await a.request('setData', '~/d', { data: 'fourth', version: -2 });
+  await a.request('setData', '~/d', { data: 'same' });
+  await a.request('setData', '~/d', { data: 'same' });
+  await a.request('getData', '~/d');
+  await a.request('setData', '~/d', { data: '' });
+  await a.request('getData', '~/d');
+  await a.request('setData', '~/d', { data: null });
+  await a.request('getData', '~/d');
+  await a.request('exists', '~/d');
+  await a.request('create', '~/null', { data: null });
+  await a.request('getData', '~/null');
+  await a.request('create', '~/empty', { data: '' });
+  await a.request('getData', '~/empty');
+  await a.request('create', '~/large', { data: Buffer.alloc(1_000_000, 'l') });
+  await a.request('exists', '~/large');
+  await a.request('setData', '~/none');
   await parents(a);
 }
 
@@ -37,21 +37,21 @@ async function parents(a) {
     ['create', '~/p/c'],
     ['delete', '~/p/a'],
   ];
-  await a.ask('create', '~/p');
+  await a.request('create', '~/p');
   for (const [operation, path] of changes) {
-    await a.ask(operation, path);
-    await a.ask('exists', '~/p');
-    await a.ask('exists', '~/p/a');
+    await a.request(operation, path);
+    await a.request('exists', '~/p');
+    await a.request('exists', '~/p/a');
   }
-  await a.ask('getAllChildrenNumber', '~/p');
-  await a.ask('getAllChildrenNumber', '~');
-  await a.ask('getChildren2', '~');
+  await a.request('getAllChildrenNumber', '~/p');
+  await a.request('getAllChildrenNumber', '~');
+  await a.request('getChildren2', '~');
   // Pipelined: each request sees the effects of the earlier ones.
-  const asked = [
-    a.ask('setData', '~/p'),
-    a.ask('getData', '~/p'),
-    a.ask('delete', '~/p/c'),
-    a.ask('getChildren', '~/p'),
+  const pending = [
+    a.request('setData', '~/p'),
+    a.request('getData', '~/p'),
+    a.request('delete', '~/p/c'),
+    a.request('getChildren', '~/p'),
   ];
-  await Promise.all([...asked, a.ask('delete', '~/p'), a.ask('exists', '~/p')]);
+  await Promise.all([...pending, a.request('delete', '~/p'), a.request('exists', '~/p')]);
 }

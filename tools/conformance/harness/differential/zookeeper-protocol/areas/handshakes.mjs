@@ -1,7 +1,7 @@
 const wrong = Buffer.alloc(16, 7);
 
 /** How sessions are created, resumed and rejected. */
-export async function ask(server) {
+export async function sendRequests(server) {
   const a = await server.session('a');
   for (const timeoutMs of [-1, 0, 1, 3_999, 4_000, 4_001, 40_000, 40_001, 2 ** 31 - 1])
     await server.session(`${timeoutMs} ms`, { timeoutMs });
@@ -21,24 +21,24 @@ export async function ask(server) {
 async function takenUp(server, a) {
   const b = await server.session('b');
   const { sessionId, password } = b;
-  await b.ask('create', '~/b', { flags: 1 });
-  await b.ask('exists', '~/b', { watch: 1 });
+  await b.request('create', '~/b', { flags: 1 });
+  await b.request('exists', '~/b', { watch: 1 });
   const moved = await server.session('b, moved', { sessionId, password, readOnly: 0 });
-  await b.ask('exists', '~/b');
-  await moved.ask('exists', '~/b');
-  await moved.ask('whoAmI');
-  await a.ask('setData', '~/b');
-  await moved.ask('ping');
+  await b.request('exists', '~/b');
+  await moved.request('exists', '~/b');
+  await moved.request('whoAmI');
+  await a.request('setData', '~/b');
+  await moved.request('ping');
   await server.session('b, with another timeout', { sessionId, password, timeoutMs: 10_000 });
-  await a.ask('exists', '~/b');
+  await a.request('exists', '~/b');
 }
 
 /** A client with a wrong password can neither resume nor affect a session. */
 async function stolen(server, a) {
   const c = await server.session('c');
-  await c.ask('create', '~/c', { flags: 1 });
+  await c.request('create', '~/c', { flags: 1 });
   await server.session('c, with a wrong password', { sessionId: c.sessionId, password: wrong });
-  await c.ask('exists', '~/c');
-  await a.ask('exists', '~/c');
+  await c.request('exists', '~/c');
+  await a.request('exists', '~/c');
   await server.session('c, with its own', { sessionId: c.sessionId, password: c.password });
 }

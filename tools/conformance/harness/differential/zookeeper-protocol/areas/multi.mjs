@@ -15,19 +15,19 @@ const failing = {
   createContainer: { path: '~/m/c', flags: 9 },
 };
 
-export async function ask(server) {
+export async function sendRequests(server) {
   const a = await server.session('a');
-  await a.ask('create', '~/m');
-  await a.ask('multi', { steps: [] });
-  await a.ask('multi', { steps: fine });
-  await a.ask('exists', '~/m');
+  await a.request('create', '~/m');
+  await a.request('multi', { steps: [] });
+  await a.request('multi', { steps: fine });
+  await a.request('exists', '~/m');
   for (let place = 0; place <= fine.length; place += 1)
-    await a.ask('multi', { steps: fine.toSpliced(place, 0, ['check', { path: '~/m', version: 5 }]) });
+    await a.request('multi', { steps: fine.toSpliced(place, 0, ['check', { path: '~/m', version: 5 }]) });
   for (const step of Object.entries(failing)) {
-    await a.ask('multi', { steps: [fine[1], step, fine[0]] });
-    await a.ask('multi', { steps: [step, step] });
+    await a.request('multi', { steps: [fine[1], step, fine[0]] });
+    await a.request('multi', { steps: [step, step] });
   }
-  await a.ask('getChildren2', '~/m');
+  await a.request('getChildren2', '~/m');
   await kinds(a);
   await reads(a);
   await watched(server, a);
@@ -44,14 +44,14 @@ async function kinds(a) {
     ['setData', { path: '~/m', version: 1 }],
     ['create', { path: '~/m/c/x' }],
   ];
-  await a.ask('multi', { steps });
-  for (const path of ['~/m', '~/m/e', '~/m/c', '~/m/t']) await a.ask('getChildren2', path);
-  await a.ask('multi', { steps: [['create', { path: '~/m/e/x' }]] });
-  await a.ask('multi', { steps: [['create', { path: '~/m/.' }]] });
-  await a.ask('multi', { steps: [['create', { path: '~/m/z', acl: [] }]] });
-  await a.ask('multi', { steps: [['delete', { path: '~/m' }]] });
-  await a.ask('multi', { steps: [['getData', { path: '~/m' }]] });
-  await a.ask('multi', { steps: [['setACL', { path: '~/m' }]] });
+  await a.request('multi', { steps });
+  for (const path of ['~/m', '~/m/e', '~/m/c', '~/m/t']) await a.request('getChildren2', path);
+  await a.request('multi', { steps: [['create', { path: '~/m/e/x' }]] });
+  await a.request('multi', { steps: [['create', { path: '~/m/.' }]] });
+  await a.request('multi', { steps: [['create', { path: '~/m/z', acl: [] }]] });
+  await a.request('multi', { steps: [['delete', { path: '~/m' }]] });
+  await a.request('multi', { steps: [['getData', { path: '~/m' }]] });
+  await a.request('multi', { steps: [['setACL', { path: '~/m' }]] });
 }
 
 async function reads(a) {
@@ -62,18 +62,18 @@ async function reads(a) {
     ['getChildren', { path: '~/none' }],
     ['getData', { path: '~/m/e', watch: 1 }],
   ];
-  await a.ask('multiRead', { steps });
-  await a.ask('multiRead', { steps: [] });
-  await a.ask('multiRead', { steps: [['exists', { path: '~/m' }]] });
-  await a.ask('multiRead', { steps: [['create', { path: '~/m/late' }]] });
-  await a.ask('setData', '~/m/e');
+  await a.request('multiRead', { steps });
+  await a.request('multiRead', { steps: [] });
+  await a.request('multiRead', { steps: [['exists', { path: '~/m' }]] });
+  await a.request('multiRead', { steps: [['create', { path: '~/m/late' }]] });
+  await a.request('setData', '~/m/e');
 }
 
 /** Events of one multi come in the order of its steps. */
 async function watched(server, a) {
   const b = await server.session('b');
-  for (const path of ['~/m', '~/m/e', '~/m/new']) await b.ask('exists', path, { watch: 1 });
-  for (const path of ['~/m', '~/m/c']) await b.ask('getChildren', path, { watch: 1 });
+  for (const path of ['~/m', '~/m/e', '~/m/new']) await b.request('exists', path, { watch: 1 });
+  for (const path of ['~/m', '~/m/c']) await b.request('getChildren', path, { watch: 1 });
   const steps = [
     ['delete', { path: '~/m/c/x' }],
     ['create', { path: '~/m/new' }],
@@ -81,8 +81,8 @@ async function watched(server, a) {
     ['delete', { path: '~/m/e' }],
     ['setData', { path: '~/m' }],
   ];
-  await a.ask('multi', { steps: [...steps, ['check', { path: '~/none' }]] });
-  await b.ask('ping');
-  await a.ask('multi', { steps });
-  await b.ask('ping');
+  await a.request('multi', { steps: [...steps, ['check', { path: '~/none' }]] });
+  await b.request('ping');
+  await a.request('multi', { steps });
+  await b.request('ping');
 }

@@ -39,7 +39,7 @@ const beginnings = {
   'bytes of TLS': '16030100 c8010000 c40303',
 };
 
-export async function ask(server) {
+export async function sendRequests(server) {
   const a = await server.session('a');
   const responded = [];
   for (const [what, hex] of Object.entries(packets)) {
@@ -56,6 +56,6 @@ export async function ask(server) {
   await Promise.all([...begun, ...sizes]);
   // After an unknown opcode, ZooKeeper responds and then closes the connection, and it may serve another request in
   // between. The timeouts above have given it the time to close, so these requests show which connections stay open.
-  for (const session of responded) await session.ask('exists', '~');
-  await a.ask('setData', '~', { data: Buffer.alloc(1_100_000) });
+  for (const session of responded) await session.request('exists', '~');
+  await a.request('setData', '~', { data: Buffer.alloc(1_100_000) });
 }

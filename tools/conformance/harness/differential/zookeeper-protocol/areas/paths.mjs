@@ -25,18 +25,18 @@ const names = {
   '300 characters': 'n'.repeat(300),
 };
 
-export async function ask(server) {
+export async function sendRequests(server) {
   const a = await server.session('a');
   for (const [what, name] of Object.entries(names)) {
-    await a.ask('create', `~/${name}`, { data: what });
-    await a.ask('exists', `~/${name}`);
-    await a.ask('create', `~/${name}`, { flags: 2, data: what });
+    await a.request('create', `~/${name}`, { data: what });
+    await a.request('exists', `~/${name}`);
+    await a.request('create', `~/${name}`, { flags: 2, data: what });
   }
   for (const path of ['', 'x', 'x/y', '//x', '/zookeeper/config/', null]) {
     for (const operation of ['create', 'exists', 'getData', 'getChildren', 'getACL', 'setData', 'delete', 'sync'])
-      await a.ask(operation, { path });
+      await a.request(operation, { path });
   }
   for (const operation of ['getData', 'getChildren2', 'getACL', 'setData', 'setACL', 'getAllChildrenNumber', 'sync'])
-    for (const path of ['~/none', '~/', '~//', '~/none/']) await a.ask(operation, path);
-  await a.ask('getChildren', '~');
+    for (const path of ['~/none', '~/', '~//', '~/none/']) await a.request(operation, path);
+  await a.request('getChildren', '~');
 }

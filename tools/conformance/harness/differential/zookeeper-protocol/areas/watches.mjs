@@ -11,28 +11,28 @@ const changes = [
   ['delete', '~/w'],
 ];
 const watching = {
-  data: (session) => session.ask('getData', '~/w', { watch: 1 }),
-  exists: (session) => session.ask('exists', '~/w', { watch: 1 }),
-  children: (session) => session.ask('getChildren', '~/w', { watch: 1 }),
+  data: (session) => session.request('getData', '~/w', { watch: 1 }),
+  exists: (session) => session.request('exists', '~/w', { watch: 1 }),
+  children: (session) => session.request('getChildren', '~/w', { watch: 1 }),
   both: async (session) => {
-    await session.ask('getData', '~/w', { watch: 1 });
-    await session.ask('getChildren2', '~/w', { watch: 1 });
+    await session.request('getData', '~/w', { watch: 1 });
+    await session.request('getChildren2', '~/w', { watch: 1 });
   },
 };
 
-export async function ask(server) {
+export async function sendRequests(server) {
   const a = await server.session('a');
   const watchers = Object.fromEntries(
     await Promise.all(Object.keys(watching).map(async (name) => [name, await server.session(name)])),
   );
   const persistent = await server.session('persistent');
   const recursive = await server.session('recursive');
-  await persistent.ask('addWatch', '~/w', { mode: 0 });
-  await recursive.ask('addWatch', '~/w', { mode: 1 });
+  await persistent.request('addWatch', '~/w', { mode: 0 });
+  await recursive.request('addWatch', '~/w', { mode: 1 });
   for (const [operation, path] of changes) {
     for (const [name, watch] of Object.entries(watching)) await watch(watchers[name]);
-    await a.ask(operation, path);
-    for (const session of [...Object.values(watchers), persistent, recursive]) await session.ask('ping');
+    await a.request(operation, path);
+    for (const session of [...Object.values(watchers), persistent, recursive]) await session.request('ping');
   }
   await own(a);
   await removed(server, a);
@@ -41,43 +41,43 @@ export async function ask(server) {
 /** A client that changes a znode that it watches gets the event before the response. */
 async function own(a) {
   for (const path of ['~/o', '~/o/x']) {
-    await a.ask('exists', path, { watch: 1 });
-    await a.ask('exists', path, { watch: 1 });
-    await a.ask('create', path);
-    await a.ask('getData', path, { watch: 1 });
-    await a.ask('getChildren', path, { watch: 1 });
+    await a.request('exists', path, { watch: 1 });
+    await a.request('exists', path, { watch: 1 });
+    await a.request('create', path);
+    await a.request('getData', path, { watch: 1 });
+    await a.request('getChildren', path, { watch: 1 });
   }
-  await a.ask('setData', '~/o/x');
-  await a.ask('setData', '~/o/x');
-  await a.ask('addWatch', '~/o', { mode: 1 });
-  await a.ask('addWatch', '~/o', { mode: 0 });
-  await a.ask('create', '~/o/y');
-  await a.ask('addWatch', '~/o', { mode: 1 });
-  await a.ask('create', '~/o/z');
-  const asked = [
-    a.ask('setData', '~/o/x'),
-    a.ask('getData', '~/o/x'),
-    a.ask('delete', '~/o/x'),
-    a.ask('exists', '~/o/x'),
+  await a.request('setData', '~/o/x');
+  await a.request('setData', '~/o/x');
+  await a.request('addWatch', '~/o', { mode: 1 });
+  await a.request('addWatch', '~/o', { mode: 0 });
+  await a.request('create', '~/o/y');
+  await a.request('addWatch', '~/o', { mode: 1 });
+  await a.request('create', '~/o/z');
+  const pending = [
+    a.request('setData', '~/o/x'),
+    a.request('getData', '~/o/x'),
+    a.request('delete', '~/o/x'),
+    a.request('exists', '~/o/x'),
   ];
-  await Promise.all(asked);
+  await Promise.all(pending);
 }
 
 async function removed(server, a) {
   const b = await server.session('b');
-  await a.ask('create', '~/r');
-  for (const mode of [0, 1, 2, -1]) await b.ask('addWatch', '~/r', { mode });
-  await b.ask('addWatch', '~/none', { mode: 0 });
+  await a.request('create', '~/r');
+  for (const mode of [0, 1, 2, -1]) await b.request('addWatch', '~/r', { mode });
+  await b.request('addWatch', '~/none', { mode: 0 });
   for (const type of [0, 1, 2, 3, 4, 5, 6]) {
-    await b.ask('getData', '~/r', { watch: 1 });
-    await b.ask('getChildren', '~/r', { watch: 1 });
-    await b.ask('addWatch', '~/r', { mode: 0 });
-    await b.ask('checkWatches', '~/r', { type });
-    await b.ask('removeWatches', '~/r', { type });
-    await b.ask('checkWatches', '~/r', { type });
-    await b.ask('removeWatches', '~/r', { type });
-    await a.ask('setData', '~/r');
-    await b.ask('ping');
+    await b.request('getData', '~/r', { watch: 1 });
+    await b.request('getChildren', '~/r', { watch: 1 });
+    await b.request('addWatch', '~/r', { mode: 0 });
+    await b.request('checkWatches', '~/r', { type });
+    await b.request('removeWatches', '~/r', { type });
+    await b.request('checkWatches', '~/r', { type });
+    await b.request('removeWatches', '~/r', { type });
+    await a.request('setData', '~/r');
+    await b.request('ping');
   }
-  await b.ask('removeWatches', '~/never', { type: 3 });
+  await b.request('removeWatches', '~/never', { type: 3 });
 }
