@@ -1,7 +1,7 @@
 import { deepStrictEqual } from 'node:assert';
 import { spawn } from 'node:child_process';
 import { milena, milenaJson } from '../harness/cluster.mjs';
-import { expect, run as runCommand, until } from '../harness/process.mjs';
+import { expect, run as runCommand, until, withDetails } from '../harness/process.mjs';
 
 export const title =
   "milena cluster health reports rejected writes by the brokers' min.insync.replicas, a lost voter and a lost quorum";
@@ -86,8 +86,7 @@ export async function run(_note, { startCluster }) {
     await cluster.kill9('gateway', id);
     await until('--watch to end with its gateway', 30_000, () => watch.exitCode === 1);
   } catch (error) {
-    error.message += `\n${watched}\n${cluster.recentLog()}`;
-    throw error;
+    throw withDetails(error, watched);
   } finally {
     watch.kill('SIGKILL');
     await cluster.stop();

@@ -182,9 +182,6 @@ export async function run(note, { startCluster }) {
     note(`decommission: ${await decommission(cluster)}`);
     await maintain(cluster);
     note(await checkRecords(cluster, await load.stop(), members));
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     for (const client of clients) client.kill();
     await cluster.stop();

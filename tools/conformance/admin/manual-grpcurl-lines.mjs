@@ -47,9 +47,6 @@ export async function run(note) {
     if (missing.length > 0) problems.push(`no grpcurl command for ${missing.join(', ')}`);
     expect(problems.length === 0, `${pagePath}:\n${problems.join('\n\n')}`);
     note(`${commands.length} commands for ${methods.length} methods`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -128,9 +128,6 @@ export async function run() {
     expect((await cli.text('metadata', 'at', `${czxid - 1}`)).includes('"/locks/one"'), 'the past state has the lock');
     await checkFollow(cluster, cli, clients[1]);
     await checkTrimmed(cli, clients[1]);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     for (const client of clients) client.kill();
     await cluster.stop();

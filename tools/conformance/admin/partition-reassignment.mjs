@@ -182,9 +182,6 @@ export async function run(note, { startCluster }) {
     expect([listed].flat()[0].partitions.length === 3, 'milena does not describe three partitions');
     const acknowledgedRecords = await load.stop();
     note(verifyLoad(acknowledgedRecords, await readAll(cluster.bootstrap, topic)));
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     load?.kill();
     await cluster.stop();

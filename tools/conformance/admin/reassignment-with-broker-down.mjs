@@ -45,9 +45,6 @@ export async function run(_note, { startCluster }) {
     const [moving, , added] = await replicas();
     deepStrictEqual(moving, [3, 2, 1]);
     deepStrictEqual(added.sort(), [1, 3]);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -213,9 +213,6 @@ export async function run(note, { startCluster }) {
     note(`${await compareReads(context)} records agree, in ${codecs.length} codecs`);
     await checkDeletion(context);
     await tailThroughFailover(context);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

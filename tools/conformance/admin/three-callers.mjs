@@ -358,13 +358,9 @@ export async function run(note) {
         await groups(call, cluster, 'warm', `group.${topic}`);
         note(`${name}: a new topic seen everywhere after ${Math.round(seen)} ms`);
       } catch (error) {
-        error.message = `by ${name}: ${error.message}`;
-        throw error;
+        throw new Error(`by ${name}: ${error.message}`, { cause: error });
       }
     }
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     zookeeper?.kill();
     await cluster.stop();

@@ -3,7 +3,7 @@ import { adminCallers } from '../harness/clients/admin-callers.mjs';
 import { startMember } from '../harness/clients/group-member.mjs';
 import { metadataOf, produceLines } from '../harness/clients/kcat.mjs';
 import { startZkCli } from '../harness/clients/zkcli.mjs';
-import { expect, until } from '../harness/process.mjs';
+import { expect, until, withDetails } from '../harness/process.mjs';
 
 export const title =
   'kcat, milena, grpcurl and zkCli agree on brokers, topics, leaders and ISR, also with a broker down';
@@ -109,11 +109,11 @@ async function agree(cluster, cli, settled) {
     const texts = new Set(Object.values(views).map((each) => each.join('\n')));
     return texts.size === 1 && settled(views.kcat) ? true : undefined;
   }).catch((error) => {
-    for (const [name, each] of Object.entries(views)) {
+    const lines = Object.entries(views).map(([name, each]) => {
       const differs = each.filter((text, index) => text !== views.kcat[index]);
-      error.message += `\n${name}: ${name === 'kcat' ? each.slice(0, 8).join('; ') : differs.slice(0, 8).join('; ')}`;
-    }
-    throw error;
+      return `${name}: ${(name === 'kcat' ? each : differs).slice(0, 8).join('; ')}`;
+    });
+    throw withDetails(error, lines.join('\n'));
   });
   return views.kcat;
 }
@@ -148,9 +148,6 @@ export async function run(note) {
     const whole = (seen) => seen.slice(1).every((each) => each.endsWith('ISR 1,2,3'));
     expect((await agree(cluster, cli, whole)).length === healthy.length, 'partitions were lost');
     note('and when it is back');
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     cli?.kill();
     member?.kill();

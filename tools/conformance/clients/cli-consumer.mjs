@@ -3,7 +3,7 @@ import kafkajs from 'kafkajs';
 import { metadataOf, produceLines } from '../harness/clients/kcat.mjs';
 import { coordinatorOf } from '../harness/clients/offsets-topic.mjs';
 import { milena, milenaJson } from '../harness/cluster.mjs';
-import { expect, run as runCommand, until } from '../harness/process.mjs';
+import { expect, run as runCommand, until, withDetails } from '../harness/process.mjs';
 import { kafkajsSecurity } from '../harness/secured/client-security.mjs';
 
 export const title = '`milena consume` skips aborted transactions, and prints every record across the loss of a broker';
@@ -135,8 +135,7 @@ export async function run(note, { startCluster }) {
     await checkFailover(cluster, consumers, note);
     await checkOutage(cluster, consumers);
   } catch (error) {
-    error.message += `\n${consumers.map(({ stderr }) => stderr).join('')}\n${cluster.recentLog()}`;
-    throw error;
+    throw withDetails(error, consumers.map(({ stderr }) => stderr).join(''));
   } finally {
     for (const { child } of consumers) child.kill('SIGKILL');
     await cluster.stop();

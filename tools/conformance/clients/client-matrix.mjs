@@ -4,7 +4,7 @@ import { startClient } from '../harness/client-matrix/conversation.mjs';
 import { comparePage, startMatrix } from '../harness/client-matrix/matrix.mjs';
 import { readAll } from '../harness/clients/kcat.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
-import { expect } from '../harness/process.mjs';
+import { expect, withDetails } from '../harness/process.mjs';
 import { clientCredentials } from '../harness/secured/client-security.mjs';
 
 export const title =
@@ -104,8 +104,7 @@ export async function run(note, { startCluster }) {
     comparePage(matrix.outcomes);
     note(`${running.length} clients, as docs/get-started/clients.md has it`);
   } catch (error) {
-    error.message += `\n${matrix.failures.join('\n---\n')}\n${cluster.recentLog()}`;
-    throw error;
+    throw withDetails(error, matrix.failures.join('\n---\n'));
   } finally {
     await Promise.all(running.map((client) => client.stop()));
     await cluster.stop();

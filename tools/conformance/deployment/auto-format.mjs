@@ -225,9 +225,6 @@ export async function run(note) {
     const distinct = new Set(rows.map(([, , value]) => value)).size;
     expect(rows.length === RECORDS && distinct === RECORDS, `read ${rows.length} records, ${distinct} distinct`);
     await loseAllControllers(setup, clusterId);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

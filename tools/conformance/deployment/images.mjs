@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { produceLines } from '../harness/clients/kcat.mjs';
 import { buildImages } from '../harness/images.mjs';
-import { expect, run as runCommand, until } from '../harness/process.mjs';
+import { expect, run as runCommand, until, withDetails } from '../harness/process.mjs';
 import { reservePort } from '../harness/properties.mjs';
 
 export const title = 'the five images form a cluster as user 10001 on read-only root file systems';
@@ -119,8 +119,7 @@ async function checkCluster(images, directory) {
       await until('a container to exit with code 0', 30_000, () => child.exitCode === 0);
     }
   } catch (error) {
-    error.message += `\n${log}`;
-    throw error;
+    throw withDetails(error, log);
   } finally {
     // tini forwards SIGTERM. After a SIGKILL, the service would outlive it.
     for (const child of children) child.kill('SIGTERM');

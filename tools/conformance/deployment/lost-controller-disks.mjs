@@ -70,9 +70,6 @@ export async function run(_note, { startCluster }) {
       cluster.restart('broker', id);
     }
     for (const id of brokers) await cluster.isReady('broker', id, 2 * WAIT_MS);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -139,9 +139,6 @@ export async function run(note) {
     await checkTraces(cluster, receiver);
     expect(!cluster.recentLog().includes('configuration warning'), 'a sample configuration causes a warning');
     note(`${CODECS.join(', ')} read by the CLI and a consumer group; ${receiver.spans.length} spans of four services`);
-  } catch (error) {
-    error.message += `\n${cluster?.recentLog() ?? ''}`;
-    throw error;
   } finally {
     await cluster?.stop();
     receiver.stop();

@@ -158,9 +158,6 @@ async function on(starting, scenario) {
     await createTopic(cluster, 'orders', 3);
     for (const id of cluster.ids('broker')) await untilInSync(cluster, 'broker', id);
     await scenario(cluster);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

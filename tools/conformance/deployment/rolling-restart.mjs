@@ -141,9 +141,6 @@ export async function run(note, { startCluster }) {
     }
     const nodes = await disksAgree(cluster, voters, writers);
     note(`the disks of ${nodes} nodes agree on all of it`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await load.stop().catch(() => {});
     await cluster.stop();

@@ -77,9 +77,6 @@ export async function run(note) {
     const failed = rows.filter(({ error }) => error !== undefined);
     expect(failed.length === 0, `${failed.length} records failed, the first with ${failed[0]?.error}`);
     note(verifyLoad(rows, await readAll(cluster.bootstrap, topic)));
-  } catch (error) {
-    error.message += `\n${started?.cluster.recentLog() ?? ''}`;
-    throw error;
   } finally {
     load?.kill();
     await started?.cluster.stop();

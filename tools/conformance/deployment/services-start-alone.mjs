@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { health } from '../harness/clients/grpc-health.mjs';
 import { milena, root } from '../harness/cluster.mjs';
-import { expect, run as runCommand, until } from '../harness/process.mjs';
+import { expect, run as runCommand, until, withDetails } from '../harness/process.mjs';
 import { reservePort, writeProperties } from '../harness/properties.mjs';
 
 export const title =
@@ -129,8 +129,7 @@ async function aloneAndStopped({ app, grpc, monitor, properties }, directory, no
     expect(child.exitCode === 0, `${app} ended with ${child.exitCode ?? child.signalCode}`);
     note(`${app}: NOT_SERVING for ${aloneForMs} ms, stopped in ${Date.now() - stopping} ms`);
   } catch (error) {
-    error.message += `\n${log}`;
-    throw error;
+    throw withDetails(error, log);
   } finally {
     child.kill('SIGKILL');
   }

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { milenaJson } from '../harness/cluster.mjs';
 import { startFlinkCopier } from '../harness/clients/flink-copier.mjs';
 import { produceLines, readAll } from '../harness/clients/kcat.mjs';
-import { expect, until } from '../harness/process.mjs';
+import { expect, until, withDetails } from '../harness/process.mjs';
 
 export const title = 'Apache Flink copies a topic exactly once while its job and a broker are killed';
 export const needs = ['kcat', 'flink'];
@@ -58,8 +58,7 @@ async function copyThrough({ cluster, strategy }) {
     expect(different === written && lines.length === written, `${lines.length} lines, ${different} different`);
     return `${strategy}: ${written} lines copied, each once`;
   } catch (error) {
-    error.message += `\n${copier.said()}`;
-    throw error;
+    throw withDetails(error, copier.said());
   } finally {
     copier.kill();
   }
@@ -69,9 +68,6 @@ export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000'] });
   try {
     for (const strategy of ['INCREMENTING', 'POOLING']) note(await copyThrough({ cluster, strategy }));
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { milenaJson } from '../harness/cluster.mjs';
 import { startWorker } from '../harness/clients/connect.mjs';
 import { readAll } from '../harness/clients/kcat.mjs';
-import { expect, until } from '../harness/process.mjs';
+import { expect, until, withDetails } from '../harness/process.mjs';
 
 export const title =
   'Kafka Connect in distributed mode copies a file through a topic into another while a worker and a broker are killed';
@@ -85,8 +85,7 @@ export async function run(note, { startCluster }) {
     for (const name of ['source', 'sink']) await worker.request(`/connectors/${name}`, 'DELETE');
     note(`${written.length} lines stand once in the topic, and all in the other file`);
   } catch (error) {
-    error.message += `\n${workers.map((worker) => worker.said()).join('\n---\n')}\n${cluster.recentLog()}`;
-    throw error;
+    throw withDetails(error, workers.map((worker) => worker.said()).join('\n---\n'));
   } finally {
     for (const worker of workers) worker.kill();
     await cluster.stop();

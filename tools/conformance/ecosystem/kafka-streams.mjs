@@ -3,7 +3,7 @@ import { milenaJson } from '../harness/cluster.mjs';
 import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
 import { produceLines, readAll } from '../harness/clients/kcat.mjs';
 import { startWordCounter } from '../harness/clients/word-counter.mjs';
-import { expect, until } from '../harness/process.mjs';
+import { expect, until, withDetails } from '../harness/process.mjs';
 
 export const title = 'Kafka Streams counts and joins exactly once while its instances and a broker are killed';
 export const needs = ['kcat', 'kafkaStreams', 'kafkaTools'];
@@ -107,8 +107,7 @@ async function countThrough(cluster, protocol) {
     const right = described.filter((row) => words.some((word) => row === `${word}'s ${word}'s`));
     expect(right.length === count * words.length, `${right.length} of ${described.length} joined rows are right`);
   } catch (error) {
-    error.message += `\n${instances.map((instance) => instance.describe()).join('\n---\n')}`;
-    throw error;
+    throw withDetails(error, instances.map((instance) => instance.describe()).join('\n---\n'));
   } finally {
     for (const instance of instances) instance.kill();
   }
@@ -130,9 +129,6 @@ export async function run(note, { startCluster }) {
   try {
     for (const protocol of ['classic', 'streams']) note(await countThrough(cluster, protocol));
     await tellAndDelete(cluster);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -6,7 +6,7 @@ import { kafkaTool, table } from '../harness/clients/kafka-tools.mjs';
 import { metadataOf } from '../harness/clients/kcat.mjs';
 import { startLoad } from '../harness/clients/load.mjs';
 import { commitsInLog, coordinatorOf } from '../harness/clients/offsets-topic.mjs';
-import { expect, run as runCommand, spread, until } from '../harness/process.mjs';
+import { expect, run as runCommand, spread, until, withDetails } from '../harness/process.mjs';
 
 export const title =
   'classic groups of kafkajs, @platformatic/kafka and kcat rebalance and resume after kills and restarts';
@@ -59,9 +59,8 @@ async function movesOn({ client, load, watched, members }, timeoutMs) {
       const views = members.map(
         ({ assigned, records, ended, said }) => `[${assigned}], ${records.length} records ${ended ?? ''}\n${said}`,
       );
-      error.message += `\nnot those of ${behind()}, committed is ${JSON.stringify([...watched.now()])}, ${watched.describe()}`;
-      error.message += `\nthe load ${load.describe()}; members have ${views.join('\n---\n')}`;
-      throw error;
+      const commits = `not those of ${behind()}, committed is ${JSON.stringify([...watched.now()])}, ${watched.describe()}`;
+      throw withDetails(error, `${commits}\nthe load ${load.describe()}; members have ${views.join('\n---\n')}`);
     },
   );
   return performance.now() - started;
@@ -271,9 +270,6 @@ export async function run(note, { startCluster }) {
     const ends = new Map();
     for (const each of groups) ends.set(each, await drain(cluster, each, note));
     await tools(cluster, groups, ends, note);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     for (const { load, watched, everybody } of groups) {
       load.kill();

@@ -4,7 +4,7 @@ import { startMember } from '../harness/clients/group-member.mjs';
 import { kafkaTool, table } from '../harness/clients/kafka-tools.mjs';
 import { startLoad } from '../harness/clients/load.mjs';
 import { commitsInLog, coordinatorOf } from '../harness/clients/offsets-topic.mjs';
-import { expect, until } from '../harness/process.mjs';
+import { expect, until, withDetails } from '../harness/process.mjs';
 
 export const title =
   'KIP-848 groups of Java and librdkafka, with a classic member, rebalance while members and coordinators are killed';
@@ -41,8 +41,7 @@ async function sharedBy(cluster, count) {
     const sum = counts.reduce((total, each) => total + each, 0);
     return counts.length === count && sum === partitions && Math.max(...counts) - Math.min(...counts) <= 1;
   }).catch((error) => {
-    error.message += `\nthey have ${counts}`;
-    throw error;
+    throw withDetails(error, `they have ${counts}`);
   });
 }
 
@@ -157,8 +156,7 @@ export async function run(note, { startCluster }) {
     const views = everybody.map(
       ({ client, assigned, records, said }) => `${client} [${assigned}] ${records.length} records\n${said}`,
     );
-    error.message += `\n${views.join('\n---\n')}\n${cluster.recentLog()}`;
-    throw error;
+    throw withDetails(error, views.join('\n---\n'));
   } finally {
     load?.kill();
     for (const member of everybody) member.kill();

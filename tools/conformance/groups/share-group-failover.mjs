@@ -2,7 +2,7 @@ import { milenaJson } from '../harness/cluster.mjs';
 import { kafkaTool, table } from '../harness/clients/kafka-tools.mjs';
 import { startLoad } from '../harness/clients/load.mjs';
 import { startShareMember } from '../harness/clients/share-member.mjs';
-import { capture, expect, until } from '../harness/process.mjs';
+import { capture, expect, until, withDetails } from '../harness/process.mjs';
 
 export const title = 'a share group of Java consumers accepts every record once while a partition leader is killed';
 export const needs = ['python', 'kafkaTools'];
@@ -66,8 +66,7 @@ async function everythingAccepted(members, rows) {
     return missing.length === 0;
   }).catch((error) => {
     const shown = events().filter(({ value }) => value === missing[0]);
-    error.message += `\n${missing.length} are not, ${missing[0]} among them: ${JSON.stringify(shown)}`;
-    throw error;
+    throw withDetails(error, `${missing.length} are not, ${missing[0]} among them: ${JSON.stringify(shown)}`);
   });
 }
 
@@ -79,8 +78,7 @@ async function nothingLeft({ bootstrap }) {
     const rows = table(described, 'LAG');
     return rows.length === partitions && rows.every(({ LAG }) => LAG === '0');
   }).catch((error) => {
-    error.message += `\n${described}`;
-    throw error;
+    throw withDetails(error, described);
   });
 }
 
@@ -110,8 +108,7 @@ export async function run(note, { startCluster }) {
     for (const member of members) await member.stop();
   } catch (error) {
     const views = members.map(({ events, said }) => `${events.length} events\n${said}`);
-    error.message += `\n${views.join('\n---\n')}\n${cluster.recentLog()}`;
-    throw error;
+    throw withDetails(error, views.join('\n---\n'));
   } finally {
     load?.kill();
     for (const member of members) member.kill();

@@ -96,7 +96,6 @@ export async function startArchiveCluster({ release, counts, directory, env = {}
     for (const { role, id } of nodes) await cluster.isReady(role, id, READY_WITHIN_MS);
   } catch (error) {
     await cluster.stop();
-    error.message += `\n${cluster.recentLog()}`;
     throw error;
   }
   return { cluster, switchTo };

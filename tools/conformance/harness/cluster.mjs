@@ -105,12 +105,21 @@ function firstLine(child, timeoutMs) {
   });
 }
 
+/** The clusters that this process created last, so that the runner can show their logs when a case fails. */
+const latestClusters = [];
+const LATEST_CLUSTERS_MAX = 2;
+
+/** The recent log of each of the latest clusters. A cluster's shutdown is left out, because it would fill the log. */
+export const logsOfLatestClusters = () => latestClusters.map((each) => each.logBeforeStop ?? each.recentLog());
+
 /**
  * Handles to the processes of a cluster. `ready` is the parsed ready line. A caller that starts the processes without
  * `milena dev` passes the same shape and omits `dev`.
  */
 export class Cluster {
   #restarted = new Map();
+  /** @type {string | undefined} */
+  logBeforeStop;
 
   /**
    * @param {object} options
@@ -131,6 +140,9 @@ export class Cluster {
     this.environment = environment;
     this.log = log;
     this.bootstrap = ready.bootstrap;
+    // In a migration, the brokers and the quorum are two clusters with one log.
+    if (!latestClusters.some((each) => each.errors === errors)) latestClusters.push(this);
+    if (latestClusters.length > LATEST_CLUSTERS_MAX) latestClusters.shift();
   }
 
   /** Whether the cluster runs in KRaft mode. ZooKeeper mode has no feature levels and does not list offline brokers. */
@@ -288,6 +300,7 @@ export class Cluster {
   }
 
   async stop() {
+    this.logBeforeStop ??= this.recentLog();
     const ours = [...this.#restarted.values(), ...(this.dev === undefined ? [] : [this.dev])];
     const running = () => ours.filter((child) => child.exitCode === null && child.signalCode === null);
     for (const child of running()) child.kill('SIGTERM');

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Cluster, milena, root } from './cluster.mjs';
-import { run } from './process.mjs';
+import { run, withDetails } from './process.mjs';
 import { amended, reservePort, writeProperties } from './properties.mjs';
 
 const host = '127.0.0.1';
@@ -67,9 +67,9 @@ export async function startCombinedNodes({
   for (const { id } of nodes) cluster.restart(roles[0], id);
   const isUp = () => (isBroker ? cluster.seesBrokers(count, 60_000) : untilReady(cluster, roles[0]));
   await isUp().catch(async (error) => {
-    error.message += `\n${cluster.recentLog()}`;
+    const log = cluster.recentLog();
     await cluster.stop();
-    throw error;
+    throw withDetails(error, log);
   });
   return cluster;
 }

@@ -77,7 +77,6 @@ export async function loseQuorum(startCluster, options = {}) {
     const identity = readProperties(join(logDirOf(cluster, 'controller', survivor), 'meta.properties'));
     return { cluster, clusterId: identity['cluster.id'], survivor, lost, from, to, leaderEpoch };
   } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
     await cluster.stop();
     throw error;
   }

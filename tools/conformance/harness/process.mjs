@@ -72,6 +72,17 @@ export function expect(condition, message) {
 }
 
 /**
+ * Returns a copy of `error` with `details` below its message and below its stack trace. Appending to `error.message`
+ * does not work: the message of a DOMException is read-only, and the stack of an AssertionError is already formatted.
+ * @param {Error} error
+ * @param {string} details
+ */
+export function withDetails({ message, stack, cause }, details) {
+  const detailed = new Error(`${message}\n${details}`, cause === undefined ? {} : { cause });
+  return Object.assign(detailed, { stack: `${stack}\n${details}` });
+}
+
+/**
  * Returns the first capture group of `pattern` in `text`; throws when the pattern does not match.
  * @param {RegExp} pattern
  * @param {string} text

@@ -72,9 +72,6 @@ export async function withProxiedCluster(set, work, { latencyMs = 0 } = {}) {
     for (const { role, id } of processes) cluster.restart(role, id);
     for (const { role, id } of processes) await cluster.isReady(role, id, 60_000);
     await work({ cluster, traffic, directConnections: () => directConnections(proxies) });
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
     for (const proxy of proxies) proxy.close();

@@ -149,7 +149,6 @@ export async function startZookeeperMode({
   const cluster = new ZookeeperModeCluster({ ...common, zookeeper, address, client });
   for (const id of cluster.ids('broker')) cluster.restart('broker', id);
   await cluster.seesBrokers(brokers, 60_000).catch(async (error) => {
-    error.message += `\n${cluster.recentLog()}`;
     await cluster.stop();
     throw error;
   });

@@ -129,9 +129,6 @@ export async function run() {
       return stderr.includes('is finalized');
     });
     await operator.stopBroker(1);
-  } catch (error) {
-    error.message += `\n${brokers.recentLog()}`;
-    throw error;
   } finally {
     await gateway?.stop();
     await operator.quorum.stop();

@@ -173,9 +173,6 @@ export async function run(note, /** @type {{ rounds?: number }} */ { rounds = 1 
     await checkPage(setup, note);
     await checkCopy(setup);
     await checkDifferences(setup);
-  } catch (error) {
-    error.message += `\n${cluster?.recentLog().slice(-2_000)}`;
-    throw error;
   } finally {
     await cluster?.stop();
     await zookeeper.stop();

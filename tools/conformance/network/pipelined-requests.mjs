@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { milenaJson } from '../harness/cluster.mjs';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.mjs';
 import { responseIds, fetchRequest, metadataRequest } from '../harness/clients/raw-requests.mjs';
-import { expect, until } from '../harness/process.mjs';
+import { expect, until, withDetails } from '../harness/process.mjs';
 import { connectToBroker } from '../harness/secured/connect-to-broker.mjs';
 
 export const title = '500 requests pipelined behind a waiting fetch all get their responses, in order';
@@ -32,17 +32,13 @@ export async function run(note, { startCluster }) {
     }
     const responded = () => responseIds(Buffer.concat(received));
     await until('every response', responseTimeoutMs, () => responded().length > requests).catch((error) => {
-      error.message += `: ${responded().length} of ${requests + 1} came`;
-      throw error;
+      throw withDetails(error, `${responded().length} of ${requests + 1} came`);
     });
     expect(
       responded().every((id, index) => id === index),
       `responses came in the order ${responded()}`,
     );
     note(`${responded().length} of ${requests + 1} responses received`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     socket?.destroy();
     await cluster.stop();

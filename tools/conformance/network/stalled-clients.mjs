@@ -86,9 +86,6 @@ export async function run(note, { startCluster }) {
     );
     expect(Math.max(...took) < produceWithinMs, `a produce request took more than ${produceWithinMs} ms`);
     expect(above < aboveIdleMib + tlsMib, `${above} MiB above idle, ${aboveIdleMib + tlsMib} are allowed`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     for (const socket of stalled) socket.destroy();
     await producer.disconnect();

@@ -92,8 +92,7 @@ async function scrapeAll(cluster) {
   for (const { role, id } of cluster.ready.processes) {
     const name = `${role} ${id}`;
     const page = await scrape(cluster.monitor(role, id)).catch((error) => {
-      error.message = `/metrics of ${name}: ${error.message}`;
-      throw error;
+      throw new Error(`/metrics of ${name}: ${error.message}`, { cause: error });
     });
     pages.push({ name, role, ...page });
   }
@@ -167,9 +166,6 @@ export async function run(note) {
     valuesAreTrue(pages);
     const all = new Set(pages.flatMap(({ families }) => [...families.keys()]));
     note(`${pages.length} processes, ${all.size} different metrics`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     for (const each of open) each.kill();
     await cluster.stop();

@@ -3,7 +3,7 @@ import { startCluster } from '../harness/cluster.mjs';
 import { adminCallers } from '../harness/clients/admin-callers.mjs';
 import { descendsFrom, startJaeger } from '../harness/tracing/jaeger.mjs';
 import { produceLines } from '../harness/clients/kcat.mjs';
-import { expect, until } from '../harness/process.mjs';
+import { expect, until, withDetails } from '../harness/process.mjs';
 
 export const title = 'Jaeger shows one trace across all services for an admin call, and one for a produce request';
 export const needs = ['kcat', 'grpcurl', 'jaeger'];
@@ -28,8 +28,7 @@ async function complete(what, fetchSpans, missing) {
     spans = await fetchSpans();
     return missing(spans).length === 0 ? true : undefined;
   }).catch((error) => {
-    error.message += `\nmissing: ${missing(spans).join(', ')}; Jaeger has:\n${described(spans)}`;
-    throw error;
+    throw withDetails(error, `missing: ${missing(spans).join(', ')}; Jaeger has:\n${described(spans)}`);
   });
   return spans;
 }
@@ -117,9 +116,6 @@ export async function run(note) {
     // BrokerHeartbeat is part of the trace `broker start`. The case tracing/idle shows that it makes no spans later.
     const idle = operations.filter((operation) => /^kafka (Fetch|.*Heartbeat)/.test(operation));
     expect(idle.length === 0, `idle polls and heartbeats make spans: ${idle}`);
-  } catch (error) {
-    error.message += `\n${cluster?.recentLog() ?? ''}`;
-    throw error;
   } finally {
     await cluster?.stop();
     jaeger.kill();

@@ -51,9 +51,6 @@ export async function run(note, { startCluster }) {
       expect(wrong === -1, `seed ${seed}: ${client} reads ${offsets[wrong]} at ${wrong} of ${expected.length}`);
       note(`${client} reads all ${offsets.length}`);
     }
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -70,9 +70,6 @@ export async function run(note, { startCluster }) {
       note(`${codec}: produced in ${produced - started} ms, read in ${read - produced} ms`);
       await milenaJson('topic', 'delete', topic, ...address);
     }
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

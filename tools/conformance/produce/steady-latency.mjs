@@ -24,9 +24,6 @@ export async function run(note, { startCluster }) {
     note(JSON.stringify(measured));
     expect(measured.failed === 0, `${measured.failed} records were not acknowledged: ${measured.errors}`);
     expect(measured.max < oldestMs, `a record was acknowledged after ${measured.max} ms`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

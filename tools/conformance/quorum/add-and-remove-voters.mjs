@@ -81,9 +81,6 @@ export async function run(note, { startCluster }) {
     );
     expect(configOf(cluster, now[0]) !== configOf(cluster, first[0]), 'the new controllers have files of their own');
     note(`voters are ${now.join(', ')}, formerly ${first.join(', ')}`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     const { created, failures, retries } = await load.stop();
     const there = await milenaJson('topic', 'list', '--bootstrap-server', cluster.bootstrap).catch(() => []);

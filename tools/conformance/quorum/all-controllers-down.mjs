@@ -73,9 +73,6 @@ export async function run(note, { startCluster }) {
     );
     note(`broker ${left} back in every ISR after ${Math.round(await cluster.inEveryIsr(topic, left, 30_000))} ms`);
     note(verifyLoad(await load.stop(), await readAll(cluster.bootstrap, topic)));
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     load?.kill();
     await cluster.stop();

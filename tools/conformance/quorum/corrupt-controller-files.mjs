@@ -170,9 +170,6 @@ export async function run(note, { startCluster }) {
     const topics = images[0].split('\n').filter((line) => JSON.parse(line).type === 'TopicRecord').length;
     expect(topics === serial, `${topics} topics are there of ${serial} that were created`);
     note(`all ${topics} topics are on every disk`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

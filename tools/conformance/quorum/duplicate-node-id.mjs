@@ -34,9 +34,6 @@ export async function run(_note, { startCluster }) {
     await cluster.kill9('controller', id);
     const isReplaced = (quorum) => ![undefined, directoryOf(before, id)].includes(directoryOf(quorum, id));
     await untilQuorum('the dead voter to be replaced', cluster, ids, isReplaced);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -59,9 +59,6 @@ export async function run(_note, { startCluster }) {
     cluster.restart('broker', brokers[0]);
     for (const id of brokers) await cluster.isReady('broker', id, WAIT_MS);
     await checkServing('after the return of the controller disk');
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -95,9 +95,6 @@ export async function run(note, { startCluster }) {
     note(
       `calls without an outcome: ${[...failures].map(([reason, count]) => `${count} ${reason}`).join(', ') || 'none'}`,
     );
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -72,9 +72,6 @@ export async function run(note, { startCluster }) {
     expect(types[0] === 'snapshot-header' && types.at(-1) === 'snapshot-footer', `the snapshot holds ${types}`);
     expect(types.includes('TopicRecord'), 'the snapshot holds no topics');
     note(`dump-log reads the newest, which holds ${types.length} records`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

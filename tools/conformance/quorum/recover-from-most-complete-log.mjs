@@ -62,9 +62,6 @@ export async function run(note, { startCluster }) {
     await runCommand(process.execPath, [milena, ...format, '--config', configOf(cluster, lost[0])]);
     const second = await recoverAndCheck({ ...scenario, leaderEpoch }, lost[0], 3);
     note(`no controller disk was left: recovered from node ${second.sourceNodeId}`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -137,9 +137,6 @@ export async function run(note, { startCluster }) {
     }
     await untilQuorum('three voters', cluster, [survivor], ({ voters }) => voters.length === 3);
     note('the former voters followed, and vote again once added');
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await watch?.stop();
     await cluster.stop();

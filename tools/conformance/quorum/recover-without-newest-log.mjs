@@ -113,9 +113,6 @@ async function onLostQuorum(startCluster, options, check) {
   const scenario = await loseQuorum(startCluster, { ...options, log: (chunk) => log.push(`${chunk}`) });
   try {
     await check(scenario, log);
-  } catch (error) {
-    error.message += `\n${scenario.cluster.recentLog()}`;
-    throw error;
   } finally {
     await scenario.cluster.stop();
   }

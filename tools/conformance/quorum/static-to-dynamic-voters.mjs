@@ -85,9 +85,6 @@ export async function run(note) {
     await forgetsTheSetting(cluster, ids, servers);
     await untilQuorum('all to vote', cluster, ids, allVote([...ids, 14]));
     note('14 was added, and every node restarted without controller.quorum.voters');
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

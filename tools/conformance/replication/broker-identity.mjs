@@ -113,9 +113,6 @@ export async function run(note, { startCluster }) {
       `${rows.length} of ${records} records on the refilled disk`,
     );
     note(`the refilled broker alone serves all ${records} records`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

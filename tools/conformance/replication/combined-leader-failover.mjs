@@ -43,9 +43,6 @@ export async function run(note) {
     note(`failover: ${spread(took)}`);
     expect(median(took) <= medianMsMax, `the median failover time is above ${medianMsMax} ms`);
     note(verifyLoad(await load.stop(), await readAll(bootstrap, topic)));
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     load?.kill();
     await cluster.stop();

@@ -14,9 +14,6 @@ export async function run(note) {
   const cluster = await startCombinedNodes({ set: { 'broker.session.timeout.ms': '3000' } });
   try {
     await killsUnderLoad(cluster, rounds, note);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -33,9 +33,6 @@ export async function run(note, { startCluster }) {
     note(`in sync ${Math.round(performance.now() - readyAt)} ms after the brokers were ready`);
     const { length } = await readAll(cluster.bootstrap, topic);
     expect(length === records, `${length} of ${records} records are left`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { kafkaTool, mainClasses } from '../harness/clients/kafka-tools.mjs';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.mjs';
 import { kafkaClassPath } from '../harness/prerequisites.mjs';
-import { expect, run as runCommand, until } from '../harness/process.mjs';
+import { expect, run as runCommand, until, withDetails } from '../harness/process.mjs';
 import { javaToolSecurity } from '../harness/secured/client-security.mjs';
 
 export const title =
@@ -108,8 +108,7 @@ export async function run(note, { startCluster }) {
     expect(sent[0] === 0 && sent[1] > 0 && sent[2] === sent[1] && sent[3] === 0, report);
     note(report);
   } catch (error) {
-    error.message += `\nthe consumers read ${JSON.stringify(consumers.map(({ values }) => values))}\n${cluster.recentLog()}`;
-    throw error;
+    throw withDetails(error, `the consumers read ${JSON.stringify(consumers.map(({ values }) => values))}`);
   } finally {
     for (const { child } of consumers) child.kill('SIGKILL');
     if (cluster.isAlive('broker', paused)) cluster.signal('broker', paused, 'SIGCONT');

@@ -90,9 +90,6 @@ export async function run(note, { startCluster }) {
     await hangControllers(cluster, note);
     await hangBrokers(cluster, note);
     note(verifyLoad(await load.stop(), await readAll(bootstrap, 'load')));
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     load?.kill();
     await cluster.stop();

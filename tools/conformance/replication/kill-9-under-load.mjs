@@ -21,9 +21,6 @@ export async function run(note, { startCluster }) {
   const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000', 'broker.fast.fencing.backoff.ms=0'] });
   try {
     await killsUnderLoad(cluster, rounds, note);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

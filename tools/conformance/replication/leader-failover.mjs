@@ -82,9 +82,6 @@ export async function run(note, { startCluster }) {
     expect(median(took) <= max.median, `the median failover time is above ${max.median} ms`);
     note(took.map((each) => Math.round(each)).join(' '));
     note(verifyLoad(await load.stop(), await readAll(cluster.bootstrap, topic)));
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     load?.kill();
     await cluster.stop();

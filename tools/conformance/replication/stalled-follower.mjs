@@ -37,9 +37,6 @@ export async function run(note, { startCluster }) {
     note(verifyLoad(rows, await readAll(bootstrap, topic)));
     const { fencings } = await fencingMetrics(cluster);
     expect(fencings === 0, `the controller fenced ${fencings} brokers`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     load?.kill();
     await cluster.stop();

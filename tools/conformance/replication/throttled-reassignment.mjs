@@ -90,9 +90,6 @@ export async function run(note, { startCluster }) {
     await expectNoThrottle();
     note(`admin API: ${await timedMove(cluster, second, () => callGateway(cluster, second))} s`);
     await expectNoThrottle();
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { milenaJson } from '../harness/cluster.mjs';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
 import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
-import { spread, until } from '../harness/process.mjs';
+import { spread, until, withDetails } from '../harness/process.mjs';
 import { fetchFrom } from '../harness/secured/client-security.mjs';
 
 export const title =
@@ -81,8 +81,7 @@ export async function run(note, { startCluster, rounds: requestedRounds }) {
     note(verifyLoad(rows, await readAll(cluster.bootstrap, topic)));
     note(`${rounds} outages; every partition led after the last broker was ready: ${spread(led)}`);
   } catch (error) {
-    error.message += `\n${load?.describe() ?? ''}\n${cluster.recentLog()}`;
-    throw error;
+    throw withDetails(error, load?.describe() ?? '');
   } finally {
     load?.kill();
     await cluster.stop();

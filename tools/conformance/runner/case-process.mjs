@@ -1,8 +1,9 @@
 // The process that runs one case:  node case-process.mjs FILE CLUSTER-KIND [ROUNDS]
-// It prints the case's notes, then the error if there is one. The exit code is 0 if the case passed.
+// It prints the case's notes. If the case fails, it also prints the error and the clusters' logs, and exits with 1.
 import { resolve } from 'node:path';
 import { foundLeaks, watchedEnvironment } from '../harness/canaries/canaries.mjs';
 import { clusterKinds } from '../harness/cluster-kinds.mjs';
+import { logsOfLatestClusters } from '../harness/cluster.mjs';
 
 const [file = '', kind = '', rounds] = process.argv.slice(2);
 
@@ -22,7 +23,8 @@ try {
   const leaks = foundLeaks(process.env);
   if (leaks.length > 0) throw new Error(`a secret leaked ${leaks.length} times, first: ${JSON.stringify(leaks[0])}`);
 } catch (error) {
-  console.error(error instanceof Error ? error.stack : error);
+  console.error(error);
+  for (const log of logsOfLatestClusters()) console.error(log);
   process.exitCode = 1;
 }
 // A client library may still hold a socket or a timer.

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCase } from './run-case.mjs';
 
+const harness = join(import.meta.dirname, '..', 'harness');
 const directory = mkdtempSync(join(tmpdir(), 'milena-runner-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
@@ -18,6 +19,28 @@ const isRunning = (pid) => existsSync(`/proc/${pid}`) && readFileSync(`/proc/${p
 it('returns the notes and the error of a case that fails', async () => {
   const outcome = await runBody(`note('so far so good'); throw new Error('a record is lost');`);
   expect(outcome).toMatchObject({ notes: 'so far so good', error: expect.stringContaining('Error: a record is lost') });
+});
+
+it.each([
+  ['a timeout', `throw new DOMException('the fetch took too long', 'TimeoutError')`, 'the fetch took too long'],
+  ['an assertion', `(await import('node:assert')).strictEqual(1, 2)`, '1 !== 2'],
+  ['an error with a cause', `throw new Error('fetch failed', { cause: new Error('ECONNRESET') })`, 'ECONNRESET'],
+])('reports %s with its details and the log of the cluster before it stopped', async (_, failure, cause) => {
+  const { error } = await runBody(`
+    const { Cluster } = await import('${harness}/cluster.mjs');
+    const { withDetails } = await import('${harness}/process.mjs');
+    const errors = [Buffer.from('disk is full')];
+    const cluster = new Cluster({ ready: { processes: [] }, data: process.env.TMPDIR + '/data', errors });
+    try {
+      ${failure};
+    } catch (error) {
+      throw withDetails(error, 'offset 7 is missing');
+    } finally {
+      await cluster.stop();
+      errors.push(Buffer.from('shut down'));
+    }`);
+  for (const part of [cause, 'offset 7 is missing', 'disk is full']) expect(error).toContain(part);
+  expect(error).not.toContain('shut down');
 });
 
 it('fails a case that hangs', async () => {

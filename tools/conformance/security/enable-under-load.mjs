@@ -120,9 +120,6 @@ export async function run(note) {
     const failed = rows.filter(({ error }) => error !== undefined);
     expect(failed.length === 0, `${failed.length} records failed, as ${JSON.stringify(failed[0])}`);
     note(verifyLoad(rows, await readAll(addresses.join(), topic, { configFile: directory.file('admin.kcat.conf') })));
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     for (const load of loads) load.kill();
     await cluster.stop();

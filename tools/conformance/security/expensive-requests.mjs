@@ -156,9 +156,6 @@ export async function run(note) {
     for (const row of rows) note(line(row));
     const above = rows.filter(({ isWithinBound }) => !isWithinBound);
     expect(above.length === 0, `requests held an event loop for too long (ms of CPU):\n${above.map(line).join('\n')}`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
     meter.close();

@@ -8,7 +8,7 @@ import { startKazoo } from '../harness/clients/kazoo.mjs';
 import { readAll } from '../harness/clients/kcat.mjs';
 import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { footprint } from '../harness/footprint.mjs';
-import { expect, until } from '../harness/process.mjs';
+import { expect, until, withDetails } from '../harness/process.mjs';
 
 export const title =
   '10,000 connections send malformed input: no process crashes, clients are served, memory and descriptors are freed';
@@ -155,16 +155,12 @@ export async function run(note) {
       worst = footprints(cluster);
       return above(baseline, worst).length === 0 ? true : undefined;
     }).catch((error) => {
-      error.message += ` (seed ${seed})\n${above(baseline, worst).join('\n')}`;
-      throw error;
+      throw withDetails(error, `(seed ${seed})\n${above(baseline, worst).join('\n')}`);
     });
     const growth = worst.map(({ rssMib }, index) => rssMib - baseline[index].rssMib);
     note(
       `back after ${Math.round(performance.now() - over)} ms; RSS grew by at most ${Math.round(Math.max(...growth))} MiB`,
     );
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     for (const each of open) each.kill();
     await cluster.stop();

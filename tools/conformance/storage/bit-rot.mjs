@@ -8,7 +8,7 @@ import { metadataOf } from '../harness/clients/kcat.mjs';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.mjs';
 import { milena, milenaJson } from '../harness/cluster.mjs';
 import { python } from '../harness/prerequisites.mjs';
-import { expect, run as runTool, until } from '../harness/process.mjs';
+import { expect, run as runTool, until, withDetails } from '../harness/process.mjs';
 
 export const title =
   '100 flipped bytes in closed segments are repaired, no consumer or new replica gets one, and the last copy is retained';
@@ -178,8 +178,7 @@ async function checkRandomFlips(cluster, random, note) {
         `${ranges} ranges, of which fetches found ${byFetches}`,
     );
   } catch (error) {
-    error.message += `\nflips: ${flips.map((each) => Object.values(each).join(':')).join(' ')}`;
-    throw error;
+    throw withDetails(error, `flips: ${flips.map((each) => Object.values(each).join(':')).join(' ')}`);
   }
   deepStrictEqual(await corruptionFindings(cluster), []);
   deepStrictEqual(await Promise.all(TOPICS.map((topic) => consume(cluster, topic))), expected);
@@ -272,8 +271,7 @@ export async function run(note, { startCluster }) {
     await checkStoppedBroker(cluster);
     await checkLastCopy(cluster);
   } catch (error) {
-    error.message += `\nBIT_ROT_SEED=${seed}\n${cluster.recentLog()}`;
-    throw error;
+    throw withDetails(error, `BIT_ROT_SEED=${seed}`);
   } finally {
     await cluster.stop();
   }

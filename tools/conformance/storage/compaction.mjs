@@ -124,9 +124,6 @@ export async function run(note, { startCluster, rounds }) {
       await cluster.exited('broker', id, 20_000);
     }
     for (const directory of directories) await checkPartitionDirectory(directory);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

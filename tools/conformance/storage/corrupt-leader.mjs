@@ -58,9 +58,6 @@ export async function run(_note, { startCluster }) {
   });
   try {
     await loseNothing(cluster);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -276,9 +276,6 @@ export async function run(note, { startCluster }) {
     await replicasAgree(cluster);
     const nodes = await disksAgree(cluster, cluster.ids('controller'), writers);
     note(`the disks of ${nodes} nodes agree on all metadata, those of the brokers on every record`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     load?.records.kill();
     await load?.writers.stop().catch(() => {});

@@ -31,9 +31,6 @@ export async function run(note) {
     await records.writeOneEach();
     expect((await records.read()) === 3 * topics * partitionsPerTopic, 'not every record is read after the kill');
     expect(open() < descriptors, 'the limit is used up');
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

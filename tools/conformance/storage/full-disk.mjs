@@ -105,9 +105,6 @@ export async function run(note) {
     await othersGoOn(cluster, 'after-a-kill');
     note(`a larger disk: written again after ${await writesAgain(load, () => disk.resize(512))} ms`);
     note(verifyLoad(await load.stop(), await readAll(cluster.bootstrap, topic)));
-  } catch (error) {
-    error.message += `\n${cluster?.recentLog()}`;
-    throw error;
   } finally {
     load?.kill();
     await cluster?.stop();

@@ -119,9 +119,6 @@ export async function run(note, { startCluster }) {
     const offline = await fails(cluster, disk);
     note(`${offline} partitions of a failed directory were led elsewhere, and came back with it`);
     note(verifyLoad(await load.stop(), await readAll(cluster.bootstrap, topic)));
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     load?.kill();
     await cluster.stop();

@@ -47,9 +47,6 @@ export async function run(note, { startCluster }) {
       cluster.restart('broker', 1);
       await cluster.inEveryIsr(topic, 1, 30_000);
     }
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

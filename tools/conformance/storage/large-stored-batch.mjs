@@ -36,9 +36,6 @@ export async function run(_note, { startCluster }) {
       await produce('small');
       return readdirSync(directory).every((name) => !name.endsWith('.log') || sizeOf(name) < 20_000);
     });
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

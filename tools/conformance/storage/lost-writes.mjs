@@ -200,9 +200,6 @@ export async function run(note, { startCluster }) {
     await lastLeaderLosesWrites(fixture);
     await uncleanElection(fixture);
     note(`all ${records} records were read after each fault`);
-  } catch (error) {
-    error.message += `\n${cluster?.recentLog()}`;
-    throw error;
   } finally {
     await cluster?.stop();
     await volume.remove();

@@ -115,9 +115,6 @@ export async function run(note, { startCluster }) {
     note(`the broker read ${total} bytes from disk, ${mainThread} of them in its main thread`);
     expect(total > records * 1_000, 'the records were not read from disk');
     expect(mainThread <= mainThreadBytesMax, `the main thread read ${mainThread} bytes from disk`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     disk?.remove();
     await cluster.stop();

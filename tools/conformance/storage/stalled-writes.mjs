@@ -111,9 +111,6 @@ export async function run(note, { startCluster }) {
     const produced = 400 + (await stallSyncs(setting)) + (await stallWrites(setting));
     const { length } = await readAll(cluster.bootstrap, topic);
     expect(length === produced, `${produced} records were acknowledged, and the topic has ${length}`);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     disk.remove();
     await cluster.stop();

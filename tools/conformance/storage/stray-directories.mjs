@@ -69,9 +69,6 @@ export async function run(_note, { startCluster }) {
     deepStrictEqual(readdirSync(join(path, 'live-0')), liveFiles);
     await untilFindings(gateway, []);
     deepStrictEqual((await readAll(cluster.bootstrap, 'live')).length, RECORDS);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { root } from '../harness/cluster.mjs';
 import { jaeger } from '../harness/prerequisites.mjs';
-import { capture, expect, run as runCommand, until } from '../harness/process.mjs';
+import { capture, expect, run as runCommand, until, withDetails } from '../harness/process.mjs';
 import { reservePort } from '../harness/properties.mjs';
 import { SERVICES } from '../harness/tracing/traced-cluster.mjs';
 
@@ -66,8 +66,7 @@ export async function run(note) {
     const left = readdirSync(temporary).filter((name) => name.startsWith('milena-jaeger-demo-'));
     expect(left.length === 0, `the data directory ${left} was not deleted`);
   } catch (error) {
-    error.message += `\n${output}`;
-    throw error;
+    throw withDetails(error, output);
   } finally {
     if (exists(group)) process.kill(group, 'SIGTERM');
   }

@@ -3,7 +3,7 @@ import { milenaJson, startCluster } from '../harness/cluster.mjs';
 import { kafkaTool, messageCopier, table } from '../harness/clients/kafka-tools.mjs';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.mjs';
 import { startPipeline } from '../harness/clients/pipeline.mjs';
-import { expect, until } from '../harness/process.mjs';
+import { expect, until, withDetails } from '../harness/process.mjs';
 
 export const title =
   'transactional pipelines of librdkafka and Java write every record exactly once while brokers are killed';
@@ -63,8 +63,7 @@ async function killsUnderPipelines(cluster, rounds, perRound) {
     const sum = (name) => counts.reduce((total, each) => total + each[name], 0);
     return `librdkafka: ${count} records, ${sum('committed')} transactions, ${sum('aborted')} aborted, ${rounds} kills`;
   } catch (error) {
-    error.message += `\n${pipelines.map((pipeline) => pipeline.describe()).join('\n')}`;
-    throw error;
+    throw withDetails(error, pipelines.map((pipeline) => pipeline.describe()).join('\n'));
   } finally {
     for (const pipeline of pipelines) pipeline.kill();
   }
@@ -128,9 +127,6 @@ export async function run(note, /** @type {{ rounds?: number }} */ { rounds: req
     }
     note(await killsUnderPipelines(cluster, rounds, records));
     note(await javaCopies(cluster, rounds));
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -105,9 +105,6 @@ export async function run() {
     const isDenied = async () =>
       /authorization failed/i.test(await produce(cluster, { user: 'bob', topic: 'app-events' }));
     await until('bob to lose his access', 30_000, isDenied);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

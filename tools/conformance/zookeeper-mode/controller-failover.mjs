@@ -69,9 +69,6 @@ export async function run(note, { startCluster, rounds = 4 }) {
     await checkTopics(cluster);
     note(`a controller slept: ${await checkSleeper(cluster)}`);
     await killsUnderLoad(cluster, rounds, note);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

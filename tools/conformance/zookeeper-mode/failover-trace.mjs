@@ -88,9 +88,6 @@ export async function run(note, { startCluster }) {
     cluster = await startCluster({ env: exportTo(jaeger) });
     await checkReflection(cluster);
     await checkTrace(cluster, jaeger, note);
-  } catch (error) {
-    error.message += `\n${cluster?.recentLog() ?? ''}`;
-    throw error;
   } finally {
     await cluster?.stop();
     jaeger.kill();

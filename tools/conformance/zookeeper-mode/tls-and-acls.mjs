@@ -105,9 +105,6 @@ export async function run(note) {
     cluster.signal('broker', 1, 'SIGTERM');
     await cluster.exited('broker', 1, 20_000);
     await checkOtherCluster(cluster, connect);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     await cluster.stop();
   }

@@ -53,9 +53,6 @@ export async function run(note, { rounds: minutes = 1 } = {}) {
       Object.entries(programs).map(async ([name, program]) => [name, await program.finish()]),
     );
     for (const [name, outcome] of outcomes) checkOutcome(name, outcome, note);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     for (const program of Object.values(programs)) program.kill();
     await cluster.stop();

@@ -252,9 +252,6 @@ export async function run(note) {
     await shimsAgree(kazoos, note);
     for (const session of open.splice(0)) session.kill();
     await shimDies(cluster, note);
-  } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
-    throw error;
   } finally {
     for (const session of open) session.kill();
     await cluster.stop();

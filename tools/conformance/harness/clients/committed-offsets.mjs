@@ -1,7 +1,7 @@
 // Watches the committed offsets of groups from outside, by kafkajs' admin client, and remembers any that went backwards.
 import kafkajs from 'kafkajs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { until } from '../process.mjs';
+import { until, withDetails } from '../process.mjs';
 import { kafkajsSecurity } from '../secured/client-security.mjs';
 
 const { Kafka, logLevel } = kafkajs;
@@ -57,8 +57,7 @@ export function watchCommitted({ bootstrap, topic, group }) {
     async fresh() {
       const awaited = responses + 2;
       await until(`committed offsets of ${group}`, 30_000, () => responses >= awaited).catch((error) => {
-        error.message += `\nlatest problem: ${problem?.message}`;
-        throw error;
+        throw withDetails(error, `latest problem: ${problem?.message}`);
       });
       return this.now();
     },

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { kafkaClassPath, python } from '../prerequisites.mjs';
-import { expect, until } from '../process.mjs';
+import { expect, until, withDetails } from '../process.mjs';
 import { javaToolSecurity, librdkafkaSecurity } from '../secured/client-security.mjs';
 
 const script = (name) => (bootstrap, topic, group) => [
@@ -154,7 +154,6 @@ export async function shared(members, partitions, timeoutMs) {
     const everybody = members.every(({ assigned }) => assigned.length > 0);
     return everybody && all.length === partitions && new Set(all).size === partitions;
   }).catch((error) => {
-    error.message += `\nthey have ${describe()}\n${members.map(({ said }) => said).join('\n---\n')}`;
-    throw error;
+    throw withDetails(error, `they have ${describe()}\n${members.map(({ said }) => said).join('\n---\n')}`);
   });
 }

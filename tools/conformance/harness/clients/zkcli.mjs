@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { connect } from 'node:net';
 import { zookeeperClassPath } from '../prerequisites.mjs';
-import { run, until } from '../process.mjs';
+import { run, until, withDetails } from '../process.mjs';
 
 const mainClass = 'org.apache.zookeeper.ZooKeeperMain';
 /** The `java` arguments that run zkCli. */
@@ -42,8 +42,7 @@ export async function startZkCli(servers, { timeoutMs = 6_000 } = {}) {
       child.stdin.write(`${line}\n`);
       return until(`zkCli to respond to ${line}`, 20_000, () => pattern.exec(text.slice(from)) ?? undefined).catch(
         (error) => {
-          error.message += `\n${text.slice(-2_000)}`;
-          throw error;
+          throw withDetails(error, text.slice(-2_000));
         },
       );
     },
@@ -51,8 +50,7 @@ export async function startZkCli(servers, { timeoutMs = 6_000 } = {}) {
   };
   await until('zkCli to connect', 30_000, () => session.states.includes('SyncConnected')).catch((error) => {
     child.kill('SIGKILL');
-    error.message += `\n${text.slice(-2_000)}`;
-    throw error;
+    throw withDetails(error, text.slice(-2_000));
   });
   return session;
 }

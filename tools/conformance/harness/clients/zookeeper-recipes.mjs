@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { python, zookeeperClassPath } from '../prerequisites.mjs';
-import { until } from '../process.mjs';
+import { until, withDetails } from '../process.mjs';
 
 /** Time for all participants to finish their last step and for the final checks. */
 const endsWithinMs = 90_000;
@@ -38,8 +38,7 @@ function start(command, args) {
     async finish() {
       child.stdin.end();
       await until(`${command} to end`, endsWithinMs, hasEnded).catch((error) => {
-        error.message += `\n${complaint}`;
-        throw error;
+        throw withDetails(error, complaint);
       });
       if (child.exitCode !== 0) throw new Error(`${command} ended with ${child.exitCode}\n${complaint}`);
       return JSON.parse(said);

@@ -49,8 +49,7 @@ export class Comparison {
     const names = [this.#reference, 'Milena'];
     const pending = servers.map((server, index) =>
       sendRequests(server).catch((error) => {
-        error.message = `${area}: ${names[index]}: ${error.message}`;
-        throw error;
+        throw new Error(`${area}: ${names[index]}: ${error.message}`, { cause: error });
       }),
     );
     try {

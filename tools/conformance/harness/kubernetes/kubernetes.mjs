@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { helm, kubernetesDirectory } from '../prerequisites.mjs';
-import { expect, run, until } from '../process.mjs';
+import { expect, run, until, withDetails } from '../process.mjs';
 
 /** The node's IP address, as in node.sh. Only programs in the node's network namespace can reach it. */
 export const nodeAddress = '10.99.0.1';
@@ -110,8 +110,8 @@ export async function startKubernetes({ lifetimeMs, volumes }) {
     });
     return { ...clients, stop };
   } catch (error) {
-    error.message += `\n${recentLogs(state)}`;
+    const logs = recentLogs(state);
     await stop();
-    throw error;
+    throw withDetails(error, logs);
   }
 }

@@ -1,5 +1,6 @@
 // The setup of the live migration cases: three brokers in ZooKeeper mode with ACLs, and clients that never stop.
 import { startApacheZookeeper } from '../apache-zookeeper.mjs';
+import { withDetails } from '../process.mjs';
 import { reservePort } from '../properties.mjs';
 import { startZookeeperMode } from '../zookeeper-mode.mjs';
 import { DENIED_USER_JAAS } from './denied-user.mjs';
@@ -63,9 +64,7 @@ export async function migrateUnderLoad(note, scenario, options = {}) {
     await scenario({ operator, expectService });
     note(await workload.finish());
   } catch (error) {
-    throw new Error(`after ${lastStep}: ${error.stack}\n${workload?.describe() ?? ''}\n${brokers.recentLog()}`, {
-      cause: error,
-    });
+    throw withDetails(error, `after ${lastStep}\n${workload?.describe() ?? ''}`);
   } finally {
     workload?.kill();
     // The brokers stop first, because their controlled shutdown needs the quorum.

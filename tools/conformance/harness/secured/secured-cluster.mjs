@@ -39,7 +39,6 @@ export async function startSecuredCluster(options = {}) {
     configureClients(file, password);
     await untilAclsApply(cluster);
   } catch (error) {
-    error.message += `\n${cluster.recentLog()}`;
     await cluster.stop();
     throw error;
   }

@@ -1,7 +1,7 @@
 // What the tracing cases share: a cluster that exports to a real Jaeger, and assertions on its traces.
 import { join } from 'node:path';
 import { startCluster as startPlaintextCluster } from '../cluster.mjs';
-import { until } from '../process.mjs';
+import { until, withDetails } from '../process.mjs';
 import { startJaeger } from './jaeger.mjs';
 import { screenshotTrace } from './screenshots.mjs';
 
@@ -23,9 +23,6 @@ export async function withTracedCluster({ startCluster = startPlaintextCluster, 
   try {
     cluster = await startCluster({ ...options, env: { ...exportTo(jaeger), ...options.env } });
     await work({ cluster, jaeger });
-  } catch (error) {
-    error.message += `\n${cluster?.recentLog() ?? ''}`;
-    throw error;
   } finally {
     await cluster?.stop();
     jaeger.kill();
@@ -56,8 +53,8 @@ export async function expectTrace(jaeger, { service, operation, tags = {}, withi
     [closest] = traces.toSorted((left, right) => unmet(left).length - unmet(right).length);
     return closest !== undefined && unmet(closest).length === 0 ? closest : undefined;
   }).catch((error) => {
-    if (closest !== undefined) error.message += `\nmissing: ${unmet(closest).join('; ')}\n${outline(closest)}`;
-    throw error;
+    if (closest === undefined) throw error;
+    throw withDetails(error, `missing: ${unmet(closest).join('; ')}\n${outline(closest)}`);
   });
   const directory = process.env.TRACE_SCREENSHOTS;
   const name = `${operation || service}-${spans[0].traceId.slice(0, 7)}`.replaceAll(/\W+/g, '-');
