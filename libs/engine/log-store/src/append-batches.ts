@@ -14,7 +14,6 @@ import type { LogState } from './log-state';
 import type { LogAppend } from './partition-log-types';
 import { placeFollowerBatches, placeLeaderBatches, type PlacedBatches } from './place-batches';
 import { addSegment, createPartitionDirectory, rollLog } from './roll-log';
-import { isOneBitAbove } from './segments/moved-base-offset';
 import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
 
 /**
@@ -41,7 +40,7 @@ export function appendAsLeader(
 }
 
 /** Implements `PartitionLog.appendAsFollower`: appends batches with the offsets that the leader assigned. */
-export function appendAsFollower(log: LogState, batches: Buffer, catchUpOffset: number): Result<LogAppend> {
+export function appendAsFollower(log: LogState, batches: Buffer): Result<LogAppend> {
   const placed = placeFollowerBatches(batches);
   if (!placed.ok) return placed;
   const first = placed.value.headers[0];
@@ -57,19 +56,15 @@ export function appendAsFollower(log: LogState, batches: Buffer, catchUpOffset: 
     const { logStartOffset } = log;
     truncateFullyAndStartAt(log, first.baseOffset);
     // The start offset returns only after the write, so that a failed write does not leave it above the end offset.
-    const outcome = append(log, placed.value, catchUpOffset);
+    const outcome = append(log, placed.value);
     log.logStartOffset = logStartOffset;
     return outcome.ok ? success(appended(log, outcome.value)) : outcome;
   }
-  return append(log, placed.value, catchUpOffset);
+  return append(log, placed.value);
 }
 
 /** Writes the batches in runs that each fit into one segment. If a write fails, the earlier runs are rolled back. */
-function append(
-  log: LogState,
-  { bytes, headers, appendTimestamp }: PlacedBatches,
-  catchUpOffset = 0,
-): Result<LogAppend> {
+function append(log: LogState, { bytes, headers, appendTimestamp }: PlacedBatches): Result<LogAppend> {
   const before = log.logEndOffset;
   const first = headers[0];
   const last = headers.at(-1);
@@ -82,9 +77,6 @@ function append(
       position += run.bytes;
       index += run.count;
     }
-    // Recovery would take this batch for a corrupt one if nothing followed it (`hasMovedUp`).
-    if (last.nextOffset >= catchUpOffset && isOneBitAbove(last.baseOffset, headers.at(-2)?.nextOffset ?? before))
-      rollLog(log);
   } catch (error) {
     if (error instanceof DiskError) undo(log, before, error);
     throw error;
@@ -120,6 +112,7 @@ function writeRun(log: LogState, bytes: Buffer, headers: readonly LoggedBatch[])
   const incoming = { bytes: bytes.length, lastOffset: last.lastOffset, maxTimestamp };
   if (log.segments.isEmpty) begin(log);
   else if (log.segments.active.mustRoll(log.config, incoming, log.options.clock.wallMs())) rollLog(log);
+  markGaps(log, headers);
   const { active } = log.segments;
   const atMs = log.options.clock.monotonicMs();
   const mark = {
@@ -138,6 +131,16 @@ function writeRun(log: LogState, bytes: Buffer, headers: readonly LoggedBatch[])
     if (isNewEpoch && log.epochs.assign(epoch, header.baseOffset)) log.flusher.epochsChanged();
     updateProducerState(log.producers, header, log.segments.active);
   }
+}
+
+/** Raises the gap marker over the batches that follow an offset gap. A crash or a truncation may leave any of them last. */
+function markGaps(log: LogState, headers: readonly LoggedBatch[]): void {
+  const afterGap = headers.findLast(
+    ({ baseOffset }, index) => baseOffset > (headers[index - 1]?.nextOffset ?? log.logEndOffset),
+  );
+  if (afterGap === undefined) return;
+  log.gapMarker.raiseTo(afterGap.nextOffset);
+  log.flusher.directoryChanged();
 }
 
 function begin(log: LogState): void {

@@ -5,6 +5,7 @@ import { writeFile } from './checkpoints/small-file';
 import type { LogConfig } from './log-config';
 import type { PartitionLogOptions } from './partition-log-types';
 import { segmentFileName } from './segments/segment-files';
+import { compact, recordsOf, TableWriter } from './testing/keyed-log';
 import { at, batch, corruptFile, fill, DIR, idempotent, open, SMALL, valueOf } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
@@ -175,28 +176,62 @@ it('crash recovery truncates at a flipped base offset in any batch, also the las
   }
 });
 
-describe('a follower whose last batch follows an offset gap that looks like a flipped bit', () => {
-  async function replicated(catchUpOffset: number) {
-    const disk = createMemoryDisk();
-    const log = open(disk);
-    valueOf(log.appendAsFollower(Buffer.concat([batchAt(0), batchAt(6)]), catchUpOffset));
+describe('a last batch after a real offset gap that looks like a flipped bit', () => {
+  async function expectRetained(disk: MemoryDisk, log: PartitionLog): Promise<void> {
+    const end = log.logEndOffset;
     await log.flush();
-    disk.crash('lose-unsynced');
-    return disk;
+    for (const mode of ['lose-unsynced', 'keep'] as const) {
+      disk.crash(mode);
+      expect(reopened(disk)).toMatchObject({ end, truncatedBytes: 0 });
+    }
   }
 
-  it('retains the batch through repeated crashes once it has caught up', async () => {
-    const disk = await replicated(8);
-    expect(reopened(disk)).toMatchObject({ end: 8, truncatedBytes: 0 });
-    disk.crash('keep');
-    expect(reopened(disk)).toMatchObject({ end: 8, truncatedBytes: 0 });
+  it.each([
+    ['in one append', [[0, 6]], 8],
+    ['in an append of its own', [[0], [6]], 8],
+    ['after a truncation', [[0, 6, 8], [10]], 8],
+    ['after a truncation to an earlier gap', [[0, 6], [24]], 8],
+    ['as the first batch', [[4]], 6],
+  ])('survives crashes of a follower that received it %s', async (_name, appends, end) => {
+    const disk = createMemoryDisk();
+    const log = open(disk);
+    await log.flush();
+    for (const offsets of appends) valueOf(log.appendAsFollower(Buffer.concat(offsets.map(batchAt))));
+    log.truncateTo(at(end));
+    expect(log.logEndOffset).toBe(end);
+    await expectRetained(disk, log);
   });
 
-  it('does not roll while it is catching up, and retains the batch below the recovery point', async () => {
-    const disk = await replicated(100);
-    expect(disk.exists(path(8))).toBe(false);
-    expect(reopened(disk, { recoveryPoint: at(8) })).toMatchObject({ end: 8, truncatedBytes: 0 });
+  it('survives crashes after a truncation into a compacted segment', async () => {
+    const disk = createMemoryDisk();
+    const log = open(disk);
+    const writer = new TableWriter();
+    for (const key of ['a', 'b', 'a', 'c', 'b', 'd']) await writer.append(log, { rows: [[key, 'value']] });
+    log.roll();
+    await compact(log);
+    log.truncateTo(at(3));
+    expect((await recordsOf(log)).map(({ offset }) => offset)).toEqual([2]);
+    await expectRetained(disk, log);
   });
+
+  it('does not hide a flipped bit in a later batch', async () => {
+    const disk = createMemoryDisk();
+    valueOf(open(disk).appendAsFollower(Buffer.concat([0, 6, 8].map(batchAt))));
+    disk.crash('keep');
+    disk.flipBits(path(0), 2 * BATCH_BYTES + 7, 0x10);
+    expect(reopened(disk)).toMatchObject({ end: 8, isQuarantined: true });
+  });
+});
+
+it('a last batch whose base offset has several corrupt bits is truncated after a clean shutdown', async () => {
+  const disk = createMemoryDisk();
+  const config = { ...SMALL, indexIntervalBytes: 4096 };
+  const log = open(disk, { config });
+  fill(log, 5);
+  await log.close();
+  disk.flipBits(path(0), 4 * BATCH_BYTES + 6, 0x35);
+  const found = reopened(disk, { config, cleanShutdown: true, recoveryPoint: at(10) });
+  expect(found).toMatchObject({ end: 8, lostDurableData: true, isQuarantined: true });
 });
 
 describe('a base offset that has moved up in the last batch but one', () => {

@@ -8,9 +8,10 @@ import { hasExpectedEpoch } from './integrity/segment-reader';
 import { LEADER_EPOCH_FILE } from './log-flusher';
 import { rewriteAfterFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
+import { OffsetMarker } from './checkpoints/offset-marker';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { LogSegment } from './segments/log-segment';
-import { hasMovedUp } from './segments/moved-base-offset';
+import { hasMovedUp, type BatchSurroundings } from './segments/moved-base-offset';
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import { quarantine } from './segments/quarantine';
@@ -28,6 +29,7 @@ export interface LoadedLog {
   readonly producers: ProducerState;
   readonly snapshots: ProducerSnapshots;
   readonly unsyncedMarker: UnsyncedMarker;
+  readonly gapMarker: OffsetMarker;
   /** Closed segments whose indexes were rebuilt and are not yet fsynced. */
   readonly rebuilt: readonly LogSegment[];
   readonly logStartOffset: Offset;
@@ -117,6 +119,7 @@ class LogLoader {
   readonly #epochRebuilder: EpochRebuilder;
   readonly #rebuildsEpochs: boolean;
   readonly #marker: UnsyncedMarker;
+  readonly #gapMarker: OffsetMarker;
   /** The checkpointed recovery point, or the marker if that is lower: a truncation may be newer than the checkpoint. */
   readonly #recoveryPoint: Offset;
   #end = ZERO_OFFSET;
@@ -135,7 +138,9 @@ class LogLoader {
 
   constructor(private readonly options: PartitionLogOptions) {
     const { disk, dir, recoveryRules, recoveryPoint } = options;
-    this.#marker = new UnsyncedMarker(options, disk.list(dir));
+    const names = disk.list(dir);
+    this.#marker = new UnsyncedMarker(options, names);
+    this.#gapMarker = new OffsetMarker(options, 'gaps', names);
     this.#recoveryPoint = minOffset(recoveryPoint, this.#marker.offset ?? recoveryPoint);
     const epochs = recoveryRules === undefined ? loadEpochs(disk, dir) : undefined;
     this.#epochs = epochs ?? new LeaderEpochCache();
@@ -200,7 +205,7 @@ class LogLoader {
         isLastInPlace =
           isIndexed ||
           (mayFollowInSegment(batch.header, end, segment.baseOffset) &&
-            !hasMovedUp(segment, batch, { previousEnd: end, nextSegment: undefined, recoveryPoint }));
+            !hasMovedUp(segment, batch, this.#surroundings(end, undefined)));
         end = batch.header.nextOffset;
       }
       // No CRC covers a base offset, and that of the last batch decides which offset the next record gets. If the end
@@ -210,6 +215,11 @@ class LogLoader {
       if (error instanceof MalformedInput) return undefined;
       throw error;
     }
+  }
+
+  #surroundings(previousEnd: Offset, nextSegment: LogSegment | undefined): BatchSurroundings {
+    const { recoveryPoint, cleanShutdown } = this.options;
+    return { previousEnd, nextSegment, recoveryPoint, cleanShutdown, gapsEnd: this.#gapMarker.offset };
   }
 
   /**
@@ -286,7 +296,7 @@ class LogLoader {
     let end = segment.baseOffset;
     for (const { header, position } of scanValidBatches(segment.file, segment.baseOffset)) {
       if (recoveryRules?.accepts(header, { offset: end, epoch: this.#epoch }) === false) break;
-      if (hasMovedUp(segment, { header, position }, { previousEnd: end, nextSegment: next, recoveryPoint })) break;
+      if (hasMovedUp(segment, { header, position }, this.#surroundings(end, next))) break;
       segment.indexBatch(header, position, config.indexIntervalBytes);
       if (takesEpochs) this.#epochRebuilder.add(header);
       validBytes = position + header.sizeInBytes;
@@ -373,6 +383,7 @@ class LogLoader {
       producers,
       snapshots,
       unsyncedMarker: this.#marker,
+      gapMarker: this.#gapMarker,
       rebuilt,
       logStartOffset: start,
       logEndOffset: this.#end,

@@ -8,7 +8,7 @@ import type { LogFlusher } from './log-flusher';
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import type { PartitionMetadata } from './checkpoints/partition-metadata';
 import type { ProducerSnapshots } from './checkpoints/producer-snapshots';
-import type { PurgeMarker } from './checkpoints/purge-marker';
+import type { OffsetMarker } from './checkpoints/offset-marker';
 import type { StaleStateMarker } from './checkpoints/stale-state-marker';
 import type { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import type { SegmentList } from './segments/segment-list';
@@ -20,7 +20,10 @@ export interface LogState {
   readonly epochs: LeaderEpochCache;
   readonly snapshots: ProducerSnapshots;
   readonly unsyncedMarker: UnsyncedMarker;
-  readonly purgeMarker: PurgeMarker;
+  /** Stores the log's purge offset (decision 74). */
+  readonly purgeMarker: OffsetMarker;
+  /** Covers every offset gap that compaction or replication has left, so that recovery accepts it (`hasMovedUp`). */
+  readonly gapMarker: OffsetMarker;
   readonly staleState: StaleStateMarker;
   readonly metadata: PartitionMetadata;
   readonly flusher: LogFlusher;

@@ -2,7 +2,7 @@ import { ZERO_OFFSET, type Uuid } from '@milena/model';
 import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
-import { PurgeMarker } from './checkpoints/purge-marker';
+import { OffsetMarker } from './checkpoints/offset-marker';
 import { parentDirectory } from './checkpoints/small-file';
 import { StaleStateMarker } from './checkpoints/stale-state-marker';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
@@ -33,7 +33,8 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     producers: new ProducerState(),
     snapshots: new ProducerSnapshots(disk, dir, logger),
     unsyncedMarker: new UnsyncedMarker(options, []),
-    purgeMarker: new PurgeMarker(options, []),
+    purgeMarker: new OffsetMarker(options, 'purged', []),
+    gapMarker: new OffsetMarker(options, 'gaps', []),
     staleState: new StaleStateMarker(disk, dir),
     flusher: new LogFlusher(flushed, ZERO_OFFSET, { parents: [parentDirectory(dir)], isAsLeft: false }),
     recovery: { scannedSegments: 0, truncatedBytes: 0, lostDurableData: false },

@@ -8,7 +8,7 @@ import type { LogState } from './log-state';
 import type { PartitionLogOptions } from './partition-log-types';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { PartitionLog } from './partition-log';
-import { PurgeMarker } from './checkpoints/purge-marker';
+import { OffsetMarker } from './checkpoints/offset-marker';
 import { parentDirectory } from './checkpoints/small-file';
 import { StaleStateMarker } from './checkpoints/stale-state-marker';
 
@@ -50,7 +50,7 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
     config: options.config,
     metadata,
     flusher,
-    purgeMarker: new PurgeMarker(options, disk.list(dir)),
+    purgeMarker: new OffsetMarker(options, 'purged', disk.list(dir)),
     staleState: StaleStateMarker.read(disk, dir),
     firstDirtyOffset: minOffset(options.firstDirtyOffset ?? ZERO_OFFSET, loaded.logEndOffset),
     truncations: 0,

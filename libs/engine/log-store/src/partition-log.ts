@@ -214,12 +214,9 @@ export class PartitionLog {
   /**
    * Appends batches from the partition leader (or Raft leader) unchanged. CRCs are verified, and offsets must increase
    * from the log end offset. Errors: CORRUPT_MESSAGE, OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR.
-   *
-   * `catchUpOffset` is the offset up to which the caller will append in any case. While the log ends below it, a crash
-   * may cost the last batch if that follows an offset gap, which saves many rolls in the copy of a compacted log.
    */
-  appendAsFollower(batches: Buffer, catchUpOffset = 0): Result<LogAppend> {
-    return this.#guarded(() => appendAsFollower(this.log, batches, catchUpOffset));
+  appendAsFollower(batches: Buffer): Result<LogAppend> {
+    return this.#guarded(() => appendAsFollower(this.log, batches));
   }
 
   /**

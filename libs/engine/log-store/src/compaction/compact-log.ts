@@ -59,6 +59,12 @@ export async function compactLog(
           // The log may have changed between the last check of `cleanSegments` and this continuation.
           run.check(group);
           log.purgeMarker.raiseTo(filter.purgeOffset);
+          log.gapMarker.raiseTo(
+            log.segments.endOf(
+              log.segments.all.findLastIndex((each) => group.includes(each)),
+              log.logEndOffset,
+            ),
+          );
         } catch (error) {
           await cleaned.abandon();
           throw error;

@@ -6,13 +6,6 @@ import { BATCH_HEADER_BYTES, readBatchHeader } from '@milena/record-batch';
 import type { ScannedBatch } from './batch-scan';
 import type { LogSegment } from './log-segment';
 
-/** Whether a flipped bit can explain that a batch begins at `baseOffset`, above the end offset of the previous batch. */
-export function isOneBitAbove(baseOffset: Offset, previousEnd: Offset): boolean {
-  if (baseOffset <= previousEnd) return false;
-  const flipped = BigInt(baseOffset) ^ BigInt(previousEnd);
-  return (flipped & (flipped - 1n)) === 0n;
-}
-
 /** What a log says about the place of a batch, apart from that batch's own header. */
 export interface BatchSurroundings {
   /** The end offset of the previous batch, or the segment's base offset. */
@@ -20,21 +13,28 @@ export interface BatchSurroundings {
   readonly nextSegment: LogSegment | undefined;
   /** The checkpointed recovery point. */
   readonly recoveryPoint: Offset;
+  readonly cleanShutdown: boolean;
+  /** The offset of the log's gap marker. */
+  readonly gapsEnd: Offset;
 }
 
 /**
- * Whether a flipped bit has raised the base offset of a batch: the batch is one bit above the previous one, and neither
- * the next batch, the next segment nor the recovery point confirms its place. A follower that has caught up with such a
- * batch rolls its log, so that a real gap is confirmed.
+ * Whether corruption has raised the base offset of a batch. Neither the next batch, the next segment, the recovery point
+ * nor the gap marker may confirm its place. A log that Kafka wrote has no marker, so there must be evidence too: one
+ * flipped bit explains the gap, or the batch would end at the recovery point of a clean shutdown without the gap.
  */
 export function hasMovedUp(
   segment: LogSegment,
   { header, position }: ScannedBatch,
-  { previousEnd, nextSegment, recoveryPoint }: BatchSurroundings,
+  { previousEnd, nextSegment, recoveryPoint, cleanShutdown, gapsEnd }: BatchSurroundings,
 ): boolean {
-  if (!isOneBitAbove(header.baseOffset, previousEnd)) return false;
+  const gap = header.baseOffset - previousEnd;
+  if (gap <= 0) return false;
+  const flipped = BigInt(header.baseOffset) ^ BigInt(previousEnd);
+  const isOneBit = (flipped & (flipped - 1n)) === 0n;
+  if (!isOneBit && !(cleanShutdown && header.nextOffset - gap === recoveryPoint)) return false;
   const following = baseOffsetAt(segment, position + header.sizeInBytes) ?? nextSegment?.baseOffset;
-  return header.nextOffset > (following ?? recoveryPoint);
+  return header.nextOffset > (following ?? Math.max(recoveryPoint, gapsEnd));
 }
 
 function baseOffsetAt({ file }: LogSegment, position: number): Offset | undefined {

@@ -1,5 +1,5 @@
 import type { LogRead, LogReadResult, PartitionLog } from '@milena/log-store';
-import { failure, success, type Offset, type Result } from '@milena/model';
+import { failure, success, type Result } from '@milena/model';
 
 /**
  * Copies the next records, up to `maxBytes`, from a live log to its future log. Returns the bytes copied, or 0 if `to`
@@ -11,7 +11,7 @@ export async function copySlice(from: PartitionLog, to: PartitionLog, maxBytes: 
     if (wanted === undefined) return success(0);
     // Without a wait for recent records, the copy catches up with a log that is being written.
     const read = from.isRecent(wanted.from) ? from.read(wanted) : await from.readAsync(wanted);
-    if (isPrefix(to, from)) return append(to, read, from.logEndOffset);
+    if (isPrefix(to, from)) return append(to, read);
   }
 }
 
@@ -23,11 +23,11 @@ function nextRead(from: PartitionLog, to: PartitionLog, maxBytes: number): LogRe
   return { from: to.logEndOffset, upTo: from.logEndOffset, maxBytes, minOneBatch: true };
 }
 
-function append(to: PartitionLog, read: Result<LogReadResult>, catchUpOffset: Offset): Result<number> {
+function append(to: PartitionLog, read: Result<LogReadResult>): Result<number> {
   if (!read.ok) return read;
   const { records } = read.value;
   if (records.length === 0) return success(0);
-  const appended = to.appendAsFollower(records, catchUpOffset);
+  const appended = to.appendAsFollower(records);
   return appended.ok ? success(records.length) : appended;
 }
 
@@ -35,7 +35,7 @@ function append(to: PartitionLog, read: Result<LogReadResult>, catchUpOffset: Of
 export function completeCopy(from: PartitionLog, to: PartitionLog, maxBytes: number): Result<void> {
   for (;;) {
     const wanted = nextRead(from, to, maxBytes);
-    const copied = wanted === undefined ? success(0) : append(to, from.read(wanted), from.logEndOffset);
+    const copied = wanted === undefined ? success(0) : append(to, from.read(wanted));
     if (!copied.ok) return copied;
     if (copied.value === 0) break;
   }

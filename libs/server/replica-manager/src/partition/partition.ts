@@ -327,7 +327,7 @@ export class Partition {
     const committed = this.#highWatermark;
     const outcome = this.#onLog(() => {
       if (records.length > 0 && isTaken) {
-        const appended = this.log.appendAsFollower(records, leader.highWatermark);
+        const appended = this.log.appendAsFollower(records);
         if (!appended.ok) return appended;
         for (const bytes of Object.values(this.#unreadable)) bytes.appended(this.log.logEndOffset, records.length);
         this.#acknowledged.appended();

@@ -32,8 +32,8 @@ export function plantInLogs(directory: LogDirectory, bug: PortBug | undefined): 
 
 function forgettingAsFollower(log: PartitionLog): Partial<PartitionLog> {
   return {
-    appendAsFollower(batches, catchUpOffset) {
-      const appended = log.appendAsFollower(batches, catchUpOffset);
+    appendAsFollower(batches) {
+      const appended = log.appendAsFollower(batches);
       log.expireProducers(timestampMs(Number.MAX_SAFE_INTEGER));
       return appended;
     },
