@@ -1,4 +1,11 @@
-import { create, type DescMessage, type MessageInitShape, type MessageShape, toBinary } from '@bufbuild/protobuf';
+import {
+  create,
+  type DescMessage,
+  type DescMethod,
+  type MessageInitShape,
+  type MessageShape,
+  toBinary,
+} from '@bufbuild/protobuf';
 import { decodeMessage } from './wire-values';
 
 /**
@@ -16,25 +23,33 @@ export interface Rpc<Request, Response> {
 
 /** The conversion between a core value and its protobuf message. */
 export interface WireForm<Schema extends DescMessage, Core> {
-  readonly schema: Schema;
   toWire(core: Core): MessageInitShape<Schema>;
   fromWire(message: MessageShape<Schema>): Core;
 }
 
-/**
- * Builds an RPC from the conversions of its request and response. `method` is `package.Service/Method` without
- * `milena.`.
- */
-export function defineRpc<RequestSchema extends DescMessage, Request, ResponseSchema extends DescMessage, Response>(
-  method: string,
-  request: WireForm<RequestSchema, Request>,
-  response: WireForm<ResponseSchema, Response>,
+/** The descriptor of a method, such as `RaftService.method.vote`, with the types of its messages. */
+export type Method<Input extends DescMessage, Output extends DescMessage> = Pick<DescMethod, 'name' | 'parent'> & {
+  readonly input: Input;
+  readonly output: Output;
+};
+
+/** Returns the gRPC path of a method: `/package.Service/Method`. */
+export function methodPath({ parent, name }: Pick<DescMethod, 'name' | 'parent'>): string {
+  return `/${parent.typeName}/${name}`;
+}
+
+/** Builds an RPC from the descriptor of a method and the conversions of its request and response. */
+export function defineRpc<Input extends DescMessage, Request, Output extends DescMessage, Response>(
+  method: Method<Input, Output>,
+  request: WireForm<NoInfer<Input>, Request>,
+  response: WireForm<NoInfer<Output>, Response>,
 ): Rpc<Request, Response> {
+  const { input, output } = method;
   return {
-    method: `/milena.${method}`,
-    encodeRequest: (core) => toBinary(request.schema, create(request.schema, request.toWire(core))),
-    decodeRequest: (bytes) => request.fromWire(decodeMessage(request.schema, bytes)),
-    encodeResponse: (core) => toBinary(response.schema, create(response.schema, response.toWire(core))),
-    decodeResponse: (bytes) => response.fromWire(decodeMessage(response.schema, bytes)),
+    method: methodPath(method),
+    encodeRequest: (core) => toBinary(input, create(input, request.toWire(core))),
+    decodeRequest: (bytes) => request.fromWire(decodeMessage(input, bytes)),
+    encodeResponse: (core) => toBinary(output, create(output, response.toWire(core))),
+    decodeResponse: (bytes) => response.fromWire(decodeMessage(output, bytes)),
   };
 }

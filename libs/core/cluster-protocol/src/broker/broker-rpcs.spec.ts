@@ -2,7 +2,7 @@ import { create, toBinary } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
 import { NO_EPOCH, offset } from '@milena/model';
 import { BrokerListGroupOffsetsRequestSchema, BrokerListReplicaLogsResponseSchema } from '@milena/proto';
-import type { Rpc } from '../rpc';
+import type { Rpc } from '../old-rpc';
 import { commitGroupOffsetsRpc } from './commit-group-offsets-rpc';
 import { deleteGroupOffsetsRpc } from './delete-group-offsets-rpc';
 import { deleteGroupRpc } from './delete-group-rpc';

@@ -1,5 +1,5 @@
 import { BrokerCommitGroupOffsetsRequestSchema, BrokerCommitGroupOffsetsResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { partitionOffsetFromWire, partitionOffsetToWire, type PartitionOffset } from './partition-offset';
 
 /** Request to commit offsets of one topic on behalf of a group. */

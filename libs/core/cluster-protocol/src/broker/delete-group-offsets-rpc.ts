@@ -1,5 +1,5 @@
 import { BrokerDeleteGroupOffsetsRequestSchema, BrokerDeleteGroupOffsetsResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { naturalFromWire } from '../wire-values';
 
 /** Request to delete a group's committed offsets for a topic. */

@@ -1,5 +1,5 @@
 import { BrokerDeleteGroupRequestSchema, BrokerDeleteGroupResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import type { BrokerGroupRequest } from './describe-group-rpc';
 
 /** The empty response that confirms the deletion of a group. */

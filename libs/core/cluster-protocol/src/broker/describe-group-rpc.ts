@@ -3,7 +3,7 @@ import {
   BrokerDescribeGroupResponseSchema,
   type WireGroupMember,
 } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 
 /** A request that identifies a group by its id. */
 export interface BrokerGroupRequest {

@@ -1,6 +1,6 @@
 import type { TopicPartition } from '@milena/model';
 import { BrokerDescribeReplicaLogsRequestSchema, BrokerDescribeReplicaLogsResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import type { ReplicaLogsResponse } from './list-replica-logs-rpc';
 import { partitionFromWire, partitionToWire } from './partition-key';
 import { replicaLogFromWire, replicaLogToWire } from './replica-log-wire';

@@ -1,6 +1,6 @@
 import type { Offset, Uuid } from '@milena/model';
 import { BrokerDiscardCorruptRecordsRequestSchema, BrokerDiscardCorruptRecordsResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { naturalFromWire, uuidFromWire } from '../wire-values';
 import { rangeFromWire, rangeToWire } from './read-checksums-rpc';
 

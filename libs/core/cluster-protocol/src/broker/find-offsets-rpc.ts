@@ -1,5 +1,5 @@
 import { BrokerFindOffsetsRequestSchema, BrokerFindOffsetsResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { naturalFromWire } from '../wire-values';
 import { partitionOffsetFromWire, partitionOffsetToWire, type PartitionOffset } from './partition-offset';
 

@@ -1,5 +1,5 @@
 import { GetAuthorizerConfigRequestSchema, GetAuthorizerConfigResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 
 interface AuthorizerConfig {
   readonly enabled: boolean;

@@ -1,6 +1,6 @@
 import type { TopicPartition } from '@milena/model';
 import { BrokerGetReplicationConfigRequestSchema, BrokerGetReplicationConfigResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 
 /** The replication settings in a node's own configuration, without dynamic configs. */
 export interface ReplicationConfig {

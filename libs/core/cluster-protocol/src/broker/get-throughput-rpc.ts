@@ -1,5 +1,5 @@
 import { BrokerGetThroughputRequestSchema, BrokerGetThroughputResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 
 /** Time between two throughput samples of a broker. Gateways add up the brokers' samples by position. */
 export const THROUGHPUT_SAMPLE_SECONDS = 5;

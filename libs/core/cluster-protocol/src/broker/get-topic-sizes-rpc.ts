@@ -1,5 +1,5 @@
 import { GetTopicSizesRequestSchema, GetTopicSizesResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 
 /** The size of one topic's replicas on one broker. */
 export interface BrokerTopicSize {

@@ -1,6 +1,6 @@
 import type { Offset } from '@milena/model';
 import { BrokerListConfigsRequestSchema, BrokerListConfigsResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { offsetFromWire } from '../wire-values';
 
 interface ListConfigsRequest {

@@ -7,7 +7,7 @@ import {
   type WireGroupOffset,
 } from '@milena/proto';
 import { outcomeFromWire, outcomeToWire } from '../controller/wire-outcome';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { naturalFromWire, naturalOrNoneFromWire, offsetFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { afterFromWire, afterToWire, partitionFromWire, partitionToWire } from './partition-key';
 

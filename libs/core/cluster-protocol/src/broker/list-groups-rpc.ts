@@ -1,6 +1,6 @@
 import { errorCode, errorName, type ErrorName } from '@milena/model';
 import { BrokerListGroupsRequestSchema, BrokerListGroupsResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { naturalFromWire } from '../wire-values';
 
 /** Request for one page of the groups that a broker coordinates. */

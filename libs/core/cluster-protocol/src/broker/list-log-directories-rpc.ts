@@ -1,5 +1,5 @@
 import { BrokerListLogDirectoriesRequestSchema, BrokerListLogDirectoriesResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 
 /** The state of one log directory of a broker. */
 export interface BrokerLogDirectory {

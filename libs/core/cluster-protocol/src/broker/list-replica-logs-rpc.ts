@@ -1,6 +1,6 @@
 import type { TopicPartition } from '@milena/model';
 import { BrokerListReplicaLogsRequestSchema, BrokerListReplicaLogsResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { naturalFromWire } from '../wire-values';
 import { afterFromWire, afterToWire } from './partition-key';
 import { replicaLogFromWire, replicaLogToWire, type ReplicaLogState } from './replica-log-wire';

@@ -1,6 +1,6 @@
 import { BrokerListTopicConfigsRequestSchema, BrokerListTopicConfigsResponseSchema } from '@milena/proto';
 import type { Offset } from '@milena/model';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { offsetFromWire } from '../wire-values';
 
 /** Request to a broker for the effective configs of a topic. */

@@ -1,6 +1,6 @@
 import type { Offset, Uuid } from '@milena/model';
 import { ReadChecksumsRequestSchema, ReadChecksumsResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
 
 /** Request to a broker to check the part of a replica's log that starts at `from`, or at the log start offset. */

@@ -9,7 +9,7 @@ import {
   ReadBatchesRequestSchema,
   ReadBatchesResponseSchema,
 } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
 import { partitionOffsetFromWire, partitionOffsetToWire, type PartitionOffset } from './partition-offset';
 

@@ -5,7 +5,7 @@ import {
   BrokerListStrayDirectoriesResponseSchema,
   type BrokerStrayDirectoryMessage,
 } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 
 /** A partition directory that a broker has renamed to `*-stray`. */
 export interface BrokerStrayDirectory {

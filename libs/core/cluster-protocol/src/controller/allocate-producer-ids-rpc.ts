@@ -1,15 +1,14 @@
 import type { AllocateProducerIdsRequest, AllocateProducerIdsResponse } from '@milena/controller';
 import { NO_PRODUCER_ID, producerId, type Result } from '@milena/model';
-import { AllocateProducerIdsRequestSchema, AllocateProducerIdsResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { naturalFromWire, offsetFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Allocates a block of producer ids to a broker (KIP-730). */
 export const allocateProducerIdsRpc = defineRpc(
-  'controller.v1.ControllerService/AllocateProducerIds',
+  ControllerService.method.allocateProducerIds,
   {
-    schema: AllocateProducerIdsRequestSchema,
     toWire: ({ principal, brokerId, brokerEpoch }: AllocateProducerIdsRequest) => ({
       principal,
       brokerId,
@@ -22,7 +21,6 @@ export const allocateProducerIdsRpc = defineRpc(
     }),
   },
   {
-    schema: AllocateProducerIdsResponseSchema,
     toWire: (response: Result<AllocateProducerIdsResponse>) => ({
       ...outcomeToWire(response),
       producerIdStart: BigInt(response.ok ? response.value.firstProducerId : NO_PRODUCER_ID),

@@ -2,16 +2,15 @@ import { MalformedInput } from '@milena/bytes';
 import type { AlterAclsRequest, AlterAclsResponse } from '@milena/controller';
 import { numberedAcl, readAcl } from '@milena/metadata';
 import type { Offset } from '@milena/model';
-import { AlterAclsRequestSchema, AlterAclsResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Adds and removes ACLs. */
 export const alterAclsRpc = defineRpc(
-  'controller.v1.ControllerService/AlterAcls',
+  ControllerService.method.alterAcls,
   {
-    schema: AlterAclsRequestSchema,
     toWire: ({ deletions, creations, ...rest }: AlterAclsRequest) => ({
       ...rest,
       deletions: deletions.map((filter) =>
@@ -35,7 +34,6 @@ export const alterAclsRpc = defineRpc(
     }),
   },
   {
-    schema: AlterAclsResponseSchema,
     toWire: ({ deleted, metadataOffset }: AlterAclsResponse) => ({
       outcome: outcomeToWire(deleted),
       deleted: deleted.ok ? deleted.value.map(numberedAcl) : [],

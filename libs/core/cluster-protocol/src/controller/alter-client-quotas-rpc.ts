@@ -1,16 +1,15 @@
 import type { AlterClientQuotasRequest, AlterClientQuotasResponse } from '@milena/controller';
 import { quotaEntityOnWire } from '@milena/metadata';
 import type { Offset } from '@milena/model';
-import { AlterClientQuotasRequestSchema, AlterClientQuotasResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Sets and removes quotas of clients (KIP-546). */
 export const alterClientQuotasRpc = defineRpc(
-  'controller.v1.ControllerService/AlterClientQuotas',
+  ControllerService.method.alterClientQuotas,
   {
-    schema: AlterClientQuotasRequestSchema,
     toWire: ({ principal, entries, validateOnly, timeoutMs }: AlterClientQuotasRequest) => ({
       principal,
       entries: entries.map(({ entity, alterations }) => ({
@@ -31,7 +30,6 @@ export const alterClientQuotasRpc = defineRpc(
     }),
   },
   {
-    schema: AlterClientQuotasResponseSchema,
     toWire: ({ outcomes, metadataOffset }: AlterClientQuotasResponse) => ({
       outcomes: outcomes.map(outcomeToWire),
       metadataOffset: BigInt(metadataOffset),

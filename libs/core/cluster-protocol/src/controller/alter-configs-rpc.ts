@@ -1,14 +1,13 @@
 import type { AlterConfigsRequest } from '@milena/controller';
-import { AlterConfigsRequestSchema, AlterConfigsResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { naturalFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
 import { alteredFromWire, alteredToWire, resourceFromWire, resourceToWire } from './config-wire-values';
 
 /** Replaces the configuration of topics and brokers. */
 export const alterConfigsRpc = defineRpc(
-  'controller.v1.ControllerService/AlterConfigs',
+  ControllerService.method.alterConfigs,
   {
-    schema: AlterConfigsRequestSchema,
     toWire: ({ principal, resources, validateOnly, timeoutMs }: AlterConfigsRequest) => ({
       principal,
       resources: resources.map(({ resource, entries }) => ({
@@ -28,5 +27,5 @@ export const alterConfigsRpc = defineRpc(
       timeoutMs: naturalFromWire(message.timeoutMs, 'timeout'),
     }),
   },
-  { schema: AlterConfigsResponseSchema, toWire: alteredToWire, fromWire: alteredFromWire },
+  { toWire: alteredToWire, fromWire: alteredFromWire },
 );

@@ -1,14 +1,13 @@
 import type { AlterPartitionReassignmentsRequest } from '@milena/controller';
-import { AlterPartitionReassignmentsRequestSchema, AlterPartitionReassignmentsResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { defineRpc } from '../rpc';
 import { naturalFromWire } from '../wire-values';
 import { partitionOutcomesFromWire, partitionOutcomesToWire } from './partition-outcomes';
 
 /** Starts or cancels partition reassignments (KIP-455). */
 export const alterPartitionReassignmentsRpc = defineRpc(
-  'controller.v1.ControllerService/AlterPartitionReassignments',
+  ControllerService.method.alterPartitionReassignments,
   {
-    schema: AlterPartitionReassignmentsRequestSchema,
     toWire: ({ topics, ...request }: AlterPartitionReassignmentsRequest) => ({
       principal: request.principal,
       topics: topics.map(({ name, partitions }) => ({
@@ -37,7 +36,6 @@ export const alterPartitionReassignmentsRpc = defineRpc(
     }),
   },
   {
-    schema: AlterPartitionReassignmentsResponseSchema,
     toWire: partitionOutcomesToWire,
     fromWire: partitionOutcomesFromWire,
   },

@@ -1,7 +1,7 @@
 import type { AlterPartitionOutcome, AlterPartitionRequest, AlterPartitionResponse } from '@milena/controller';
 import { leaderRecoveryStateOnWire } from '@milena/metadata';
 import { errorName, failure, NO_NODE, NO_OFFSET, success, type Offset, type Result } from '@milena/model';
-import { type AlterPartitionResult, AlterPartitionRequestSchema, AlterPartitionResponseSchema } from '@milena/proto';
+import { ControllerService, type AlterPartitionResult } from '@milena/proto/controller/controller';
 import {
   naturalFromWire,
   naturalOrNoneFromWire,
@@ -16,9 +16,8 @@ import { outcomeFromWire, outcomeToWire } from './wire-outcome';
  * Proposes ISR changes on behalf of a leader (KIP-497). As in Kafka, per-partition errors have no message on the wire.
  */
 export const alterPartitionRpc = defineRpc(
-  'controller.v1.ControllerService/AlterPartition',
+  ControllerService.method.alterPartition,
   {
-    schema: AlterPartitionRequestSchema,
     toWire: ({ principal, brokerId, brokerEpoch, topics }: AlterPartitionRequest) => ({
       principal,
       brokerId,
@@ -58,7 +57,6 @@ export const alterPartitionRpc = defineRpc(
     }),
   },
   {
-    schema: AlterPartitionResponseSchema,
     toWire: (response: Result<AlterPartitionResponse>) => ({
       ...outcomeToWire(response),
       topics: response.ok

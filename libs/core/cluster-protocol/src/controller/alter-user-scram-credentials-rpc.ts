@@ -2,20 +2,16 @@ import { MalformedInput } from '@milena/bytes';
 import type { AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse } from '@milena/controller';
 import { scramMechanismOnWire, userScramCredentialMessage } from '@milena/metadata';
 import type { Offset } from '@milena/model';
-import {
-  AlterUserScramCredentialsRequestSchema,
-  AlterUserScramCredentialsResponseSchema,
-  type AlterationOutcome,
-} from '@milena/proto';
+import type { AlterationOutcome } from '@milena/proto/controller/client_admin';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Creates, replaces and deletes SCRAM credentials (KIP-554). */
 export const alterUserScramCredentialsRpc = defineRpc(
-  'controller.v1.ControllerService/AlterUserScramCredentials',
+  ControllerService.method.alterUserScramCredentials,
   {
-    schema: AlterUserScramCredentialsRequestSchema,
     toWire: ({ principal, deletions, upsertions, timeoutMs }: AlterUserScramCredentialsRequest) => ({
       principal,
       deletions: deletions.map(({ user, mechanism }) => ({ user, mechanism: scramMechanismOnWire.toWire(mechanism) })),
@@ -38,7 +34,6 @@ export const alterUserScramCredentialsRpc = defineRpc(
     }),
   },
   {
-    schema: AlterUserScramCredentialsResponseSchema,
     toWire: ({ users, metadataOffset }: AlterUserScramCredentialsResponse) => ({
       users: users.map(({ user, result }) => ({ user, outcome: outcomeToWire(result) })),
       metadataOffset: BigInt(metadataOffset),

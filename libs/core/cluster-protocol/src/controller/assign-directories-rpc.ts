@@ -1,15 +1,14 @@
 import type { AssignDirectoriesRequest } from '@milena/controller';
 import type { Result } from '@milena/model';
-import { AssignDirectoriesRequestSchema, AssignDirectoriesResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Reports which log directories hold a broker's replicas (KIP-858). */
 export const assignDirectoriesRpc = defineRpc(
-  'controller.v1.ControllerService/AssignDirectories',
+  ControllerService.method.assignDirectories,
   {
-    schema: AssignDirectoriesRequestSchema,
     toWire: ({ principal, brokerId, brokerEpoch, assignments }: AssignDirectoriesRequest) => ({
       principal,
       brokerId,
@@ -32,7 +31,6 @@ export const assignDirectoriesRpc = defineRpc(
     }),
   },
   {
-    schema: AssignDirectoriesResponseSchema,
     toWire: (response: Result<null>) => outcomeToWire(response),
     fromWire: (message): Result<null> => outcomeFromWire(message, () => null),
   },

@@ -1,13 +1,12 @@
 import type { AttachedSession, AttachSessionRequest, AttachSessionResponse } from '@milena/zookeeper';
-import { AttachZookeeperSessionRequestSchema, AttachZookeeperSessionResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { naturalFromWire, offsetFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
 
 /** Creates a ZooKeeper session, or moves an existing session to a new connection. */
 export const attachZookeeperSessionRpc = defineRpc(
-  'controller.v1.ControllerService/AttachZookeeperSession',
+  ControllerService.method.attachZookeeperSession,
   {
-    schema: AttachZookeeperSessionRequestSchema,
     toWire: ({ sessionId, timeoutMs, password }: AttachSessionRequest) => ({
       timeoutMs,
       ...(password === undefined ? {} : { password }),
@@ -20,7 +19,6 @@ export const attachZookeeperSessionRpc = defineRpc(
     }),
   },
   {
-    schema: AttachZookeeperSessionResponseSchema,
     toWire: ({ session, zxid }: AttachSessionResponse) => ({
       zxid: BigInt(zxid),
       ...(session === undefined ? {} : { session: attachedToWire(session) }),

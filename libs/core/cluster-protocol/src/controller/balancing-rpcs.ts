@@ -7,14 +7,7 @@ import type {
 } from '@milena/controller';
 import { balanceMoveOnWire, type MoveLimits } from '@milena/metadata';
 import { isSafeLong, type Offset } from '@milena/model';
-import {
-  CancelBalanceRequestSchema,
-  CancelBalanceResponseSchema,
-  SetBrokerModeRequestSchema,
-  SetBrokerModeResponseSchema,
-  StartBalanceRequestSchema,
-  StartBalanceResponseSchema,
-} from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire, uuidFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire, type WireOutcome } from './wire-outcome';
@@ -45,9 +38,8 @@ function limitsFromWire(message: { concurrentMovesMax: number; throttleBytesPerS
 
 /** Starts a balance with the given moves. */
 export const startBalanceRpc = defineRpc(
-  'controller.v1.ControllerService/StartBalance',
+  ControllerService.method.startBalance,
   {
-    schema: StartBalanceRequestSchema,
     toWire: (request: StartBalanceRequest) => ({
       ...request,
       moves: request.moves.map(balanceMoveOnWire.toWire),
@@ -60,21 +52,20 @@ export const startBalanceRpc = defineRpc(
       moves: message.moves.map((move) => balanceMoveOnWire.fromWire(move)),
     }),
   },
-  { schema: StartBalanceResponseSchema, ...response },
+  response,
 );
 
 /** Cancels the balance in progress. */
 export const cancelBalanceRpc = defineRpc(
-  'controller.v1.ControllerService/CancelBalance',
-  { schema: CancelBalanceRequestSchema, toWire: (request: CancelBalanceRequest) => request, fromWire: commonFields },
-  { schema: CancelBalanceResponseSchema, ...response },
+  ControllerService.method.cancelBalance,
+  { toWire: (request: CancelBalanceRequest) => request, fromWire: commonFields },
+  response,
 );
 
 /** Starts or ends the maintenance or the decommission of a broker. */
 export const setBrokerModeRpc = defineRpc(
-  'controller.v1.ControllerService/SetBrokerMode',
+  ControllerService.method.setBrokerMode,
   {
-    schema: SetBrokerModeRequestSchema,
     toWire: (request: SetBrokerModeRequest) => ({
       ...request,
       change: CHANGES.indexOf(request.change) + 1,
@@ -88,5 +79,5 @@ export const setBrokerModeRpc = defineRpc(
       return { ...commonFields(message), ...limitsFromWire(message), brokerId, change, allowRackLoss };
     },
   },
-  { schema: SetBrokerModeResponseSchema, ...response },
+  response,
 );

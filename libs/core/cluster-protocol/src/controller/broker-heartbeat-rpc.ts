@@ -1,15 +1,14 @@
 import type { BrokerHeartbeatRequest, BrokerHeartbeatResponse } from '@milena/controller';
 import type { Result } from '@milena/model';
-import { BrokerHeartbeatRequestSchema, BrokerHeartbeatResponseSchema } from '@milena/proto';
+import { BrokerLifecycleService } from '@milena/proto/controller/broker_lifecycle';
 import { naturalFromWire, offsetFromWire, offsetOrNoneFromWire, uuidFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** The periodic heartbeat of a registered broker (KIP-631). */
 export const brokerHeartbeatRpc = defineRpc(
-  'controller.v1.BrokerLifecycleService/BrokerHeartbeat',
+  BrokerLifecycleService.method.brokerHeartbeat,
   {
-    schema: BrokerHeartbeatRequestSchema,
     toWire: ({ offlineLogDirectories, cordonedLogDirectories = [], ...request }: BrokerHeartbeatRequest) => ({
       ...request,
       brokerEpoch: BigInt(request.brokerEpoch),
@@ -35,7 +34,6 @@ export const brokerHeartbeatRpc = defineRpc(
     }),
   },
   {
-    schema: BrokerHeartbeatResponseSchema,
     toWire: (response: Result<BrokerHeartbeatResponse>) => ({
       ...outcomeToWire(response),
       ...(response.ok ? responseToWire(response.value) : {}),

@@ -2,7 +2,7 @@ import { MalformedInput } from '@milena/bytes';
 import type { AlterConfigsResponse } from '@milena/controller';
 import { configResourceTypeOnWire, type ConfigResource } from '@milena/metadata';
 import type { Offset } from '@milena/model';
-import type { AlteredConfigResource, ConfigResource as WireResource } from '@milena/proto';
+import type { AlteredConfigResource, ConfigResource as WireResource } from '@milena/proto/controller/controller';
 import { offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 

@@ -1,14 +1,10 @@
 import { create, toBinary } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
 import { failure, NO_NODE, NO_OFFSET, offset, producerId, success } from '@milena/model';
-import {
-  BrokerHeartbeatRequestSchema,
-  DeleteTopicsRequestSchema,
-  ElectLeadersRequestSchema,
-  IncrementalAlterConfigsRequestSchema,
-  RegisterBrokerRequestSchema,
-  UpdateFeaturesRequestSchema,
-} from '@milena/proto';
+import { BrokerHeartbeatRequestSchema, RegisterBrokerRequestSchema } from '@milena/proto/controller/broker_lifecycle';
+import { UpdateFeaturesRequestSchema } from '@milena/proto/controller/cluster_admin';
+import { DeleteTopicsRequestSchema, IncrementalAlterConfigsRequestSchema } from '@milena/proto/controller/controller';
+import { ElectLeadersRequestSchema } from '@milena/proto/controller/partition_placement';
 import { allocateProducerIdsRpc } from './allocate-producer-ids-rpc';
 import { alterClientQuotasRpc } from './alter-client-quotas-rpc';
 import { alterConfigsRpc } from './alter-configs-rpc';

@@ -1,15 +1,14 @@
 import type { CreatePartitionsRequest, CreatePartitionsResponse } from '@milena/controller';
 import { type Offset } from '@milena/model';
-import { CreatePartitionsRequestSchema, CreatePartitionsResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Adds partitions to topics (KIP-195). */
 export const createPartitionsRpc = defineRpc(
-  'controller.v1.ControllerService/CreatePartitions',
+  ControllerService.method.createPartitions,
   {
-    schema: CreatePartitionsRequestSchema,
     toWire: ({ principal, topics, validateOnly, timeoutMs }: CreatePartitionsRequest) => ({
       principal,
       topics: topics.map(({ name, count, assignments }) => ({
@@ -32,7 +31,6 @@ export const createPartitionsRpc = defineRpc(
     }),
   },
   {
-    schema: CreatePartitionsResponseSchema,
     toWire: ({ topics, metadataOffset }: CreatePartitionsResponse) => ({
       topics: topics.map(({ name, result }) => ({ name, ...outcomeToWire(result) })),
       metadataOffset: BigInt(metadataOffset),

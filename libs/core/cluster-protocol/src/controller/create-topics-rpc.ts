@@ -1,20 +1,18 @@
 import type { CreatableTopic, CreateTopicsRequest, CreateTopicsResponse } from '@milena/controller';
 import { type Offset } from '@milena/model';
 import {
+  ControllerService,
   type CreatableTopic as WireTopic,
-  CreateTopicsRequestSchema,
-  CreateTopicsResponseSchema,
   type CreateTopicsResult,
-} from '@milena/proto';
+} from '@milena/proto/controller/controller';
 import { naturalFromWire, offsetOrNoneFromWire, uuidFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Creates topics. */
 export const createTopicsRpc = defineRpc(
-  'controller.v1.ControllerService/CreateTopics',
+  ControllerService.method.createTopics,
   {
-    schema: CreateTopicsRequestSchema,
     toWire: ({ principal, topics, validateOnly, timeoutMs }: CreateTopicsRequest) => ({
       principal,
       topics: topics.map(topicToWire),
@@ -29,7 +27,6 @@ export const createTopicsRpc = defineRpc(
     }),
   },
   {
-    schema: CreateTopicsResponseSchema,
     toWire: ({ topics, metadataOffset }: CreateTopicsResponse) => ({
       topics: topics.map(outcomeOfTopicToWire),
       metadataOffset: BigInt(metadataOffset),

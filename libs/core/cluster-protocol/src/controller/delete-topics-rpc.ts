@@ -1,15 +1,14 @@
 import type { DeleteTopicsRequest, DeleteTopicsResponse, TopicReference } from '@milena/controller';
 import { type Offset } from '@milena/model';
-import { DeleteTopicsRequestSchema, DeleteTopicsResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { naturalFromWire, offsetOrNoneFromWire, uuidFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Deletes topics by name or id. */
 export const deleteTopicsRpc = defineRpc(
-  'controller.v1.ControllerService/DeleteTopics',
+  ControllerService.method.deleteTopics,
   {
-    schema: DeleteTopicsRequestSchema,
     toWire: ({ principal, topics, timeoutMs }: DeleteTopicsRequest) => ({
       principal,
       topics: topics.map(referenceToWire),
@@ -22,7 +21,6 @@ export const deleteTopicsRpc = defineRpc(
     }),
   },
   {
-    schema: DeleteTopicsResponseSchema,
     toWire: ({ topics, metadataOffset }: DeleteTopicsResponse) => ({
       topics: topics.map((topic) => ({ ...referenceToWire(topic), ...outcomeToWire(topic.result) })),
       metadataOffset: BigInt(metadataOffset),

@@ -1,15 +1,14 @@
 import type { ElectionType, ElectLeadersRequest } from '@milena/controller';
 import { MalformedInput } from '@milena/bytes';
-import { ElectLeadersRequestSchema, ElectLeadersResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { defineRpc } from '../rpc';
 import { naturalFromWire } from '../wire-values';
 import { partitionOutcomesFromWire, partitionOutcomesToWire } from './partition-outcomes';
 
 /** Triggers preferred or unclean leader elections (KIP-460). */
 export const electLeadersRpc = defineRpc(
-  'controller.v1.ControllerService/ElectLeaders',
+  ControllerService.method.electLeaders,
   {
-    schema: ElectLeadersRequestSchema,
     toWire: ({ topics, ...request }: ElectLeadersRequest) => ({
       principal: request.principal,
       electionType: ELECTION_TYPES.indexOf(request.electionType),
@@ -29,7 +28,7 @@ export const electLeadersRpc = defineRpc(
       timeoutMs: naturalFromWire(message.timeoutMs, 'timeout'),
     }),
   },
-  { schema: ElectLeadersResponseSchema, toWire: partitionOutcomesToWire, fromWire: partitionOutcomesFromWire },
+  { toWire: partitionOutcomesToWire, fromWire: partitionOutcomesFromWire },
 );
 
 /** The election types, indexed by Kafka's ids. */

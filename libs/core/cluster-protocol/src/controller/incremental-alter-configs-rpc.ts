@@ -1,6 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import type { ConfigOperation, IncrementalAlterConfigsRequest } from '@milena/controller';
-import { IncrementalAlterConfigsRequestSchema, IncrementalAlterConfigsResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { naturalFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
 import { alteredFromWire, alteredToWire, resourceFromWire, resourceToWire } from './config-wire-values';
@@ -10,9 +10,8 @@ const OPERATIONS: readonly ConfigOperation[] = ['SET', 'DELETE', 'APPEND', 'SUBT
 
 /** Changes individual configs of topics and brokers (KIP-339). */
 export const incrementalAlterConfigsRpc = defineRpc(
-  'controller.v1.ControllerService/IncrementalAlterConfigs',
+  ControllerService.method.incrementalAlterConfigs,
   {
-    schema: IncrementalAlterConfigsRequestSchema,
     toWire: ({ principal, resources, validateOnly, timeoutMs }: IncrementalAlterConfigsRequest) => ({
       principal,
       resources: resources.map(({ resource, changes }) => ({
@@ -40,7 +39,7 @@ export const incrementalAlterConfigsRpc = defineRpc(
       timeoutMs: naturalFromWire(message.timeoutMs, 'timeout'),
     }),
   },
-  { schema: IncrementalAlterConfigsResponseSchema, toWire: alteredToWire, fromWire: alteredFromWire },
+  { toWire: alteredToWire, fromWire: alteredFromWire },
 );
 
 function operationFromWire(value: number): ConfigOperation {

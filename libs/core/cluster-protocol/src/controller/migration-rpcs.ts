@@ -1,19 +1,10 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Offset, Result } from '@milena/model';
 import {
-  AnnounceZkBrokerRequestSchema,
-  AnnounceZkBrokerResponseSchema,
-  CheckMigrationRequestSchema,
-  CheckMigrationResponseSchema,
-  DescribeMigrationRequestSchema,
-  DescribeMigrationResponseSchema,
-  FinalizeMigrationRequestSchema,
-  FinalizeMigrationResponseSchema,
-  RollbackMigrationRequestSchema,
-  RollbackMigrationResponseSchema,
-  type WireMigrationFinding,
-  type WireMigrationStatus,
-} from '@milena/proto';
+  ZkMigrationService,
+  type MigrationFinding as WireMigrationFinding,
+  type MigrationStatus as WireMigrationStatus,
+} from '@milena/proto/controller/migration';
 import { MIGRATION_PHASES, type MigrationFinding, type MigrationStatus } from '@milena/zookeeper-controller';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
@@ -97,9 +88,8 @@ function statusFromWire(message: WireMigrationStatus | undefined): MigrationStat
 
 /** Reports to the active KRaft controller that a broker in ZooKeeper mode is ready for the migration. */
 export const announceZkBrokerRpc = defineRpc(
-  'controller.v1.ZkMigrationService/AnnounceZkBroker',
+  ZkMigrationService.method.announceZkBroker,
   {
-    schema: AnnounceZkBrokerRequestSchema,
     toWire: (request: ZkBrokerAnnouncement) => ({ ...request, brokerEpoch: BigInt(request.brokerEpoch) }),
     fromWire: (message): ZkBrokerAnnouncement => ({
       clusterId: message.clusterId,
@@ -108,44 +98,26 @@ export const announceZkBrokerRpc = defineRpc(
     }),
   },
   {
-    schema: AnnounceZkBrokerResponseSchema,
     toWire: (response: Result<null>) => outcomeToWire(response),
     fromWire: (message): Result<null> => outcomeFromWire(message, () => null),
   },
 );
 
 /** Returns the status of the migration from ZooKeeper mode to KRaft. */
-export const describeMigrationRpc = defineRpc(
-  'controller.v1.ZkMigrationService/DescribeMigration',
-  { schema: DescribeMigrationRequestSchema, ...noFields },
-  { schema: DescribeMigrationResponseSchema, ...statusResponse },
-);
+export const describeMigrationRpc = defineRpc(ZkMigrationService.method.describeMigration, noFields, statusResponse);
 
 /** Checks the cluster's znodes for blockers of the migration, and for metadata that will not carry over. */
-export const checkMigrationRpc = defineRpc(
-  'controller.v1.ZkMigrationService/CheckMigration',
-  { schema: CheckMigrationRequestSchema, ...noFields },
-  {
-    schema: CheckMigrationResponseSchema,
-    toWire: (result: Result<readonly MigrationFinding[]>) => ({
-      ...outcomeToWire(result),
-      findings: result.ok ? result.value.map(findingToWire) : [],
-    }),
-    fromWire: (message): Result<readonly MigrationFinding[]> =>
-      outcomeFromWire(message, () => message.findings.map(findingFromWire)),
-  },
-);
+export const checkMigrationRpc = defineRpc(ZkMigrationService.method.checkMigration, noFields, {
+  toWire: (result: Result<readonly MigrationFinding[]>) => ({
+    ...outcomeToWire(result),
+    findings: result.ok ? result.value.map(findingToWire) : [],
+  }),
+  fromWire: (message): Result<readonly MigrationFinding[]> =>
+    outcomeFromWire(message, () => message.findings.map(findingFromWire)),
+});
 
 /** Rolls the migration back, and responds when the brokers can elect a controller again. */
-export const rollbackMigrationRpc = defineRpc(
-  'controller.v1.ZkMigrationService/RollbackMigration',
-  { schema: RollbackMigrationRequestSchema, ...endRequest },
-  { schema: RollbackMigrationResponseSchema, ...statusResponse },
-);
+export const rollbackMigrationRpc = defineRpc(ZkMigrationService.method.rollbackMigration, endRequest, statusResponse);
 
 /** Finalizes the migration, which cannot be undone. */
-export const finalizeMigrationRpc = defineRpc(
-  'controller.v1.ZkMigrationService/FinalizeMigration',
-  { schema: FinalizeMigrationRequestSchema, ...endRequest },
-  { schema: FinalizeMigrationResponseSchema, ...statusResponse },
-);
+export const finalizeMigrationRpc = defineRpc(ZkMigrationService.method.finalizeMigration, endRequest, statusResponse);

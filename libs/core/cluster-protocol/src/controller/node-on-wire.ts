@@ -1,6 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import { securityProtocolOnWire, type BrokerListener } from '@milena/metadata';
-import type { BrokerListener as WireListener } from '@milena/proto';
+import type { BrokerListener as WireListener } from '@milena/proto/controller/broker_lifecycle';
 import { hostFromWire } from '../wire-values';
 
 /** Reads a listener of a registering node. Throws MalformedInput if it is invalid. */

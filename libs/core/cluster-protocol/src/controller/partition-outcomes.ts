@@ -1,6 +1,6 @@
 import type { PartitionOutcomes } from '@milena/controller';
 import type { Offset } from '@milena/model';
-import type { AlterPartitionReassignmentsResponse } from '@milena/proto';
+import type { AlterPartitionReassignmentsResponse } from '@milena/proto/controller/partition_placement';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 

@@ -1,7 +1,7 @@
 import type { RegisterBrokerRequest, RegisterBrokerResponse } from '@milena/controller';
 import { listenerToWire, featureToWire, featureFromWire } from '@milena/metadata';
 import { NO_OFFSET, type Result } from '@milena/model';
-import { RegisterBrokerRequestSchema, RegisterBrokerResponseSchema } from '@milena/proto';
+import { BrokerLifecycleService } from '@milena/proto/controller/broker_lifecycle';
 import { logIdFromWire, naturalFromWire, offsetFromWire, offsetOrNoneFromWire, uuidFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
 import { listenerFromWire } from './node-on-wire';
@@ -9,9 +9,8 @@ import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Registration of a broker (KIP-631). */
 export const registerBrokerRpc = defineRpc(
-  'controller.v1.BrokerLifecycleService/RegisterBroker',
+  BrokerLifecycleService.method.registerBroker,
   {
-    schema: RegisterBrokerRequestSchema,
     toWire: (request: RegisterBrokerRequest) => ({
       principal: request.principal,
       clusterId: request.clusterId,
@@ -40,7 +39,6 @@ export const registerBrokerRpc = defineRpc(
     }),
   },
   {
-    schema: RegisterBrokerResponseSchema,
     toWire: (response: Result<RegisterBrokerResponse>) => ({
       ...outcomeToWire(response),
       brokerEpoch: BigInt(response.ok ? response.value.brokerEpoch : NO_OFFSET),

@@ -1,7 +1,7 @@
 import type { RegisterControllerRequest } from '@milena/controller';
 import { listenerToWire, featureToWire, featureFromWire } from '@milena/metadata';
 import type { Result } from '@milena/model';
-import { RegisterControllerRequestSchema, RegisterControllerResponseSchema } from '@milena/proto';
+import { ControllerLifecycleService } from '@milena/proto/controller/controller_lifecycle';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, uuidFromWire } from '../wire-values';
 import { listenerFromWire } from './node-on-wire';
@@ -9,9 +9,8 @@ import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Registration of a controller (KIP-919). */
 export const registerControllerRpc = defineRpc(
-  'controller.v1.ControllerLifecycleService/RegisterController',
+  ControllerLifecycleService.method.registerController,
   {
-    schema: RegisterControllerRequestSchema,
     toWire: (request: RegisterControllerRequest) => ({
       clusterId: request.clusterId,
       controllerId: request.controllerId,
@@ -30,7 +29,6 @@ export const registerControllerRpc = defineRpc(
     }),
   },
   {
-    schema: RegisterControllerResponseSchema,
     toWire: (response: Result<null>) => outcomeToWire(response),
     fromWire: (message): Result<null> => outcomeFromWire(message, () => null),
   },

@@ -1,5 +1,5 @@
 import type { Result } from '@milena/model';
-import { StreamZnodeWritesRequestSchema, StreamZnodeWritesResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { defineRpc } from '../rpc';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
@@ -13,14 +13,12 @@ interface StreamedCall {
 
 /** Carries WriteZnodes calls, one at a time, on a stream. A successful response is an encoded WriteZnodes response. */
 export const streamZnodeWritesRpc = defineRpc(
-  'controller.v1.ControllerService/StreamZnodeWrites',
+  ControllerService.method.streamZnodeWrites,
   {
-    schema: StreamZnodeWritesRequestSchema,
     toWire: (call: StreamedCall) => call,
     fromWire: ({ request, callId, traceparent }): StreamedCall => ({ request, callId, traceparent }),
   },
   {
-    schema: StreamZnodeWritesResponseSchema,
     toWire: (result: Result<Uint8Array>) => ({
       ...outcomeToWire(result),
       ...(result.ok && { response: result.value }),

@@ -1,15 +1,14 @@
 import type { UnregisterBrokerRequest, UnregisterBrokerResponse } from '@milena/controller';
 import type { Offset } from '@milena/model';
-import { UnregisterBrokerRequestSchema, UnregisterBrokerResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Unregisters a broker that has been removed permanently. */
 export const unregisterBrokerRpc = defineRpc(
-  'controller.v1.ControllerService/UnregisterBroker',
+  ControllerService.method.unregisterBroker,
   {
-    schema: UnregisterBrokerRequestSchema,
     toWire: ({ principal, brokerId, timeoutMs }: UnregisterBrokerRequest) => ({ principal, brokerId, timeoutMs }),
     fromWire: (message): UnregisterBrokerRequest => ({
       principal: message.principal,
@@ -18,7 +17,6 @@ export const unregisterBrokerRpc = defineRpc(
     }),
   },
   {
-    schema: UnregisterBrokerResponseSchema,
     toWire: ({ result, metadataOffset }: UnregisterBrokerResponse) => ({
       ...outcomeToWire(result),
       metadataOffset: BigInt(metadataOffset),

@@ -1,15 +1,14 @@
 import type { UnregisterControllerRequest, UnregisterControllerResponse } from '@milena/controller';
 import type { Offset } from '@milena/model';
-import { UnregisterControllerRequestSchema, UnregisterControllerResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Unregisters a controller that has been removed permanently. */
 export const unregisterControllerRpc = defineRpc(
-  'controller.v1.ControllerService/UnregisterController',
+  ControllerService.method.unregisterController,
   {
-    schema: UnregisterControllerRequestSchema,
     toWire: ({ principal, controllerId, timeoutMs }: UnregisterControllerRequest) => ({
       principal,
       controllerId,
@@ -22,7 +21,6 @@ export const unregisterControllerRpc = defineRpc(
     }),
   },
   {
-    schema: UnregisterControllerResponseSchema,
     toWire: ({ result, metadataOffset }: UnregisterControllerResponse) => ({
       ...outcomeToWire(result),
       metadataOffset: BigInt(metadataOffset),

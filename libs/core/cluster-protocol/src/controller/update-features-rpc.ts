@@ -1,16 +1,15 @@
 import { MalformedInput } from '@milena/bytes';
 import type { FeatureUpgradeType, UpdateFeaturesRequest, UpdateFeaturesResponse } from '@milena/controller';
 import type { Offset } from '@milena/model';
-import { UpdateFeaturesRequestSchema, UpdateFeaturesResponseSchema } from '@milena/proto';
+import { ControllerService } from '@milena/proto/controller/controller';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Changes finalized feature levels atomically (KIP-584). */
 export const updateFeaturesRpc = defineRpc(
-  'controller.v1.ControllerService/UpdateFeatures',
+  ControllerService.method.updateFeatures,
   {
-    schema: UpdateFeaturesRequestSchema,
     toWire: ({ principal, updates, validateOnly, timeoutMs }: UpdateFeaturesRequest) => ({
       principal,
       updates: updates.map(({ name, level, upgradeType }) => ({
@@ -33,7 +32,6 @@ export const updateFeaturesRpc = defineRpc(
     }),
   },
   {
-    schema: UpdateFeaturesResponseSchema,
     toWire: ({ result, metadataOffset }: UpdateFeaturesResponse) => ({
       ...outcomeToWire(result),
       metadataOffset: BigInt(metadataOffset),

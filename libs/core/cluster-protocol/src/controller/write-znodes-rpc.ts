@@ -6,13 +6,12 @@ import type {
   WriteZnodesRequest,
   WriteZnodesResponse,
 } from '@milena/zookeeper';
+import { ControllerService } from '@milena/proto/controller/controller';
 import {
-  WriteZnodesRequestSchema,
-  WriteZnodesResponseSchema,
-  ZookeeperClientRepliesSessionState,
+  ZookeeperClientReplies_SessionState as ZookeeperClientRepliesSessionState,
   type ZookeeperClientReplies,
   type ZookeeperClientWrites,
-} from '@milena/proto';
+} from '@milena/proto/controller/znodes';
 import { offsetFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
 import { attachedFromWire, attachedToWire } from './attach-zookeeper-session-rpc';
@@ -25,9 +24,8 @@ const STATES: Readonly<Record<SessionState, ZookeeperClientRepliesSessionState>>
 
 /** Executes the write requests of ZooKeeper clients, which it carries as ZooKeeper protocol packets. */
 export const writeZnodesRpc = defineRpc(
-  'controller.v1.ControllerService/WriteZnodes',
+  ControllerService.method.writeZnodes,
   {
-    schema: WriteZnodesRequestSchema,
     toWire: ({ clients, ...chroot }: WriteZnodesRequest) => ({ clients: clients.map(writesToWire), ...chroot }),
     fromWire: ({ clients, kafkaChroot }): WriteZnodesRequest => ({
       clients: clients.map(writesFromWire),
@@ -35,7 +33,6 @@ export const writeZnodesRpc = defineRpc(
     }),
   },
   {
-    schema: WriteZnodesResponseSchema,
     toWire: ({ clients, zxid }: WriteZnodesResponse) => ({ clients: clients.map(repliesToWire), zxid: BigInt(zxid) }),
     fromWire: ({ clients, zxid }): WriteZnodesResponse => ({
       clients: clients.map(repliesFromWire),

@@ -7,7 +7,7 @@ import {
   ListAttachedNodesResponseSchema,
 } from '@milena/proto';
 import { outcomeFromWire, outcomeToWire } from '../controller/wire-outcome';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { naturalFromWire } from '../wire-values';
 
 /** Limit on the joined roles of a node, because a controller retains them. */

@@ -1,5 +1,5 @@
 import { CallNodeRequestSchema, CallNodeResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 
 /** One call of a method of `milena.node.v1.NodeService`, with its encoded request. */
 export interface NodeCall {

@@ -1,5 +1,5 @@
 import { NodeGetDiagnosticsRequestSchema, NodeGetDiagnosticsResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 
 /** The configuration, metrics and recent warnings of a node. `GetDiagnosticsResponse` in node.proto describes the fields. */
 export interface NodeDiagnostics {

@@ -1,5 +1,5 @@
 import { NodeGetNodeRequestSchema, NodeGetNodeResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { offsetFromWire } from '../wire-values';
 
 /** The identity and the log level of a running node. */

@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { parseLogLevel, type LogLevel } from '@milena/model';
 import { NodeSetLogLevelRequestSchema, NodeSetLogLevelResponseSchema } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 
 interface SetLogLevelRequest {
   readonly logLevel: LogLevel;

@@ -5,7 +5,7 @@ import {
   ListShimWatchesResponseSchema,
 } from '@milena/proto';
 import type { AttachedSession, ZnodeViewer } from '@milena/zookeeper';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { naturalFromWire, offsetFromWire } from '../wire-values';
 
 /** A watch on a shim. `sessionId` is hexadecimal. */

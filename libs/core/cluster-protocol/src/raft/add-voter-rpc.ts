@@ -1,4 +1,4 @@
-import { AddVoterRequestSchema, AddVoterResponseSchema } from '@milena/proto';
+import { RaftService } from '@milena/proto/raft/raft';
 import type { AddVoterRequest, AddVoterResponse } from '@milena/raft';
 import { defineRaftRpc } from './define-raft-rpc';
 import {
@@ -14,9 +14,8 @@ import { naturalFromWire } from '../wire-values';
 
 /** AddVoter (KIP-853, Kafka's AddRaftVoter). */
 export const addVoterRpc = defineRaftRpc(
-  'AddVoter',
+  RaftService.method.addVoter,
   {
-    schema: AddVoterRequestSchema,
     toWire: (request: AddVoterRequest) => ({
       clusterId: request.clusterId ?? '',
       voter: replicaKeyToWire(request.voter),
@@ -34,7 +33,6 @@ export const addVoterRpc = defineRaftRpc(
     }),
   },
   {
-    schema: AddVoterResponseSchema,
     toWire: (response: AddVoterResponse) => outcomeToWire(response),
     fromWire: (message): AddVoterResponse => ({ type: 'addVoter', ...outcomeFromWire(message) }),
   },

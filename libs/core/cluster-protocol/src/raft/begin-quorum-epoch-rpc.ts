@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { BeginQuorumEpochRequestSchema, BeginQuorumEpochResponseSchema } from '@milena/proto';
+import { RaftService } from '@milena/proto/raft/raft';
 import type { BeginQuorumEpochRequest, BeginQuorumEpochResponse } from '@milena/raft';
 import { defineRaftRpc } from './define-raft-rpc';
 import {
@@ -14,9 +14,8 @@ import { naturalFromWire } from '../wire-values';
 
 /** BeginQuorumEpoch (KIP-595). */
 export const beginQuorumEpochRpc = defineRaftRpc(
-  'BeginQuorumEpoch',
+  RaftService.method.beginQuorumEpoch,
   {
-    schema: BeginQuorumEpochRequestSchema,
     toWire: (request: BeginQuorumEpochRequest) => ({
       clusterId: request.clusterId,
       voter: replicaKeyToWire(request.voter),
@@ -37,7 +36,6 @@ export const beginQuorumEpochRpc = defineRaftRpc(
     },
   },
   {
-    schema: BeginQuorumEpochResponseSchema,
     toWire: (response: BeginQuorumEpochResponse) => responseHeaderToWire(response),
     fromWire: (message): BeginQuorumEpochResponse => ({ type: 'beginQuorumEpoch', ...responseHeaderFromWire(message) }),
   },

@@ -1,5 +1,5 @@
 import type { Uuid } from '@milena/model';
-import { ConfirmUnformattedRequestSchema, ConfirmUnformattedResponseSchema } from '@milena/proto';
+import { RaftService } from '@milena/proto/raft/raft';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, uuidFromWire } from '../wire-values';
 
@@ -22,14 +22,12 @@ interface UnformattedCaller {
 
 /** ConfirmUnformatted: served only by a controller that waits to be formatted (`controller.quorum.auto.bootstrap`). */
 export const confirmUnformattedRpc = defineRpc(
-  'raft.v1.RaftService/ConfirmUnformatted',
+  RaftService.method.confirmUnformatted,
   {
-    schema: ConfirmUnformattedRequestSchema,
     toWire: ({ brokerId }: UnformattedCaller) => (brokerId === undefined ? {} : { unformattedBrokerId: brokerId }),
     fromWire: (message): UnformattedCaller => ({ brokerId: message.unformattedBrokerId }),
   },
   {
-    schema: ConfirmUnformattedResponseSchema,
     toWire: (response: UnformattedController) => ({
       ...response,
       bootstrapServers: [...response.bootstrapServers],

@@ -1,5 +1,5 @@
 import { NO_OFFSET } from '@milena/model';
-import { DescribeQuorumRequestSchema, DescribeQuorumResponseSchema, type ReplicaState } from '@milena/proto';
+import { RaftService, type ReplicaState } from '@milena/proto/raft/raft';
 import type { DescribeQuorumRequest, DescribeQuorumResponse, ReplicaProgress } from '@milena/raft';
 import { defineRaftRpc } from './define-raft-rpc';
 import {
@@ -43,14 +43,12 @@ function progressFromWire(message: ReplicaState): ReplicaProgress {
 
 /** DescribeQuorum (KIP-642). */
 export const describeQuorumRpc = defineRaftRpc(
-  'DescribeQuorum',
+  RaftService.method.describeQuorum,
   {
-    schema: DescribeQuorumRequestSchema,
     toWire: (request: DescribeQuorumRequest) => ({ clusterId: request.clusterId ?? '' }),
     fromWire: (message): DescribeQuorumRequest => ({ type: 'describeQuorum', ...clusterIdFromWire(message.clusterId) }),
   },
   {
-    schema: DescribeQuorumResponseSchema,
     toWire(response: DescribeQuorumResponse) {
       const { epoch, ...facts } = responseHeaderToWire(response);
       return {

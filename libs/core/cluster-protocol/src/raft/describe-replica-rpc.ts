@@ -1,4 +1,4 @@
-import { DescribeReplicaRequestSchema, DescribeReplicaResponseSchema } from '@milena/proto';
+import { RaftService } from '@milena/proto/raft/raft';
 import type { DescribeReplicaRequest, DescribeReplicaResponse } from '@milena/raft';
 import { defineRaftRpc } from './define-raft-rpc';
 import {
@@ -11,9 +11,8 @@ import {
 
 /** DescribeReplica: the leader's check of an endpoint before it adds that endpoint to the voter set. */
 export const describeReplicaRpc = defineRaftRpc(
-  'DescribeReplica',
+  RaftService.method.describeReplica,
   {
-    schema: DescribeReplicaRequestSchema,
     toWire: (request: DescribeReplicaRequest) => ({
       clusterId: request.clusterId,
       replica: replicaKeyToWire(request.replica),
@@ -25,7 +24,6 @@ export const describeReplicaRpc = defineRaftRpc(
     }),
   },
   {
-    schema: DescribeReplicaResponseSchema,
     toWire: (response: DescribeReplicaResponse) => ({
       ...responseHeaderToWire(response),
       replica: replicaKeyToWire(response.replica),

@@ -1,4 +1,4 @@
-import { EndQuorumEpochRequestSchema, EndQuorumEpochResponseSchema } from '@milena/proto';
+import { RaftService } from '@milena/proto/raft/raft';
 import type { EndQuorumEpochRequest, EndQuorumEpochResponse } from '@milena/raft';
 import { defineRaftRpc } from './define-raft-rpc';
 import { responseHeaderFromWire, responseHeaderToWire, replicaKeyFromWire, replicaKeyToWire } from './raft-wire-values';
@@ -6,9 +6,8 @@ import { naturalFromWire } from '../wire-values';
 
 /** EndQuorumEpoch (KIP-595). */
 export const endQuorumEpochRpc = defineRaftRpc(
-  'EndQuorumEpoch',
+  RaftService.method.endQuorumEpoch,
   {
-    schema: EndQuorumEpochRequestSchema,
     toWire: (request: EndQuorumEpochRequest) => ({
       clusterId: request.clusterId,
       voter: replicaKeyToWire(request.voter),
@@ -26,7 +25,6 @@ export const endQuorumEpochRpc = defineRaftRpc(
     }),
   },
   {
-    schema: EndQuorumEpochResponseSchema,
     toWire: (response: EndQuorumEpochResponse) => responseHeaderToWire(response),
     fromWire: (message): EndQuorumEpochResponse => ({ type: 'endQuorumEpoch', ...responseHeaderFromWire(message) }),
   },

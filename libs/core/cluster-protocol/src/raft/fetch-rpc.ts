@@ -1,6 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import { isSafeLong } from '@milena/model';
-import { type RaftEpochEndOffset, RaftFetchRequestSchema, RaftFetchResponseSchema } from '@milena/proto';
+import { RaftService, type EpochEndOffset as RaftEpochEndOffset } from '@milena/proto/raft/raft';
 import type { DivergingEpoch, FetchRequest, FetchResponse } from '@milena/raft';
 import { fetchTracesFromWire, fetchTracesToWire, type FetchTraces } from './fetch-trace';
 import { defineRaftRpc } from './define-raft-rpc';
@@ -30,9 +30,8 @@ function readRoundFromWire(value: bigint): { readRound?: number } {
 
 /** Fetch of the metadata log (KIP-595). Requests and responses alternate on one stream, in order. */
 export const raftFetchRpc = defineRaftRpc(
-  'Fetch',
+  RaftService.method.fetch,
   {
-    schema: RaftFetchRequestSchema,
     toWire: (request: FetchRequest & FetchTraces) => ({
       clusterId: request.clusterId,
       replica: replicaKeyToWire(request.replica),
@@ -63,7 +62,6 @@ export const raftFetchRpc = defineRaftRpc(
     },
   },
   {
-    schema: RaftFetchResponseSchema,
     toWire: (response: FetchResponse & FetchTraces) => ({
       ...responseHeaderToWire(response),
       highWatermark: optionalOffsetToWire(response.highWatermark),

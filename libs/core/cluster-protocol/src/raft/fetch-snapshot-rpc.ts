@@ -1,6 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import { isSafeLong } from '@milena/model';
-import { FetchSnapshotRequestSchema, FetchSnapshotResponseSchema } from '@milena/proto';
+import { RaftService } from '@milena/proto/raft/raft';
 import type { FetchSnapshotRequest, FetchSnapshotResponse } from '@milena/raft';
 import { defineRaftRpc } from './define-raft-rpc';
 import { responseHeaderFromWire, responseHeaderToWire, replicaKeyFromWire, replicaKeyToWire } from './raft-wire-values';
@@ -14,9 +14,8 @@ function bytesFromWire(value: bigint, what: string): number {
 
 /** FetchSnapshot of the metadata log (KIP-630). Each call returns one chunk. */
 export const fetchSnapshotRpc = defineRaftRpc(
-  'FetchSnapshot',
+  RaftService.method.fetchSnapshot,
   {
-    schema: FetchSnapshotRequestSchema,
     toWire: (request: FetchSnapshotRequest) => ({
       clusterId: request.clusterId,
       replica: replicaKeyToWire(request.replica),
@@ -36,7 +35,6 @@ export const fetchSnapshotRpc = defineRaftRpc(
     }),
   },
   {
-    schema: FetchSnapshotResponseSchema,
     toWire: (response: FetchSnapshotResponse) => ({
       ...responseHeaderToWire(response),
       snapshotId: snapshotIdToWire(response.snapshotId),

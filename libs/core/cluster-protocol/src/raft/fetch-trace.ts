@@ -1,5 +1,5 @@
 import type { Offset } from '@milena/model';
-import type { RaftFetchTrace } from '@milena/proto';
+import type { FetchTrace as RaftFetchTrace } from '@milena/proto/raft/raft';
 import { offsetFromWire } from '../wire-values';
 
 /** Maximum number of traces in one Fetch request or response. The decoder drops the rest. */

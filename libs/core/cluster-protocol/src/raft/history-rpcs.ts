@@ -1,12 +1,5 @@
 import type { Offset, OffsetAndEpoch } from '@milena/model';
-import {
-  DescribeHistoryRequestSchema,
-  DescribeHistoryResponseSchema,
-  ReadHistoryRequestSchema,
-  ReadHistoryResponseSchema,
-  ReadHistorySnapshotRequestSchema,
-  ReadHistorySnapshotResponseSchema,
-} from '@milena/proto';
+import { HistoryService } from '@milena/proto/raft/history';
 import { defineRpc } from '../rpc';
 import { offsetFromWire } from '../wire-values';
 import { snapshotIdFromWire, snapshotIdToWire } from './snapshot-id-wire';
@@ -25,15 +18,13 @@ export interface RetainedHistory {
 
 /** Describes the retained metadata log of a controller, and looks up a time in ms since the Unix epoch. */
 export const describeHistoryRpc = defineRpc(
-  'raft.v1.HistoryService/DescribeHistory',
+  HistoryService.method.describeHistory,
   {
-    schema: DescribeHistoryRequestSchema,
     toWire: (timeMs: number | undefined) => (timeMs === undefined ? {} : { timestampMs: BigInt(timeMs) }),
     fromWire: ({ timestampMs }): number | undefined =>
       timestampMs === undefined ? undefined : offsetFromWire(timestampMs),
   },
   {
-    schema: DescribeHistoryResponseSchema,
     toWire: (history: RetainedHistory) => ({
       startOffset: BigInt(history.startOffset),
       endOffset: BigInt(history.endOffset),
@@ -53,14 +44,12 @@ export const describeHistoryRpc = defineRpc(
 
 /** Reads committed batches of a controller's metadata log, from the one that contains an offset. */
 export const readHistoryRpc = defineRpc(
-  'raft.v1.HistoryService/ReadHistory',
+  HistoryService.method.readHistory,
   {
-    schema: ReadHistoryRequestSchema,
     toWire: (from: Offset) => ({ offset: BigInt(from) }),
     fromWire: (message): Offset => offsetFromWire(message.offset),
   },
   {
-    schema: ReadHistoryResponseSchema,
     toWire: (batches: Uint8Array) => ({ batches }),
     fromWire: ({ batches }): Uint8Array => batches,
   },
@@ -78,9 +67,8 @@ interface SnapshotChunk {
 
 /** Reads a part of a controller's snapshot file. The chunk is empty at the end of the file. */
 export const readHistorySnapshotRpc = defineRpc(
-  'raft.v1.HistoryService/ReadHistorySnapshot',
+  HistoryService.method.readHistorySnapshot,
   {
-    schema: ReadHistorySnapshotRequestSchema,
     toWire: ({ id, position }: SnapshotPosition) => ({ id: snapshotIdToWire(id), position: BigInt(position) }),
     fromWire: ({ id, position }): SnapshotPosition => ({
       id: snapshotIdFromWire(id),
@@ -88,7 +76,6 @@ export const readHistorySnapshotRpc = defineRpc(
     }),
   },
   {
-    schema: ReadHistorySnapshotResponseSchema,
     toWire: (read: SnapshotChunk) => read,
     fromWire: ({ chunk, nodeId }): SnapshotChunk => ({ chunk, nodeId }),
   },

@@ -9,7 +9,7 @@ import {
   type TimestampMs,
   timestampMs,
 } from '@milena/model';
-import type { KraftVersionRange, NodeEndpoint, ReplicaKey as WireReplicaKey } from '@milena/proto';
+import type { KraftVersionRange, NodeEndpoint, ReplicaKey as WireReplicaKey } from '@milena/proto/raft/raft';
 import {
   type KraftVersions,
   type ReplicaKey,

@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { ReadIndexRequestSchema, ReadIndexResponseSchema } from '@milena/proto';
+import { RaftService } from '@milena/proto/raft/raft';
 import type { ReadIndexRequest, ReadIndexResponse } from '@milena/raft';
 import { defineRaftRpc } from './define-raft-rpc';
 import { offsetFromWire } from '../wire-values';
@@ -14,9 +14,8 @@ import {
  * ReadIndex: returns the offset up to which a linearizable read must apply the log (Raft dissertation, section 6.4).
  */
 export const readIndexRpc = defineRaftRpc(
-  'ReadIndex',
+  RaftService.method.readIndex,
   {
-    schema: ReadIndexRequestSchema,
     toWire: (request: ReadIndexRequest) => ({
       clusterId: request.clusterId ?? '',
       timeoutMs: request.timeoutMs,
@@ -27,7 +26,6 @@ export const readIndexRpc = defineRaftRpc(
     },
   },
   {
-    schema: ReadIndexResponseSchema,
     toWire: (response: ReadIndexResponse) => ({
       ...responseHeaderToWire(response),
       readIndex: optionalOffsetToWire(response.readIndex),

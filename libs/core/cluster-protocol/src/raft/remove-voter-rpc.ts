@@ -1,4 +1,4 @@
-import { RemoveVoterRequestSchema, RemoveVoterResponseSchema } from '@milena/proto';
+import { RaftService } from '@milena/proto/raft/raft';
 import type { RemoveVoterRequest, RemoveVoterResponse } from '@milena/raft';
 import { defineRaftRpc } from './define-raft-rpc';
 import {
@@ -11,9 +11,8 @@ import {
 
 /** RemoveVoter (KIP-853, Kafka's RemoveRaftVoter). */
 export const removeVoterRpc = defineRaftRpc(
-  'RemoveVoter',
+  RaftService.method.removeVoter,
   {
-    schema: RemoveVoterRequestSchema,
     toWire: (request: RemoveVoterRequest) => ({
       clusterId: request.clusterId ?? '',
       voter: replicaKeyToWire(request.voter),
@@ -27,7 +26,6 @@ export const removeVoterRpc = defineRaftRpc(
     }),
   },
   {
-    schema: RemoveVoterResponseSchema,
     toWire: (response: RemoveVoterResponse) => outcomeToWire(response),
     fromWire: (message): RemoveVoterResponse => ({ type: 'removeVoter', ...outcomeFromWire(message) }),
   },

@@ -1,6 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import type { OffsetAndEpoch } from '@milena/model';
-import type { SnapshotId } from '@milena/proto';
+import type { SnapshotId } from '@milena/proto/raft/raft';
 import { naturalFromWire, offsetFromWire } from '../wire-values';
 
 /** Converts a snapshot id to message fields. */

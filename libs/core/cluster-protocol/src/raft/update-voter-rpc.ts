@@ -1,4 +1,4 @@
-import { UpdateVoterRequestSchema, UpdateVoterResponseSchema } from '@milena/proto';
+import { RaftService } from '@milena/proto/raft/raft';
 import type { UpdateVoterRequest, UpdateVoterResponse } from '@milena/raft';
 import { defineRaftRpc } from './define-raft-rpc';
 import {
@@ -15,9 +15,8 @@ import { naturalFromWire } from '../wire-values';
 
 /** UpdateVoter (KIP-853, Kafka's UpdateRaftVoter). */
 export const updateVoterRpc = defineRaftRpc(
-  'UpdateVoter',
+  RaftService.method.updateVoter,
   {
-    schema: UpdateVoterRequestSchema,
     toWire: (request: UpdateVoterRequest) => ({
       clusterId: request.clusterId ?? '',
       epoch: request.epoch,
@@ -35,7 +34,6 @@ export const updateVoterRpc = defineRaftRpc(
     }),
   },
   {
-    schema: UpdateVoterResponseSchema,
     toWire: (response: UpdateVoterResponse) => outcomeToWire(response),
     fromWire: (message): UpdateVoterResponse => ({ type: 'updateVoter', ...outcomeFromWire(message) }),
   },

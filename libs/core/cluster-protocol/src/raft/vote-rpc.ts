@@ -1,4 +1,4 @@
-import { VoteRequestSchema, VoteResponseSchema } from '@milena/proto';
+import { RaftService } from '@milena/proto/raft/raft';
 import type { VoteRequest, VoteResponse } from '@milena/raft';
 import { defineRaftRpc } from './define-raft-rpc';
 import { responseHeaderFromWire, responseHeaderToWire, replicaKeyFromWire, replicaKeyToWire } from './raft-wire-values';
@@ -6,9 +6,8 @@ import { naturalFromWire, offsetFromWire } from '../wire-values';
 
 /** Vote, with pre-vote (KIP-595, KIP-996). */
 export const voteRpc = defineRaftRpc(
-  'Vote',
+  RaftService.method.vote,
   {
-    schema: VoteRequestSchema,
     toWire: (request: VoteRequest) => ({
       clusterId: request.clusterId,
       voter: replicaKeyToWire(request.voter),
@@ -30,7 +29,6 @@ export const voteRpc = defineRaftRpc(
     }),
   },
   {
-    schema: VoteResponseSchema,
     toWire: (response: VoteResponse) => ({ ...responseHeaderToWire(response), voteGranted: response.voteGranted }),
     fromWire: (message): VoteResponse => ({
       type: 'vote',

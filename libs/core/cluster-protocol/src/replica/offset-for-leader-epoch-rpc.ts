@@ -1,6 +1,10 @@
 import { create, toBinary } from '@bufbuild/protobuf';
 import { errorCode, errorName } from '@milena/model';
-import { OffsetForLeaderEpochRequestSchema, OffsetForLeaderEpochResponseSchema } from '@milena/proto';
+import {
+  ReplicaService,
+  OffsetForLeaderEpochRequestSchema,
+  OffsetForLeaderEpochResponseSchema,
+} from '@milena/proto/replica/replica';
 import type { ReplicaEpochEndRequest, ReplicaEpochEndResponse } from '@milena/replication';
 import {
   decodeMessage,
@@ -10,11 +14,12 @@ import {
   offsetOrNoneFromWire,
   uuidFromWire,
 } from '../wire-values';
+import { methodPath } from '../rpc';
 import { groupByTopic } from './group-by-topic';
 
 /** OffsetForLeaderEpoch between brokers (KIP-101, KIP-279). Decoders throw MalformedInput. */
 export const offsetForLeaderEpochRpc = {
-  method: '/milena.replica.v1.ReplicaService/OffsetForLeaderEpoch',
+  method: methodPath(ReplicaService.method.offsetForLeaderEpoch),
 
   encodeRequest({ clusterId, replicaId, brokerEpoch, queries }: ReplicaEpochEndRequest): Uint8Array {
     const topics = groupByTopic(queries, ({ partition, currentLeaderEpoch, leaderEpoch }) => ({

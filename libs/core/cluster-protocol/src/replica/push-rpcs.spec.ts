@@ -1,7 +1,7 @@
 import { create, toBinary } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
 import { failure, offset, success, uuidFromBytes, ZERO_UUID } from '@milena/model';
-import { UpdateMetadataRequestSchema } from '@milena/proto';
+import { UpdateMetadataRequestSchema } from '@milena/proto/replica/replica_control';
 import type { PushedRecord, PushRequest } from '@milena/zookeeper-controller';
 import { leaderAndIsrRpc } from './leader-and-isr-rpc';
 import { stopReplicaRpc } from './stop-replica-rpc';

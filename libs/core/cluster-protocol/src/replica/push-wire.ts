@@ -15,7 +15,7 @@ import {
   userScramCredentialMessage,
 } from '@milena/metadata';
 import { unreachable, type Result } from '@milena/model';
-import type { Push, PushedRecord as WireRecord, PushSchema } from '@milena/proto';
+import type { Push, PushedRecord as WireRecord, PushSchema } from '@milena/proto/replica/replica_control';
 import type { PushedRecord, PushRequest, PushType } from '@milena/zookeeper-controller';
 import { outcomeFromWire, outcomeToWire, type WireOutcome } from '../controller/wire-outcome';
 import { naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';

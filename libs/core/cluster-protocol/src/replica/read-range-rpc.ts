@@ -1,5 +1,5 @@
 import type { Offset, Uuid } from '@milena/model';
-import { ReadRangeRequestSchema, ReadRangeResponseSchema } from '@milena/proto';
+import { ReplicaService } from '@milena/proto/replica/replica';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
 
@@ -19,9 +19,8 @@ interface ReadRangeResponse {
 
 /** Reads the first verified, committed batches in [from, upTo) from any replica, to repair a corrupt range. */
 export const readRangeRpc = defineRpc(
-  'replica.v1.ReplicaService/ReadRange',
+  ReplicaService.method.readRange,
   {
-    schema: ReadRangeRequestSchema,
     toWire: ({ topicId, partition, from, upTo }: ReadRangeRequest) => ({
       topicId,
       partition,
@@ -36,7 +35,6 @@ export const readRangeRpc = defineRpc(
     }),
   },
   {
-    schema: ReadRangeResponseSchema,
     toWire: ({ records, nextOffset, firstDirtyOffset, corruptUpTo }: ReadRangeResponse) => ({
       records,
       nextOffset: BigInt(nextOffset),

@@ -2,11 +2,12 @@ import { create, toBinary, type MessageShape } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
 import { errorCode, errorName, producerId, type Uuid } from '@milena/model';
 import {
+  ReplicaService,
   type FetchPartition,
   type FetchPartitionResult,
-  ReplicaFetchRequestSchema,
-  ReplicaFetchResponseSchema,
-} from '@milena/proto';
+  FetchRequestSchema as ReplicaFetchRequestSchema,
+  FetchResponseSchema as ReplicaFetchResponseSchema,
+} from '@milena/proto/replica/replica';
 import type {
   ReplicaFetchPartition,
   ReplicaFetchRequest,
@@ -22,6 +23,7 @@ import {
   offsetOrNoneFromWire,
   uuidFromWire,
 } from '../wire-values';
+import { methodPath } from '../rpc';
 import { groupByTopic } from './group-by-topic';
 
 /** Tag of `bytes records = 4` in FetchResponse: field number 4, wire type 2 (length-delimited). */
@@ -33,7 +35,7 @@ const NO_RECORDS = Buffer.alloc(0);
  * MalformedInput. Decoded records are views into the received bytes.
  */
 export const replicaFetchRpc = {
-  method: '/milena.replica.v1.ReplicaService/Fetch',
+  method: methodPath(ReplicaService.method.fetch),
 
   encodeRequest(request: ReplicaFetchRequest): Uint8Array {
     const { clusterId, replicaId, brokerEpoch, maxWaitMs, minBytes, maxBytes, partitions } = request;

@@ -1,7 +1,7 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
 import { type ErrorName, type Offset, producerId, uuidFromBytes, ZERO_OFFSET } from '@milena/model';
-import { ReplicaFetchResponseSchema } from '@milena/proto';
+import { FetchResponseSchema as ReplicaFetchResponseSchema } from '@milena/proto/replica/replica';
 import type { ReplicaFetchResponse } from '@milena/replication';
 import fc from 'fast-check';
 import { offsetForLeaderEpochRpc } from './offset-for-leader-epoch-rpc';

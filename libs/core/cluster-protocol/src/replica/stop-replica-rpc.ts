@@ -1,10 +1,10 @@
-import { StopReplicaRequestSchema, StopReplicaResponseSchema } from '@milena/proto';
+import { ReplicaControlService } from '@milena/proto/replica/replica_control';
 import { defineRpc } from '../rpc';
 import { pushForm, pushOutcomeForm } from './push-wire';
 
 /** StopReplica, in ZooKeeper mode: the active controller sends a broker the partitions that it no longer hosts. */
 export const stopReplicaRpc = defineRpc(
-  'replica.v1.ReplicaControlService/StopReplica',
-  { schema: StopReplicaRequestSchema, ...pushForm('StopReplica') },
-  { schema: StopReplicaResponseSchema, ...pushOutcomeForm },
+  ReplicaControlService.method.stopReplica,
+  pushForm('StopReplica'),
+  pushOutcomeForm,
 );

@@ -1,5 +1,5 @@
 import { errorCode, errorName, type ErrorName } from '@milena/model';
-import { InitializeShareStateRequestSchema, InitializeShareStateResponseSchema } from '@milena/proto';
+import { ShareStateService } from '@milena/proto/share/share_state';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { sharePartitionFromWire, type SharePartitionId } from './share-wire';
@@ -14,9 +14,8 @@ export interface InitializeShareState {
 
 /** Initializes the state of a share partition. The response is a Kafka error name. */
 export const initializeShareStateRpc = defineRpc(
-  'share.v1.ShareStateService/InitializeState',
+  ShareStateService.method.initializeState,
   {
-    schema: InitializeShareStateRequestSchema,
     toWire: ({ startOffset, ...request }: InitializeShareState) => ({ ...request, startOffset: BigInt(startOffset) }),
     fromWire: ({ key, stateEpoch, startOffset }): InitializeShareState => ({
       key: sharePartitionFromWire(key),
@@ -25,7 +24,6 @@ export const initializeShareStateRpc = defineRpc(
     }),
   },
   {
-    schema: InitializeShareStateResponseSchema,
     toWire: (error: ErrorName) => ({ errorCode: errorCode(error) }),
     fromWire: (message): ErrorName => errorName(message.errorCode),
   },

@@ -1,5 +1,5 @@
 import { errorCode, errorName, failure, success, type Result } from '@milena/model';
-import { ReadShareStateRequestSchema, ReadShareStateResponseSchema } from '@milena/proto';
+import { ShareStateService } from '@milena/proto/share/share_state';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, naturalOrNoneFromWire, offsetOrNoneFromWire } from '../wire-values';
 import {
@@ -30,9 +30,8 @@ export interface PersistedShareState {
 
 /** Returns the persisted state of a share partition, and fences leaders with an older epoch than the caller's. */
 export const readShareStateRpc = defineRpc(
-  'share.v1.ShareStateService/ReadState',
+  ShareStateService.method.readState,
   {
-    schema: ReadShareStateRequestSchema,
     toWire: (request: ReadShareState) => ({ ...request }),
     fromWire: ({ key, leaderEpoch }): ReadShareState => ({
       key: sharePartitionFromWire(key),
@@ -40,7 +39,6 @@ export const readShareStateRpc = defineRpc(
     }),
   },
   {
-    schema: ReadShareStateResponseSchema,
     toWire(outcome: Result<PersistedShareState>) {
       if (!outcome.ok) return { errorCode: errorCode(outcome.error.code) };
       const { startOffset, batches, ...state } = outcome.value;

@@ -1,7 +1,11 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
 import type { Uuid } from '@milena/model';
-import type { ShareStateBatchSchema, WireShareStateBatch, WireSharePartition } from '@milena/proto';
+import type {
+  StateBatchSchema as ShareStateBatchSchema,
+  StateBatch as WireShareStateBatch,
+  SharePartition as WireSharePartition,
+} from '@milena/proto/share/share_state';
 import { naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
 
 /** A share partition: a topic partition as consumed by one share group. */

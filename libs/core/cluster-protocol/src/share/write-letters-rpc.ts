@@ -1,6 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import { errorCode, errorName, isUuid, type ErrorName, type TopicPartition, type Uuid } from '@milena/model';
-import { WriteLettersRequestSchema, WriteLettersResponseSchema } from '@milena/proto';
+import { DeadLetterService } from '@milena/proto/share/dead_letters';
 import { defineRpc } from '../rpc';
 import { naturalFromWire } from '../wire-values';
 
@@ -15,9 +15,8 @@ export interface DeadLetterBatch extends TopicPartition {
  * committed.
  */
 export const writeLettersRpc = defineRpc(
-  'share.v1.DeadLetterService/WriteLetters',
+  DeadLetterService.method.writeLetters,
   {
-    schema: WriteLettersRequestSchema,
     toWire: (letters: DeadLetterBatch) => letters,
     fromWire: ({ topic, topicId, partition, batch }): DeadLetterBatch => {
       if (!isUuid(topicId)) throw new MalformedInput('the topic id is missing or invalid');
@@ -25,7 +24,6 @@ export const writeLettersRpc = defineRpc(
     },
   },
   {
-    schema: WriteLettersResponseSchema,
     toWire: (error: ErrorName) => ({ errorCode: errorCode(error) }),
     fromWire: (message): ErrorName => errorName(message.errorCode),
   },

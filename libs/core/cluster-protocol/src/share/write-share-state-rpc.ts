@@ -1,5 +1,5 @@
 import { errorCode, errorName, type ErrorName } from '@milena/model';
-import { WriteShareStateRequestSchema, WriteShareStateResponseSchema } from '@milena/proto';
+import { ShareStateService } from '@milena/proto/share/share_state';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, naturalOrNoneFromWire, offsetFromWire } from '../wire-values';
 import type { PersistedShareState } from './read-share-state-rpc';
@@ -10,9 +10,8 @@ export type WriteShareState = PersistedShareState & { readonly key: SharePartiti
 
 /** Persists the state of a share partition. The response is a Kafka error name. */
 export const writeShareStateRpc = defineRpc(
-  'share.v1.ShareStateService/WriteState',
+  ShareStateService.method.writeState,
   {
-    schema: WriteShareStateRequestSchema,
     toWire: ({ startOffset, batches, ...request }: WriteShareState) => ({
       ...request,
       startOffset: BigInt(startOffset),
@@ -28,7 +27,6 @@ export const writeShareStateRpc = defineRpc(
     }),
   },
   {
-    schema: WriteShareStateResponseSchema,
     toWire: (error: ErrorName) => ({ errorCode: errorCode(error) }),
     fromWire: (message): ErrorName => errorName(message.errorCode),
   },

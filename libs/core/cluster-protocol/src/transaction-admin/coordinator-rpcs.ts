@@ -6,7 +6,7 @@ import {
   BrokerListTransactionsResponseSchema,
   type WireCoordinatedTransaction,
 } from '@milena/proto';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { naturalFromWire } from '../wire-values';
 
 /** A transactional id as its coordinator has committed it. */

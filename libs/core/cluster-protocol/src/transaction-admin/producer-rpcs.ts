@@ -10,7 +10,7 @@ import {
   type WirePartitionProducer,
 } from '@milena/proto';
 import type { DescribedProducer } from '@milena/replication';
-import { defineRpc } from '../rpc';
+import { defineRpc } from '../old-rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 
 /** The state of a producer, with the partition that it belongs to. */

@@ -1,4 +1,4 @@
-import { AddPartitionsRequestSchema, AddPartitionsResponseSchema } from '@milena/proto';
+import { TransactionService } from '@milena/proto/transaction/transaction';
 import { errorCode, errorName, type ErrorName, type ProducerId } from '@milena/model';
 import { defineRpc } from '../rpc';
 import { naturalFromWire } from '../wire-values';
@@ -19,9 +19,8 @@ export interface AddTransactionPartitions {
  * name.
  */
 export const addPartitionsRpc = defineRpc(
-  'transaction.v1.TransactionService/AddPartitions',
+  TransactionService.method.addPartitions,
   {
-    schema: AddPartitionsRequestSchema,
     toWire: ({ producerId, partitions, ...request }: AddTransactionPartitions) => ({
       ...request,
       producerId: BigInt(producerId),
@@ -36,7 +35,6 @@ export const addPartitionsRpc = defineRpc(
     }),
   },
   {
-    schema: AddPartitionsResponseSchema,
     toWire: (error: ErrorName) => ({ errorCode: errorCode(error) }),
     fromWire: (message): ErrorName => errorName(message.errorCode),
   },

@@ -1,6 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import { isSafeLong, producerId, type ProducerId } from '@milena/model';
-import type { TransactionTopic } from '@milena/proto';
+import type { TransactionTopic } from '@milena/proto/transaction/transaction';
 import { naturalFromWire } from '../wire-values';
 
 export interface TransactionTopicPartitions {

@@ -1,5 +1,5 @@
 import { errorCode, errorName, type ErrorName, type ProducerId } from '@milena/model';
-import { WriteMarkersRequestSchema, WriteMarkersResponseSchema } from '@milena/proto';
+import { TransactionService } from '@milena/proto/transaction/transaction';
 import type { TransactionMarker } from '@milena/replication';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetFromWire } from '../wire-values';
@@ -16,9 +16,8 @@ export interface TxnMarkerEntry extends TransactionMarker {
 
 /** Writes transaction markers to partitions that a broker leads. Returns one error per partition, in request order. */
 export const writeMarkersRpc = defineRpc(
-  'transaction.v1.TransactionService/WriteMarkers',
+  TransactionService.method.writeMarkers,
   {
-    schema: WriteMarkersRequestSchema,
     toWire: (ends: readonly TxnMarkerEntry[]) => ({
       markers: ends.map(({ outcome, partitions, producerId, decision, ...end }) => ({
         ...end,
@@ -40,7 +39,6 @@ export const writeMarkersRpc = defineRpc(
       })),
   },
   {
-    schema: WriteMarkersResponseSchema,
     toWire: (errors: readonly ErrorName[]) => ({ errorCodes: errors.map(errorCode) }),
     fromWire: ({ errorCodes }): readonly ErrorName[] => errorCodes.map(errorName),
   },
