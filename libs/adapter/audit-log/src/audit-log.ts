@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync, realpathSync, renameSync, statSync, truncateSync } from 'node:fs';
-import type { DiskLock, Logger } from '@milena/platform';
+import { RateLimitedWarning, type DiskLock, type Logger } from '@milena/platform';
 import { nodeDisk } from '@milena/platform-node';
 import { AUDITED_CHARACTERS_MAX, type AdmitChange, type Audit, type AuditEvent } from '@milena/security';
 import { ByteBudgets } from './byte-budgets';
@@ -58,7 +58,7 @@ export interface AuditLogOptions {
  */
 export class AuditLog {
   readonly #logger: Logger;
-  readonly #nowMs: () => number;
+  readonly #rejectionWarning: RateLimitedWarning;
   readonly #budgets: Readonly<Record<'changes' | 'rejectionsBySource' | 'rejectionsByEvent', ByteBudgets>>;
   readonly #lock: DiskLock | undefined;
   #file: string | undefined;
@@ -66,14 +66,19 @@ export class AuditLog {
   #dropped = 0;
   #overBudgetCount = 0;
   #suppressed: { count: number; readonly sources: Map<string, number>; readonly timer: NodeJS.Timeout } | undefined;
-  #second = { at: 0, warnings: 0 };
   #needsRecovery = true;
 
   /** Throws when the file cannot be written, or when another node uses it. */
   constructor({ file, principalBytesPerHour, logger, nowMs }: AuditLogOptions) {
     this.#file = file;
     this.#logger = logger;
-    this.#nowMs = nowMs;
+    this.#rejectionWarning = new RateLimitedWarning({
+      logger,
+      monotonicMs: nowMs,
+      message: 'request denied or authentication failed',
+      linesMax: WARNINGS_PER_SECOND_MAX,
+      intervalMs: 1_000,
+    });
     this.#budgets = {
       changes: new ByteBudgets(principalBytesPerHour, nowMs),
       rejectionsBySource: new ByteBudgets(principalBytesPerHour * REJECTION_SHARE.perSource, nowMs),
@@ -119,7 +124,7 @@ export class AuditLog {
 
   /** Records a denial or a failed authentication. Returns whether the event was within its budgets. */
   #recordRejection(event: AuditEvent): boolean {
-    if (this.#mayWarn()) this.#logger.warn('request denied or authentication failed', bounded(event));
+    this.#rejectionWarning.log(() => bounded(event));
     if (this.#file === undefined) return true;
     const { rejectionsBySource, rejectionsByEvent } = this.#budgets;
     const source = sourceOf(event);
@@ -133,12 +138,6 @@ export class AuditLog {
     rejectionsByEvent.charge(event.event, bytes);
     this.#write(record);
     return true;
-  }
-
-  #mayWarn(): boolean {
-    const at = Math.floor(this.#nowMs() / 1_000);
-    if (at !== this.#second.at) this.#second = { at, warnings: 0 };
-    return (this.#second.warnings += 1) <= WARNINGS_PER_SECOND_MAX;
   }
 
   #suppress(source: string): void {

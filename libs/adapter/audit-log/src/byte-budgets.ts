@@ -1,3 +1,5 @@
+import { TokenBucket, type TokenRate } from '@milena/model';
+
 const HOUR_MS = 3_600_000;
 /** Maximum number of keys with their own budget. Further keys share one budget. */
 const KEYS_MAX = 10_000;
@@ -8,36 +10,37 @@ const SHARED_KEY = '';
  * overdraw it once, so that small records cannot starve a large one.
  */
 export class ByteBudgets {
-  /**
-   * The time at which each bucket will be full again, least recently charged first. A key without an entry has a full
-   * bucket.
-   */
-  readonly #fullAtMs = new Map<string, number>();
+  /** The buckets, least recently charged first. A key without an entry has a full bucket. */
+  readonly #buckets = new Map<string, TokenBucket>();
+  readonly #rate: TokenRate;
 
   constructor(
-    private readonly bytesPerHour: number,
+    bytesPerHour: number,
     private readonly nowMs: () => number,
-  ) {}
+  ) {
+    this.#rate = { perSecond: (bytesPerHour * 1000) / HOUR_MS, burstMs: HOUR_MS };
+  }
 
   /** Whether the key has bytes left. */
   hasBalance(key: string): boolean {
-    return (this.#fullAtMs.get(this.#bucketOf(key)) ?? 0) - this.nowMs() < HOUR_MS;
+    const bucket = this.#buckets.get(this.#bucketKey(key));
+    return bucket === undefined || bucket.balance(this.#rate, this.nowMs()) > 0;
   }
 
   /** Takes bytes from the key's budget. */
   charge(key: string, bytes: number): void {
-    const bucket = this.#bucketOf(key);
-    const nowMs = this.nowMs();
-    const fullAtMs = Math.max(nowMs, this.#fullAtMs.get(bucket) ?? 0) + (bytes * HOUR_MS) / this.bytesPerHour;
-    this.#fullAtMs.delete(bucket);
-    this.#fullAtMs.set(bucket, fullAtMs);
+    const bucketKey = this.#bucketKey(key);
+    const bucket = this.#buckets.get(bucketKey) ?? new TokenBucket();
+    bucket.take(this.#rate, bytes, this.nowMs());
+    this.#buckets.delete(bucketKey);
+    this.#buckets.set(bucketKey, bucket);
   }
 
-  #bucketOf(key: string): string {
-    for (const [oldest, fullAtMs] of this.#fullAtMs) {
-      if (fullAtMs > this.nowMs()) break;
-      this.#fullAtMs.delete(oldest);
+  #bucketKey(key: string): string {
+    for (const [oldest, bucket] of this.#buckets) {
+      if (!bucket.isFull(this.#rate, this.nowMs())) break;
+      this.#buckets.delete(oldest);
     }
-    return this.#fullAtMs.has(key) || this.#fullAtMs.size < KEYS_MAX ? key : SHARED_KEY;
+    return this.#buckets.has(key) || this.#buckets.size < KEYS_MAX ? key : SHARED_KEY;
   }
 }

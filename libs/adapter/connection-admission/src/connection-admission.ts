@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { KeyCounts } from '@milena/model';
+import { KeyCounts, TokenBucket, type TokenRate } from '@milena/model';
 import type { Counter, Logger, Meter } from '@milena/platform';
 import type { Handshake, TlsConnection } from '@milena/tls';
 import type { AdmissionLimits } from './admission-limits';
@@ -11,9 +11,10 @@ const SHARED_PORT_RESERVE = 100;
 /** Maximum number of authenticated connections from services. The limits for clients do not apply to them. */
 const SERVICES_MAX = 10_000;
 /**
- * Burst size of the creation rate: this period's worth of connections is accepted immediately, later ones are delayed.
+ * One second's worth of connections is accepted immediately, later ones are delayed. The tokens are milliseconds, so
+ * that lowering the creation rate during a flood does not prolong the debt.
  */
-const RATE_BURST_MS = 1_000;
+const CREATION_TIME: TokenRate = { perSecond: 1_000, burstMs: 1_000 };
 /** A connection that the creation rate would delay for longer than this is rejected. */
 const RATE_WAIT_MS_MAX = 10_000;
 
@@ -68,8 +69,7 @@ export class ConnectionAdmission {
   readonly #unauthenticatedByIp = new Map<string, Set<Connection>>();
   /** Connections that wait for a rate limit or for their TLS handshake. */
   readonly #pending = new Set<Connection>();
-  /** The token bucket of the creation rate, as the time at which it is full again. */
-  #bucketFullAtMs = 0;
+  readonly #creationTime = new TokenBucket();
 
   constructor(private readonly options: ConnectionAdmissionOptions) {
     const { listener, limits, meter } = options;
@@ -142,10 +142,10 @@ export class ConnectionAdmission {
       return;
     }
     const nowMs = performance.now();
-    const debtMs = Math.max(0, this.#bucketFullAtMs - nowMs) + 1000 / this.limits.creationRateMax;
-    const waitMs = debtMs - RATE_BURST_MS;
+    const costMs = 1000 / this.limits.creationRateMax;
+    const waitMs = costMs - this.#creationTime.balance(CREATION_TIME, nowMs);
     if (waitMs > RATE_WAIT_MS_MAX) return this.#close(connection, 'creation_rate');
-    this.#bucketFullAtMs = nowMs + debtMs;
+    this.#creationTime.take(CREATION_TIME, costMs, nowMs);
     if (waitMs > 0) connection.timer = setTimeout(proceed, waitMs);
     else proceed();
   }

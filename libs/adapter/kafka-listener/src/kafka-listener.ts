@@ -6,14 +6,13 @@ import {
   type SharedPort,
 } from '@milena/connection-admission';
 import { endpointText, type Endpoint } from '@milena/model';
-import type { Counter, Logger, Meter } from '@milena/platform';
+import { RateLimitedWarning, type Counter, type Logger, type Meter } from '@milena/platform';
 import type { Handshake, TlsConnection } from '@milena/tls';
 import type { SharedResponseResources } from './response-writer';
 import { DEFAULT_CONNECTION_LIMITS, type ConnectionLimits } from './connection-limits';
 import { FrameBufferPool } from './frame-buffer-pool';
 import type { FrameHandler, ConnectionInfo } from './kafka-connection';
 import { ListenFailure } from './listen-failure';
-import { BadRequestLog } from './bad-request-log';
 import { SendScheduler } from './send-scheduler';
 import { ServedConnection } from './served-connection';
 import { attachReader, READ_BYTES } from './socket-reader';
@@ -53,7 +52,7 @@ export class KafkaListener {
   readonly #connections = new Set<ServedConnection>();
   readonly #starved = new Set<ServedConnection>();
   readonly #partialRequests: PartialRequestTracker<ServedConnection>;
-  readonly #badRequestLog: BadRequestLog;
+  readonly #badRequestWarning: RateLimitedWarning;
   readonly #accepted: Counter;
   readonly #countTraffic: (inBytes: number, outBytes: number) => void;
   #nextConnectionId = 1;
@@ -69,7 +68,13 @@ export class KafkaListener {
     // collections.
     this.#buffers = new FrameBufferPool(this.#limits.unfinishedBytesMax);
     this.#partialRequests = new PartialRequestTracker(this.#limits);
-    this.#badRequestLog = new BadRequestLog(options.logger, () => performance.now());
+    this.#badRequestWarning = new RateLimitedWarning({
+      logger: options.logger,
+      monotonicMs: () => performance.now(),
+      message: 'closing a connection after a failed request',
+      linesMax: 1,
+      intervalMs: 1_000,
+    });
     this.#server = createServer({ pauseOnConnect: true, allowHalfOpen: true, noDelay: true, keepAlive: true });
     this.#server.on('connection', (socket) =>
       options.admission.admit(socket, options.handshake, (admitted, secured) => this.#serve(socket, secured, admitted)),
@@ -175,7 +180,11 @@ export class KafkaListener {
       onTraffic: this.#countTraffic,
       onStarved: (starved) => this.#starved.add(starved),
       onReleased: () => this.#resumeStarved(),
-      onBadRequest: (rejected, error) => this.#badRequestLog.logBadRequest(rejected, error),
+      onBadRequest: (rejected, error) =>
+        this.#badRequestWarning.log(() => ({
+          ...rejected,
+          error: error instanceof Error ? error.message : String(error),
+        })),
     });
   }
 

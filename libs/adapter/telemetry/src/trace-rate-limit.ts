@@ -1,7 +1,8 @@
+import { TokenBucket } from '@milena/model';
 import type { Meter, Tracer } from '@milena/platform';
 
-/** After a quiet period, an operation may start the traces of this many seconds at once. */
-const BURST_SECONDS = 10;
+/** After a quiet period, an operation may start the traces of this long at once. */
+const BURST_MS = 10_000;
 
 export interface TraceRateLimitOptions {
   /** Traces per second that each operation may start (`tracing.requests.per.second`). */
@@ -12,8 +13,8 @@ export interface TraceRateLimitOptions {
 
 /** Creates `Tracer.admits`: one token bucket per operation, so that a busy operation does not hide a rare one. */
 export function createTraceRateLimit({ tracesPerSecond, monotonicMs, meter }: TraceRateLimitOptions): Tracer['admits'] {
-  const burst = tracesPerSecond * BURST_SECONDS;
-  const buckets = new Map<string, { tokens: number; refilledMs: number }>();
+  const rate = { perSecond: tracesPerSecond, burstMs: BURST_MS };
+  const buckets = new Map<string, TokenBucket>();
   const skipped = meter.counter(
     'milena_tracing_skipped_requests_total',
     'Requests that were not traced because of tracing.requests.per.second',
@@ -21,11 +22,9 @@ export function createTraceRateLimit({ tracesPerSecond, monotonicMs, meter }: Tr
   return (operation) => {
     const nowMs = monotonicMs();
     let bucket = buckets.get(operation);
-    if (bucket === undefined) buckets.set(operation, (bucket = { tokens: burst, refilledMs: nowMs }));
-    bucket.tokens = Math.min(burst, bucket.tokens + ((nowMs - bucket.refilledMs) * tracesPerSecond) / 1000);
-    bucket.refilledMs = nowMs;
-    const isAdmitted = bucket.tokens >= 1;
-    if (isAdmitted) bucket.tokens -= 1;
+    if (bucket === undefined) buckets.set(operation, (bucket = new TokenBucket()));
+    const isAdmitted = bucket.balance(rate, nowMs) >= 1;
+    if (isAdmitted) bucket.take(rate, 1, nowMs);
     else skipped.add(1);
     return isAdmitted;
   };

@@ -29,6 +29,7 @@ export { addressBytes } from './address-bytes';
 export { isInRange, isRange } from './address-range';
 export { endpointText, parseEndpoint, parseReachableEndpoint, type Endpoint } from './endpoint';
 export { exponentialBackoffMs, type Backoff } from './exponential-backoff';
+export { TokenBucket, type TokenRate } from './token-bucket';
 export { consumerLag, type ReadableOffsets } from './consumer-lag';
 export { runAtOnce, runFirstStep, type Steps } from './steps';
 export { KeyCounts } from './key-counts';

@@ -41,6 +41,8 @@ export type {
 export { statusOf } from './channel';
 export type { PacketConnection, PacketConnector, PacketHandlers } from './packet-connector';
 export { silentLogger, type Logger } from './logger';
+export { RateLimitedWarning } from './rate-limited-warning';
+export { Waiters } from './waiters';
 export { longPollStartMs } from './long-poll-start';
 export { incomingTrace, startRpcSpan } from './rpc-span';
 export {

@@ -1,4 +1,4 @@
-import type { Timers } from '@milena/platform';
+import { Waiters, type Timers } from '@milena/platform';
 
 /** How long a request may wait for the broker to be ready. */
 const WAIT_MS = 1_000;
@@ -12,26 +12,14 @@ export interface RequestGate {
 
 export function createRequestGate(timers: Timers): RequestGate {
   let isOpen = false;
-  const waiting = new Set<() => void>();
+  const waiting = new Waiters();
   return {
-    passed() {
-      if (isOpen) return Promise.resolve();
-      return new Promise((resolve, reject) => {
-        const timer = timers.after(WAIT_MS, () => {
-          waiting.delete(pass);
-          reject(new Error('the broker is not ready'));
-        });
-        const pass = (): void => {
-          timer.cancel();
-          resolve();
-        };
-        waiting.add(pass);
-      });
+    async passed() {
+      if (!isOpen && !(await waiting.wait(timers, WAIT_MS))) throw new Error('the broker is not ready');
     },
     open() {
       isOpen = true;
-      for (const pass of waiting) pass();
-      waiting.clear();
+      waiting.wake();
     },
   };
 }

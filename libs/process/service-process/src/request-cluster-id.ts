@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { describeQuorumRpc } from '@milena/cluster-protocol';
 import { endpointText, isClusterId, type Endpoint } from '@milena/model';
-import type { Channel, Connector, Platform, Timer } from '@milena/platform';
+import { Waiters, type Channel, type Connector, type Platform } from '@milena/platform';
 
 const REQUEST_TIMEOUT_MS = 2_000;
 /** Backoff after every controller has been tried without success. */
@@ -29,7 +29,7 @@ export function requestClusterId(options: ClusterIdRequestOptions): ClusterIdReq
   const { platform, connector, bootstrap } = options;
   let isWithdrawn = false;
   let channel: Channel | undefined;
-  let pausing: { readonly timer: Timer; readonly end: () => void } | undefined;
+  const backoff = new Waiters();
 
   async function send(endpoint: Endpoint): Promise<string | undefined> {
     channel = connector.connect(endpoint, 'cluster id');
@@ -40,21 +40,15 @@ export function requestClusterId(options: ClusterIdRequestOptions): ClusterIdReq
     return outcome.ok ? clusterIdIn(outcome.value) : undefined;
   }
 
-  function pause(): Promise<void> {
-    return new Promise((end) => (pausing = { timer: platform.timers.after(RETRY_BACKOFF_MS, end), end }));
-  }
-
   async function retryUntilResponse(): Promise<string | undefined> {
     const controllers = bootstrap.map(endpointText);
-    platform.logger.info('requesting the cluster id from the quorum', {
-      controllers,
-    });
+    platform.logger.info('requesting the cluster id from the quorum', { controllers });
     for (;;) {
       for (const endpoint of bootstrap) {
         const clusterId = isWithdrawn ? undefined : await send(endpoint);
         if (isWithdrawn || clusterId !== undefined) return isWithdrawn ? undefined : clusterId;
       }
-      await pause();
+      await backoff.wait(platform.timers, RETRY_BACKOFF_MS);
     }
   }
 
@@ -63,8 +57,7 @@ export function requestClusterId(options: ClusterIdRequestOptions): ClusterIdReq
     cancelRequest() {
       isWithdrawn = true;
       channel?.close();
-      pausing?.timer.cancel();
-      pausing?.end();
+      backoff.wake();
     },
   };
 }

@@ -2,7 +2,7 @@ import { registerBrokerRpc } from '@milena/cluster-protocol';
 import type { RegisterBrokerRequest } from '@milena/controller';
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import { exponentialBackoffMs, success, type ErrorName, type Failure, type Result } from '@milena/model';
-import type { Clock, Logger, Timer, Timers, TraceContext } from '@milena/platform';
+import { Waiters, type Clock, type Logger, type Timers, type TraceContext } from '@milena/platform';
 import { callController } from './call-controller';
 import type { Registrar } from './registrar';
 
@@ -36,7 +36,7 @@ export interface BrokerRegistrarOptions {
 
 /** Registers a broker with the active controller, retrying until it succeeds or gets a non-retriable error. */
 export class BrokerRegistrar implements Registrar {
-  #pause: { readonly timer: Timer; readonly end: () => void } | undefined;
+  readonly #backoff = new Waiters();
   /** Since when the controller of this epoch has returned only DUPLICATE_BROKER_REGISTRATION. */
   #duplicateSince: { readonly epoch: number; readonly sinceMs: number } | undefined;
   #isClosed = false;
@@ -49,7 +49,7 @@ export class BrokerRegistrar implements Registrar {
    * have been a delayed request from a process that is already dead.
    */
   async register(formerEpoch?: number, trace?: () => TraceContext | undefined): Promise<Result<number> | undefined> {
-    const { channel, clock, logger } = this.options;
+    const { channel, clock, timers, logger } = this.options;
     const request = { ...this.options.request, ...(formerEpoch === undefined ? {} : { brokerEpoch: formerEpoch }) };
     this.#duplicateSince = undefined;
     let lastError: ErrorName | undefined;
@@ -67,15 +67,14 @@ export class BrokerRegistrar implements Registrar {
       if (error.code !== lastError)
         logger.warn('failed to register broker, retrying', { error: error.code, message: error.message });
       lastError = error.code;
-      await this.#pauseBefore(attempt);
+      await this.#backoff.wait(timers, exponentialBackoffMs(BACKOFF, attempt));
     }
     return undefined;
   }
 
   close(): Promise<void> {
     this.#isClosed = true;
-    this.#pause?.timer.cancel();
-    this.#pause?.end();
+    this.#backoff.wake();
     return Promise.resolve();
   }
 
@@ -93,12 +92,5 @@ export class BrokerRegistrar implements Registrar {
     const epoch = controllerEpoch();
     if (this.#duplicateSince?.epoch !== epoch) this.#duplicateSince = { epoch, sinceMs: clock.monotonicMs() };
     return sentAtMs - this.#duplicateSince.sinceMs > duplicateIdTimeoutMs;
-  }
-
-  #pauseBefore(attempt: number): Promise<void> {
-    const delayMs = exponentialBackoffMs(BACKOFF, attempt);
-    return new Promise((end) => {
-      this.#pause = { timer: this.options.timers.after(delayMs, end), end };
-    });
   }
 }

@@ -1,4 +1,4 @@
-import type { Timer, Timers } from '@milena/platform';
+import { Waiters, type Timers } from '@milena/platform';
 
 /** The limits of an ElectionWait. */
 export interface ElectionWaitOptions {
@@ -14,7 +14,7 @@ export interface ElectionWaitOptions {
  * rejected caller would either retry at once, competing with the election for CPU, or only after a long backoff.
  */
 export class ElectionWait {
-  readonly #waiting = new Set<() => void>();
+  readonly #waiting = new Waiters();
   #isOpen = false;
 
   constructor(private readonly options: ElectionWaitOptions) {}
@@ -22,22 +22,13 @@ export class ElectionWait {
   /** Sets whether an election is in progress. When it ends, the waiting requests proceed in arrival order. */
   set(isOpen: boolean): void {
     this.#isOpen = isOpen;
-    if (isOpen) return;
-    for (const goOn of this.#waiting) goOn();
+    if (!isOpen) this.#waiting.wake();
   }
 
   /** Resolves when the election ends or the maximum wait expires; undefined if the request need not wait. */
-  waitForOutcome(): Promise<void> | undefined {
+  waitForOutcome(): Promise<unknown> | undefined {
     const { timers, maxMs, maxWaiting } = this.options;
     if (!this.#isOpen || this.#waiting.size >= maxWaiting) return undefined;
-    return new Promise((resolve) => {
-      const goOn = (): void => {
-        timer.cancel();
-        this.#waiting.delete(goOn);
-        resolve();
-      };
-      const timer: Timer = timers.after(maxMs, goOn);
-      this.#waiting.add(goOn);
-    });
+    return this.#waiting.wait(timers, maxMs);
   }
 }

@@ -1,10 +1,5 @@
 import { NO_OFFSET } from '@milena/model';
-import type { Timers } from '@milena/platform';
-
-interface Waiter {
-  readonly offset: number;
-  finish(isWritten: boolean): void;
-}
+import { Waiters, type Timers } from '@milena/platform';
 
 /** How far one KRaft leadership has brought ZooKeeper, and how long its last writes took. */
 export class WriteProgress {
@@ -13,7 +8,7 @@ export class WriteProgress {
   /** Duration of the last write of the difference between ZooKeeper and a complete image. */
   snapshotMs = 0;
   #offset: number = NO_OFFSET;
-  readonly #waiters = new Set<Waiter>();
+  readonly #waiters = new Waiters<number>();
 
   constructor(private readonly timers: Timers) {}
 
@@ -25,29 +20,17 @@ export class WriteProgress {
   /** Records that ZooKeeper has every committed change up to `offset`. */
   advance(offset: number): void {
     this.#offset = Math.max(this.#offset, offset);
-    for (const waiter of this.#waiters) {
-      if (waiter.offset > this.#offset) return;
-      waiter.finish(true);
-    }
+    this.#waiters.wake((awaited) => awaited <= this.#offset);
   }
 
-  /** Resolves to whether ZooKeeper reaches `offset` in time. Offsets must not decrease from call to call. */
+  /** Resolves to whether ZooKeeper reaches `offset` in time. */
   waitFor(offset: number, timeoutMs: number): Promise<boolean> {
     if (offset <= this.#offset) return Promise.resolve(true);
-    return new Promise((resolve) => {
-      const finish = (isWritten: boolean): void => {
-        timer.cancel();
-        this.#waiters.delete(waiter);
-        resolve(isWritten);
-      };
-      const waiter = { offset, finish };
-      const timer = this.timers.after(timeoutMs, () => finish(false));
-      this.#waiters.add(waiter);
-    });
+    return this.#waiters.wait(this.timers, timeoutMs, offset);
   }
 
   /** Ends all waits, because the leadership is over. */
   close(): void {
-    for (const waiter of this.#waiters) waiter.finish(false);
+    this.#waiters.expire();
   }
 }

@@ -1,11 +1,6 @@
 import type { ServerConfig } from '@milena/config-schema';
+import { TokenBucket } from '@milena/model';
 import type { ClientLimit } from './client-limit';
-
-/** The token bucket of one quota. `left` is negative while the quota is exceeded. */
-interface QuotaBucket {
-  left: number;
-  atMs: number;
-}
 
 /** Maximum number of token buckets. Above it, the oldest bucket is evicted, which resets its usage. */
 const BUCKETS_MAX = 10_000;
@@ -15,7 +10,7 @@ const BUCKETS_MAX = 10_000;
  * allows in one window. A client that was idle may therefore burst, as with Kafka's windowed rates.
  */
 export class QuotaBuckets {
-  readonly #budgets = new Map<string, QuotaBucket>();
+  readonly #buckets = new Map<string, TokenBucket>();
 
   constructor(private readonly windowMs: number) {}
 
@@ -24,23 +19,20 @@ export class QuotaBuckets {
    * time is at most one window; any remaining debt carries over.
    */
   spend({ sharedBy, perSecond }: ClientLimit, amount: number, nowMs: number): number {
-    const most = (perSecond * this.windowMs) / 1000;
-    const budget = this.#budget(sharedBy, most, nowMs);
-    const earned = ((nowMs - budget.atMs) * perSecond) / 1000;
-    budget.left = Math.min(most, budget.left + earned) - amount;
-    budget.atMs = nowMs;
-    if (budget.left >= 0) return 0;
-    return Math.min(this.windowMs, Math.ceil((-budget.left * 1000) / perSecond));
+    const rate = { perSecond, burstMs: this.windowMs };
+    const bucket = this.#bucketOf(sharedBy);
+    bucket.take(rate, amount, nowMs);
+    return Math.min(this.windowMs, Math.ceil(bucket.debtMs(rate, nowMs)));
   }
 
-  #budget(sharedBy: string, left: number, atMs: number): QuotaBucket {
-    const known = this.#budgets.get(sharedBy);
+  #bucketOf(sharedBy: string): TokenBucket {
+    const known = this.#buckets.get(sharedBy);
     if (known !== undefined) return known;
-    const [oldest] = this.#budgets.keys();
-    if (this.#budgets.size >= BUCKETS_MAX && oldest !== undefined) this.#budgets.delete(oldest);
-    const budget = { left, atMs };
-    this.#budgets.set(sharedBy, budget);
-    return budget;
+    const [oldest] = this.#buckets.keys();
+    if (this.#buckets.size >= BUCKETS_MAX && oldest !== undefined) this.#buckets.delete(oldest);
+    const bucket = new TokenBucket();
+    this.#buckets.set(sharedBy, bucket);
+    return bucket;
   }
 }
 

@@ -1,7 +1,6 @@
 import { failure, type Result } from '@milena/model';
-import type { ActingController } from '../acting-controller';
+import type { RateLimitedWarning } from '@milena/platform';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
-import { RateLimitedWarning } from './rate-limited-warning';
 
 /** An upper bound of what one call appends to the metadata log. */
 export interface WriteSize {
@@ -24,14 +23,8 @@ export class WriteAdmission {
   #throttledCalls = 0;
   /** The call that is being decided in slices. Other calls wait, because they would make its decision obsolete. */
   #deciding: Promise<unknown> | undefined;
-  readonly #warning: RateLimitedWarning;
 
-  constructor(controller: Pick<ActingController, 'options' | 'nowMs'>) {
-    this.#warning = new RateLimitedWarning(
-      controller,
-      'throttling ZooKeeper clients: too many znode changes in flight',
-    );
-  }
+  constructor(private readonly warning: RateLimitedWarning) {}
 
   /** The number of calls that were throttled. */
   get throttledCalls(): number {
@@ -47,7 +40,7 @@ export class WriteAdmission {
     const isFull = this.#changes + changes > znodeChangesMax || this.#bytes + bytes > znodeChangeBytesMax;
     if (isFull && this.#changes > 0) {
       this.#throttledCalls += 1;
-      this.#warning.log({ changes: this.#changes, bytes: this.#bytes });
+      this.warning.log(() => ({ changes: this.#changes, bytes: this.#bytes }));
       return failure('THROTTLING_QUOTA_EXCEEDED', 'too many znode changes are waiting to be committed');
     }
     this.#changes += changes;

@@ -1,9 +1,10 @@
 import { ZNODES_FEATURE } from '@milena/controller';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, ZERO_OFFSET, type Failure, type Offset } from '@milena/model';
+import { RateLimitedWarning } from '@milena/platform';
 import type { ActingController } from '../acting-controller';
+import { CONTROLLER_LIMITS } from '../controller-server-options';
 import { ContainerManager } from './container-manager';
-import { RateLimitedWarning } from './rate-limited-warning';
 import { SessionExpiry } from './session-expiry';
 import { WriteAdmission } from './write-admission';
 import { znodeWriteLimits } from './write-limits';
@@ -30,16 +31,21 @@ export class ZookeeperControlManager {
 
   constructor(private readonly controller: ActingController) {
     const { server } = controller.options.config;
-    this.admission = new WriteAdmission(controller);
+    const warning = (message: string) =>
+      new RateLimitedWarning({
+        logger: controller.options.platform.logger,
+        monotonicMs: () => controller.nowMs(),
+        message,
+        linesMax: 1,
+        intervalMs: CONTROLLER_LIMITS.rareWarningPauseMs,
+      });
+    this.admission = new WriteAdmission(warning('throttling ZooKeeper clients: too many znode changes in flight'));
     this.sessions = new SessionExpiry(controller, this.admission);
     this.sizeInBytesMax = server.number('zookeeper.tree.bytes.max');
     this.changeBytesMax = znodeWriteLimits(server).changeBytesMax;
     this.enforcesQuota = server.boolean('zookeeper.enforce.quota');
     this.#containers = new ContainerManager(controller, server.number('zookeeper.znode.container.check.interval.ms'));
-    this.#fullWarning = new RateLimitedWarning(
-      controller,
-      'the znode tree is close to its size limit zookeeper.tree.bytes.max',
-    );
+    this.#fullWarning = warning('the znode tree is close to its size limit zookeeper.tree.bytes.max');
   }
 
   /** Starts the background tasks. `epochStart` is the offset of this controller's leader change record. */
@@ -73,6 +79,6 @@ export class ZookeeperControlManager {
   warnIfNearlyFull(): void {
     const { sizeInBytes, znodeCount } = this.controller.latestImage.znodes;
     if (sizeInBytes > WARNING_FRACTION * this.sizeInBytesMax)
-      this.#fullWarning.log({ sizeInBytes, znodes: znodeCount });
+      this.#fullWarning.log(() => ({ sizeInBytes, znodes: znodeCount }));
   }
 }

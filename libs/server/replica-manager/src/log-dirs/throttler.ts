@@ -1,7 +1,10 @@
-import type { Clock, Timer, Timers } from '@milena/platform';
+import { TokenBucket, type TokenRate } from '@milena/model';
+import { Waiters, type Clock, type Timers } from '@milena/platform';
 
 /** A long pause looks this often for a change of the rate. */
 const RATE_CHECK_MS = 1_000;
+/** The tokens are milliseconds, so that a change of the byte rate does not rescale the debt. There is no burst. */
+const IO_TIME: TokenRate = { perSecond: 1_000, burstMs: 0 };
 
 export interface ThrottlerOptions {
   readonly clock: Clock;
@@ -15,9 +18,8 @@ export interface ThrottlerOptions {
  * each slice of work, for as long as the rate requires.
  */
 export class Throttler {
-  readonly #waiting = new Map<Timer, (goesOn: boolean) => void>();
-  /** Monotonic time at which the I/O done so far is within the rate limit. */
-  #dueMs = 0;
+  readonly #sleeping = new Waiters();
+  #ioTime = new TokenBucket();
   #isClosed = false;
 
   constructor(private readonly options: ThrottlerOptions) {}
@@ -28,8 +30,9 @@ export class Throttler {
     const { clock, bytesPerSecondMax } = this.options;
     const now = clock.monotonicMs();
     const rate = bytesPerSecondMax();
-    this.#dueMs = rate < 0 ? now : Math.max(this.#dueMs, now) + (bytes / Math.max(1, rate)) * 1000;
-    return this.#sleepUntil(this.#dueMs, rate);
+    if (rate < 0) this.#ioTime = new TokenBucket();
+    else this.#ioTime.take(IO_TIME, (bytes / Math.max(1, rate)) * 1000, now);
+    return this.#sleepUntil(now + this.#ioTime.debtMs(IO_TIME, now), rate);
   };
 
   /** Ends early if the rate changes, because a rate that was far too low would otherwise stop the task for days. */
@@ -39,7 +42,7 @@ export class Throttler {
     if (leftMs <= RATE_CHECK_MS) return this.sleep(leftMs);
     return this.sleep(RATE_CHECK_MS).then((goesOn) => {
       if (goesOn && bytesPerSecondMax() === rate) return this.#sleepUntil(dueMs, rate);
-      this.#dueMs = clock.monotonicMs();
+      this.#ioTime = new TokenBucket();
       return goesOn;
     });
   }
@@ -47,22 +50,12 @@ export class Throttler {
   /** Resolves to true after `delayMs`, or to false once closed. */
   sleep(delayMs: number): Promise<boolean> {
     if (this.#isClosed) return Promise.resolve(false);
-    return new Promise((resolve) => {
-      const timer = this.options.timers.after(delayMs, () => {
-        this.#waiting.delete(timer);
-        resolve(true);
-      });
-      this.#waiting.set(timer, resolve);
-    });
+    return this.#sleeping.wait(this.options.timers, delayMs).then((isWoken) => !isWoken);
   }
 
   /** Stops all tasks: pending and future pauses resolve to false. */
   close(): void {
     this.#isClosed = true;
-    for (const [timer, resolve] of this.#waiting) {
-      timer.cancel();
-      resolve(false);
-    }
-    this.#waiting.clear();
+    this.#sleeping.wake();
   }
 }

@@ -1,3 +1,4 @@
+import { TokenBucket, type TokenRate } from '@milena/model';
 import type { Clock, Timer, Timers } from '@milena/platform';
 
 /** The unused rate of at most this long can be spent at once. It makes up for timers that fire late. */
@@ -6,7 +7,7 @@ const BURST_MS = 100;
 const GRANT_MS = 500;
 /** Bytes that were never delayed are forgotten after this long, as in Kafka's default quota window. */
 const WINDOW_MS = 11_000;
-/** Interval at which a replica that waits for a quota must retry, to show that it still needs the quota. */
+/** Interval at which a replica that waits for a quota must request again, to show that it still needs the quota. */
 export const QUOTA_RECHECK_MS = 1_000;
 const ABANDONED_MS = 5 * QUOTA_RECHECK_MS;
 /** Time without progress after which a quota counts as too low. */
@@ -14,7 +15,7 @@ const STALL_MS = 60_000;
 
 /** A replica that waits for its turn. */
 export interface QuotaWaiter {
-  /** Ends the wait. `bytes` were charged to the quota and may be fetched; 0 means that the replica must retry. */
+  /** Ends the wait. `bytes` were charged to the quota and may be fetched; 0 means that the replica must request again. */
   grant(bytes: number): void;
 }
 
@@ -32,8 +33,8 @@ export interface ReplicationQuotaOptions {
  */
 export class ReplicationQuota {
   readonly #queue = new Map<QuotaWaiter, { readonly bytesMax: number; readonly requestedMs: number }>();
-  #balanceBytes = Infinity;
-  #refilledMs: number;
+  readonly #bucket = new TokenBucket();
+  #rate: TokenRate;
   #timer: Timer | undefined;
   /** The records by which the replicas' total lag has shrunk since `sinceMs`, and when a replica last waited. */
   #progress = { records: 0, sinceMs: 0, waitedMs: -Infinity };
@@ -41,9 +42,9 @@ export class ReplicationQuota {
 
   constructor(
     private readonly options: ReplicationQuotaOptions,
-    private bytesPerSecond: number,
+    bytesPerSecond: number,
   ) {
-    this.#refilledMs = options.clock.monotonicMs();
+    this.#rate = { perSecond: bytesPerSecond, burstMs: BURST_MS };
   }
 
   /** Whether replicas wait for this quota, and their total lag did not shrink in the last full minute. */
@@ -52,17 +53,17 @@ export class ReplicationQuota {
   }
 
   setRate(bytesPerSecond: number): void {
-    if (bytesPerSecond === this.bytesPerSecond) return;
-    this.#refill();
-    this.bytesPerSecond = bytesPerSecond;
+    if (bytesPerSecond === this.#rate.perSecond) return;
+    // The time so far counts at the former rate.
+    this.#charge(0);
+    this.#rate = { ...this.#rate, perSecond: bytesPerSecond };
     this.#schedule();
   }
 
   /** Grants up to `bytesMax` bytes now, or returns 0 and queues the waiter. A queued waiter keeps its place. */
   acquire(waiter: QuotaWaiter, bytesMax: number): number {
-    this.#refill();
-    if (this.#queue.size === 0 && this.#balanceBytes > 0) return this.#take(bytesMax);
-    this.#queue.set(waiter, { bytesMax, requestedMs: this.#refilledMs });
+    if (this.#queue.size === 0 && this.#balanceBytes() > 0) return this.#take(bytesMax);
+    this.#queue.set(waiter, { bytesMax, requestedMs: this.options.clock.monotonicMs() });
     if (this.#timer === undefined) this.#schedule();
     return 0;
   }
@@ -74,16 +75,14 @@ export class ReplicationQuota {
 
   /** Corrects the charge of a grant by the bytes that were in fact replicated. */
   settle({ grantedBytes, bytes }: { readonly grantedBytes: number; readonly bytes: number }): void {
-    this.#refill();
-    this.#balanceBytes += grantedBytes - bytes;
+    this.#charge(bytes - grantedBytes);
     this.#schedule();
   }
 
   /** Charges bytes that were replicated without a grant, such as those of a replica in the ISR. */
   count(bytes: number): void {
-    this.#refill();
-    const floor = Math.min(this.#balanceBytes, -this.#bytesIn(WINDOW_MS));
-    this.#balanceBytes = Math.max(floor, this.#balanceBytes - bytes);
+    const bytesMax = Math.max(0, this.#balanceBytes() + this.#bytesIn(WINDOW_MS));
+    this.#charge(Math.min(bytes, bytesMax));
   }
 
   /** Records that the lag of a throttled replica shrank by `records`, or grew if that is negative. */
@@ -98,21 +97,20 @@ export class ReplicationQuota {
   }
 
   #bytesIn(ms: number): number {
-    return (this.bytesPerSecond * ms) / 1000;
+    return (this.#rate.perSecond * ms) / 1000;
   }
 
-  #refill(): void {
-    const nowMs = this.options.clock.monotonicMs();
-    this.#balanceBytes = Math.min(
-      this.#bytesIn(BURST_MS),
-      this.#balanceBytes + this.#bytesIn(nowMs - this.#refilledMs),
-    );
-    this.#refilledMs = nowMs;
+  #balanceBytes(): number {
+    return this.#bucket.balance(this.#rate, this.options.clock.monotonicMs());
+  }
+
+  #charge(bytes: number): void {
+    this.#bucket.take(this.#rate, bytes, this.options.clock.monotonicMs());
   }
 
   #take(bytesMax: number): number {
     const bytes = Math.max(1, Math.min(bytesMax, Math.floor(this.#bytesIn(GRANT_MS))));
-    this.#balanceBytes -= bytes;
+    this.#charge(bytes);
     return bytes;
   }
 
@@ -120,18 +118,18 @@ export class ReplicationQuota {
     this.#timer?.cancel();
     this.#timer = undefined;
     if (this.#queue.size === 0) return;
-    const dueMs = this.bytesPerSecond === 0 ? Infinity : (-this.#balanceBytes / this.bytesPerSecond) * 1000;
-    const delayMs = Math.min(QUOTA_RECHECK_MS, Math.max(0, Math.floor(dueMs)) + 1);
+    const debtMs = this.#bucket.debtMs(this.#rate, this.options.clock.monotonicMs());
+    const delayMs = this.#rate.perSecond === 0 ? QUOTA_RECHECK_MS : Math.min(QUOTA_RECHECK_MS, Math.floor(debtMs) + 1);
     this.#timer = this.options.timers.after(delayMs, () => this.#serve());
   }
 
   #serve(): void {
-    this.#refill();
-    this.#checkProgress();
+    const nowMs = this.options.clock.monotonicMs();
+    this.#checkProgress(nowMs);
     const grants: [QuotaWaiter, number][] = [];
     for (const [waiter, { bytesMax, requestedMs }] of this.#queue) {
-      const isAbandoned = this.#refilledMs - requestedMs > ABANDONED_MS;
-      if (!isAbandoned && this.#balanceBytes <= 0) break;
+      const isAbandoned = nowMs - requestedMs > ABANDONED_MS;
+      if (!isAbandoned && this.#balanceBytes() <= 0) break;
       this.#queue.delete(waiter);
       grants.push([waiter, isAbandoned ? 0 : this.#take(bytesMax)]);
     }
@@ -140,8 +138,7 @@ export class ReplicationQuota {
     for (const [waiter, bytes] of grants) waiter.grant(bytes);
   }
 
-  #checkProgress(): void {
-    const nowMs = this.#refilledMs;
+  #checkProgress(nowMs: number): void {
     const { records, sinceMs, waitedMs } = this.#progress;
     const wasIdle = nowMs - waitedMs > ABANDONED_MS;
     this.#progress.waitedMs = nowMs;
@@ -149,6 +146,6 @@ export class ReplicationQuota {
     this.#progress = { records: 0, sinceMs: nowMs, waitedMs: nowMs };
     this.#isStalled = !wasIdle && records <= 0;
     if (this.#isStalled)
-      this.options.onStalled({ bytesPerSecond: this.bytesPerSecond, waitingReplicas: this.#queue.size });
+      this.options.onStalled({ bytesPerSecond: this.#rate.perSecond, waitingReplicas: this.#queue.size });
   }
 }

@@ -1,12 +1,7 @@
-import type { Meter, Timers } from '@milena/platform';
+import { Waiters, type Meter, type Timers } from '@milena/platform';
 import type { ZookeeperCall, ZookeeperResult } from '@milena/zookeeper';
 import { openZookeeperSession, type ZookeeperSessionOptions, type ZookeeperSession } from '@milena/zookeeper-driver';
 import { ZookeeperMetrics } from './zookeeper-metrics';
-
-interface Waiting {
-  readonly path: string;
-  readonly done: () => void;
-}
 
 export type NodeSessionOptions = Omit<ZookeeperSessionOptions, 'platform' | 'onWatchEvent' | 'onEnded'> & {
   readonly platform: ZookeeperSessionOptions['platform'] & { readonly meter: Meter };
@@ -17,7 +12,7 @@ export class NodeSession {
   readonly #session: ZookeeperSession;
   readonly #timers: Timers;
   readonly #metrics: ZookeeperMetrics;
-  readonly #waiting = new Set<Waiting>();
+  readonly #waiting = new Waiters<string>();
   #isOver = false;
 
   constructor(options: NodeSessionOptions) {
@@ -26,7 +21,7 @@ export class NodeSession {
     this.#metrics = new ZookeeperMetrics(meter, clock);
     this.#session = openZookeeperSession({
       ...options,
-      onWatchEvent: (event) => this.#notifyWaiters(({ path }) => path === event.path),
+      onWatchEvent: (event) => this.#waiting.wake((path) => path === event.path),
       onEnded: () => this.#end(),
     });
   }
@@ -47,18 +42,9 @@ export class NodeSession {
    * Resolves when a watch on the znode fires, when the session ends, or after `withinMs`, so that a missed event only
    * delays the caller. Call it before the read that sets the watch.
    */
-  changed(path: string, withinMs: number): Promise<void> {
+  changed(path: string, withinMs: number): Promise<unknown> {
     if (this.#isOver) return Promise.resolve();
-    return new Promise((resolve) => {
-      const done = (): void => {
-        timer.cancel();
-        this.#waiting.delete(waiting);
-        resolve();
-      };
-      const timer = this.#timers.after(withinMs, done);
-      const waiting: Waiting = { path, done };
-      this.#waiting.add(waiting);
-    });
+    return this.#waiting.wait(this.#timers, withinMs, path);
   }
 
   /** Closes the session, which deletes its ephemeral znodes. */
@@ -69,10 +55,6 @@ export class NodeSession {
 
   #end(): void {
     this.#isOver = true;
-    this.#notifyWaiters(() => true);
-  }
-
-  #notifyWaiters(isMeant: (waiting: Waiting) => boolean): void {
-    for (const waiting of [...this.#waiting]) if (isMeant(waiting)) waiting.done();
+    this.#waiting.wake();
   }
 }

@@ -1,5 +1,5 @@
 import { writeZnodesRpc } from '@milena/cluster-protocol';
-import { sleep, type Platform, type Span } from '@milena/platform';
+import { sleep, Waiters, type Platform, type Span } from '@milena/platform';
 import type { ClientWrites, WriteZnodesResponse } from '@milena/zookeeper';
 import type { CallController } from '../call-controller';
 import { traceBatch } from '../tracing/batch-trace';
@@ -46,7 +46,7 @@ export class ZnodeWriter {
   #isCalling = false;
   /** Number of clients in the last call. */
   #calledCount = 0;
-  #onGathered: (() => void) | undefined;
+  readonly #gathering = new Waiters();
 
   constructor(
     private readonly callController: CallController,
@@ -60,7 +60,7 @@ export class ZnodeWriter {
     return new Promise((done) => {
       this.#waiting.push({ client, done });
       if (!this.#isCalling) void this.#callWhileAnyWait();
-      else if (this.#waiting.length >= this.#calledCount) this.#onGathered?.();
+      else if (this.#waiting.length >= this.#calledCount) this.#gathering.wake();
     });
   }
 
@@ -76,14 +76,7 @@ export class ZnodeWriter {
   }
 
   async #gather(): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const timer = this.platform.timers.after(GATHER_MS_MAX, resolve);
-      this.#onGathered = () => {
-        timer.cancel();
-        resolve();
-      };
-    });
-    this.#onGathered = undefined;
+    await this.#gathering.wait(this.platform.timers, GATHER_MS_MAX);
     // Yield once, so that the last client's pipelined requests join the call.
     await sleep(this.platform.timers, 0);
   }
