@@ -4,6 +4,7 @@ import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { externalPackages } from '../build/external-packages.mjs';
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
@@ -18,7 +19,7 @@ export async function loadSource(path, plugins = []) {
     platform: 'node',
     format: 'cjs',
     conditions: ['@milena/source'],
-    external: ['@node-rs/crc32'],
+    external: externalPackages,
     plugins,
     logLevel: 'warning',
   });

@@ -26,7 +26,7 @@ export const ARCHIVES = [
     apps: [service],
     unused: service === 'broker' ? [] : BROKER_PACKAGES,
   })),
-  // `milena dev` and `milena lab` start the bundles of the services as child processes.
+  // `milena dev` starts the bundles of the services as child processes.
   { service: 'cli', command: 'milena', apps: ['milena', ...SERVICES], unused: [] },
 ];
 

@@ -25,7 +25,6 @@ import { addUser } from './commands/user/user-definitions';
 import { addZnode } from './commands/znode/znode-definitions';
 import { addCompletion } from './completion/completion-definition';
 import { addDev } from './dev/dev-definition';
-import { addLab } from './lab/lab-definition';
 
 /** Defines the CLI. Each command imports its implementation when it runs, which keeps startup fast. */
 export function createProgram(context: ProgramContext): MilenaCommand {
@@ -45,7 +44,6 @@ export function createProgram(context: ProgramContext): MilenaCommand {
     .configureOutput({ outputError: (text, write) => write(usageLine(text)) })
     .exitOverride();
   addDev(program, context);
-  addLab(program, context);
   addRecords(program);
   addTopic(program);
   addGroup(program);

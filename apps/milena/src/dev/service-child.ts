@@ -27,16 +27,12 @@ export function spawnService([program = '', ...args]: readonly string[], env: No
   });
 }
 
-/** Sends `signal` to a process and resolves when it has exited. Sends SIGKILL after `withinMs`. */
-export async function stopService(
-  handle: ChildProcess,
-  withinMs: number,
-  signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM',
-): Promise<void> {
+/** Sends SIGTERM to a process and resolves when it has exited. Sends SIGKILL after `withinMs`. */
+export async function stopService(handle: ChildProcess, withinMs: number): Promise<void> {
   if (handle.exitCode !== null || handle.signalCode !== null || handle.pid === undefined) return;
   const ended = once(handle, 'exit');
   const timer = setTimeout(() => handle.kill('SIGKILL'), withinMs);
-  handle.kill(signal);
+  handle.kill('SIGTERM');
   await ended;
   clearTimeout(timer);
 }

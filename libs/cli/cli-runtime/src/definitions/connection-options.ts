@@ -19,7 +19,6 @@ const ADDRESS_OPTIONS = { brokers: 'bootstrapServer', controllers: 'bootstrapCon
 const LOCAL_COMMANDS: Readonly<Record<string, string>> = {
   adopt: 'works on the log directories of a stopped cluster',
   dev: 'starts a cluster of its own; use --any-port if the default ports are taken',
-  lab: 'starts clusters of its own',
   migrate: 'calls the controllers; use --bootstrap-controller',
   'migrate znodes': 'connects only to ZooKeeper and a shim; use --from and --to',
   server: 'runs a node; set listeners and controller.quorum.bootstrap.servers in its configuration',

@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import type { CommandFailure } from '@milena/cli-runtime';
 import { randomUuid } from '@milena/model';
 import { reservePorts } from '@milena/platform-node';
-import { awaitReady } from '../dev/await-ready';
-import { formatNodes } from '../dev/format-nodes';
-import { createHealthProbe } from '../dev/readiness-probe';
+import { awaitReady } from '../../../apps/milena/src/dev/await-ready';
+import { formatNodes } from '../../../apps/milena/src/dev/format-nodes';
+import { createHealthProbe } from '../../../apps/milena/src/dev/readiness-probe';
 import { kraftPlan, PORTS_MAX, zookeeperModePlan, zookeeperPlan, type NodePlan } from './cluster-plan';
 import { LabNode } from './lab-node';
 import type { LabMode, LabOptions } from './lab-options';
 import { isController } from './monitor';
-import { until, type WaitLimits } from '../dev/until';
+import { until, type WaitLimits } from '../../../apps/milena/src/dev/until';
 
 /**
  * Timeout of each wait. A restarted broker must wait for its previous session to expire, and then load all its
@@ -34,14 +34,14 @@ export class LabCluster {
   /** Writes the node configurations to a new directory, without starting any node. */
   constructor(
     readonly mode: LabMode,
-    { data, zookeeper }: Pick<LabOptions, 'data' | 'zookeeper'>,
+    { data, zookeeper, milenaBundle }: LabOptions,
     { environment, signal, ports }: LabEnvironment,
   ) {
     const lost = new AbortController();
     this.waitLimits = { withinMs: WITHIN_MS, signal: AbortSignal.any([signal, lost.signal]) };
     this.#dir = mkdtempSync(join(data, 'milena-lab-'));
     const onLost = (failure: CommandFailure): void => lost.abort(failure);
-    const node = (plan: NodePlan) => new LabNode(plan, { dir: this.#dir, environment, onLost });
+    const node = (plan: NodePlan) => new LabNode(plan, { dir: this.#dir, milenaBundle, environment, onLost });
     const free = ports.values();
     const own = mode === 'zookeeper' && zookeeper === undefined ? [zookeeperPlan(free)] : [];
     // Use a new chroot for every run: an external ZooKeeper retains the znodes of earlier runs.
@@ -98,7 +98,7 @@ export interface LabEnvironment {
 /** Starts a cluster, calls `run` when it is ready, and always removes the cluster afterwards. */
 export async function withLabCluster(
   mode: LabMode,
-  options: Pick<LabOptions, 'data' | 'zookeeper'>,
+  options: LabOptions,
   environment: Omit<LabEnvironment, 'ports'>,
   run: (cluster: LabCluster) => Promise<void>,
 ): Promise<void> {

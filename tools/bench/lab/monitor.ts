@@ -1,4 +1,4 @@
-import { MONITOR } from '../dev/dev-kinds';
+import { MONITOR } from '../../../apps/milena/src/dev/dev-kinds';
 import type { LabNode } from './lab-node';
 
 const WITHIN_MS = 30_000;

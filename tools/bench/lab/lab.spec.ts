@@ -1,9 +1,9 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { buildBundles, bundle, Running } from './dev-process';
+import { buildBundles, Running } from '../../../apps/milena/test/dev-process';
 
-describe('milena lab', () => {
+describe('the lab', () => {
   let dir: string;
   beforeAll(buildBundles);
   beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'milena-lab-spec-'))));
@@ -14,14 +14,14 @@ describe('milena lab', () => {
 
   let running: Running;
   const lab = (...args: readonly string[]) => {
-    const argv = [process.execPath, bundle('milena'), 'lab', '--data', dir, '--partitions', '3', ...args];
+    const argv = [process.execPath, join(__dirname, 'run.mjs'), '--data', dir, '--partitions', '3', ...args];
     running = Running.start(argv);
   };
 
   it('measures both modes, writes the chart, and cleans up', async () => {
     const plot = join(dir, 'lab.svg');
     lab('--experiment', 'topic-created', '-o', 'json', '--plot', plot);
-    expect([await running.ended, running.stderr.match(/milena: .*/)]).toEqual([0, null]);
+    expect([await running.ended, running.stderr.match(/^lab: .*/m)]).toEqual([0, null]);
     const [zookeeper, kraft] = JSON.parse(running.stdout) as Record<string, unknown>[];
     const both = { experiment: 'topic-created', partitions: 3, completeMs: expect.any(Number) as number };
     expect(zookeeper).toMatchObject({ ...both, mode: 'zookeeper' });
@@ -40,7 +40,7 @@ describe('milena lab', () => {
     });
     running.child.kill('SIGINT');
     expect(await running.ended).toBe(1);
-    expect(running.stderr).toContain('milena: the lab was interrupted before it finished\n');
+    expect(running.stderr).toContain('lab: the lab was interrupted before it finished\n');
     expect([readdirSync(dir), running.stdout]).toEqual([[], '']);
   });
 });

@@ -1,7 +1,7 @@
 import { connectToBroker, throwOnError, type KafkaClient } from '@milena/cli-runtime/kafka';
 import { createTopics, deleteTopics, electLeaders } from '@milena/kafka-protocol';
 import { ZERO_UUID } from '@milena/model';
-import { until } from '../dev/until';
+import { until } from '../../../apps/milena/src/dev/until';
 import type { LabCluster } from './lab-cluster';
 import type { LabNode } from './lab-node';
 import { awaitMetadataOnAllBrokers, type ReportedTopic } from './watch-brokers';

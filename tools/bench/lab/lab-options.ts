@@ -23,4 +23,6 @@ export interface LabOptions {
   /** Path of an SVG file to write. */
   readonly plot?: string;
   readonly output: OutputFormat;
+  /** Path of the bundled CLI, which runs the nodes. */
+  readonly milenaBundle: string;
 }

@@ -1,12 +1,13 @@
 import { accessSync, closeSync, constants, openSync, writeFileSync } from 'node:fs';
 import { CommandFailure, printRows } from '@milena/cli-runtime';
 import type { LabOptions } from './lab-options';
+import { labPlot } from './lab-plot';
 import { LAB_COLUMNS, sideBySide } from './lab-table';
 import type { Measurement } from './measurement';
 import { runExperiments } from './run-lab';
 
 /**
- * `milena lab`: benchmarks ZooKeeper mode against KRaft on this machine. Cleans up even after Ctrl-C, and prints the
+ * Benchmarks ZooKeeper mode against KRaft on this machine. Cleans up even after Ctrl-C, and prints the
  * results so far if it is interrupted or fails.
  */
 export async function runLab(options: LabOptions, environment: NodeJS.ProcessEnv): Promise<void> {
@@ -31,10 +32,7 @@ export async function runLab(options: LabOptions, environment: NodeJS.ProcessEnv
 
 async function show(measured: readonly Measurement[], { plot, output }: LabOptions): Promise<void> {
   const rows = sideBySide(measured);
-  if (plot !== undefined) {
-    const { labPlot } = await import('./lab-plot.js');
-    writeFileSync(plot, labPlot(rows));
-  }
+  if (plot !== undefined) writeFileSync(plot, labPlot(rows));
   await printRows(output, rows, LAB_COLUMNS);
 }
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { CommandFailure } from '@milena/cli-runtime';
 import { loadConfig, propertiesText, type NodeConfig } from '@milena/config';
 import { parseEndpoint, type Endpoint } from '@milena/model';
-import { serviceArgv, spawnService, stopService } from '../dev/service-child';
+import { spawnService, stopService } from '../../../apps/milena/src/dev/service-child';
 import type { NodePlan } from './cluster-plan';
 
 /** Shutdown timeout. A broker with tens of thousands of partitions has many logs to close. */
@@ -14,6 +14,7 @@ const STOP_WITHIN_MS = 60_000;
 /** The directory and environment shared by the processes of a lab cluster. */
 export interface LabNodeContext {
   readonly dir: string;
+  readonly milenaBundle: string;
   readonly environment: NodeJS.ProcessEnv;
   /** Called when a process exits unexpectedly. */
   readonly onLost: (failure: CommandFailure) => void;
@@ -52,8 +53,8 @@ export class LabNode {
   }
 
   start(): void {
-    const { environment, onLost } = this.place;
-    const started = spawnService(serviceArgv('milena', 'server', '--config', this.#configFile), environment);
+    const { milenaBundle, environment, onLost } = this.place;
+    const started = spawnService([process.execPath, milenaBundle, 'server', '--config', this.#configFile], environment);
     this.#process = started;
     const lost = (how: string): void => {
       if (this.#process === started)
@@ -72,6 +73,7 @@ export class LabNode {
   async stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
     const running = this.#process;
     this.#process = undefined;
-    if (running !== undefined) await stopService(running, STOP_WITHIN_MS, signal);
+    if (signal === 'SIGKILL') running?.kill(signal);
+    if (running !== undefined) await stopService(running, STOP_WITHIN_MS);
   }
 }

@@ -1,17 +1,16 @@
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
-import { count, nonNegativeInteger, outputOption, type MilenaCommand, type ProgramContext } from '@milena/cli-runtime';
-import { InvalidArgumentError, Option } from 'commander';
+import { CommandFailure, count, nonNegativeInteger, outputOption } from '@milena/cli-runtime';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { runLab } from './lab-command';
 import { EXPERIMENTS, LAB_MODES, type LabOptions } from './lab-options';
 
 const PARTITIONS_MAX = 100_000;
 
-/** `milena lab`. */
-export function addLab(program: MilenaCommand, { environment }: ProgramContext): void {
-  program
-    .command('lab')
+/** Parses the command line and runs the lab. `milenaBundle` is the path of the CLI that runs the nodes. */
+export async function main(milenaBundle: string): Promise<void> {
+  const options = new Command('npm run lab --')
     .description('Benchmark ZooKeeper mode against KRaft on this machine (about two minutes)')
-    .example('Compare controller failover times', 'milena lab --experiment controller-dies --plot failover.svg')
     .addOption(listOption('--partitions <n,...>', 'Cluster sizes to measure, in partitions', sizes, [100, 1_000]))
     .option('--rounds <n>', 'Runs per experiment; the median is reported', count, 1)
     .addOption(listOption('--experiment <name,...>', 'Experiments to run', listOf(EXPERIMENTS), EXPERIMENTS))
@@ -28,10 +27,15 @@ export function addLab(program: MilenaCommand, { environment }: ProgramContext):
     )
     .option('--plot <file.svg>', 'Also write the results as an SVG chart')
     .addOption(outputOption())
-    .action(async (options: LabOptions) => {
-      const { runLab } = await import('./lab-command.js');
-      await runLab({ ...options, data: resolve(options.data) }, environment);
-    });
+    .parse()
+    .opts<Omit<LabOptions, 'milenaBundle'>>();
+  try {
+    await runLab({ ...options, data: resolve(options.data), milenaBundle }, process.env);
+  } catch (error) {
+    if (!(error instanceof CommandFailure)) throw error;
+    process.stderr.write(`lab: ${error.message}\n`);
+    process.exitCode = error.exitCode;
+  }
 }
 
 function listOption<Item>(
