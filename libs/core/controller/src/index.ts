@@ -1,7 +1,7 @@
 export { decide, type Decision, type UnfinishedSweep } from './decision';
 export { controllerDefaults, type ControllerDefaults } from './controller-defaults';
 export { abortRecords, bootstrapRecords, type BootstrapMetadata } from './cluster/bootstrap';
-export { hasControllerRecords, finalizedFeaturesError } from './cluster/feature-levels';
+export { finalizedFeaturesError } from './cluster/feature-levels';
 export { KRAFT_VERSION_FEATURE, ZNODES_FEATURE } from './cluster/feature-names';
 export { kraftVersionRecords } from './cluster/kraft-version';
 export {

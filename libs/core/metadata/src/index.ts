@@ -69,13 +69,12 @@ export {
   zkMigrationStateOnWire,
 } from './codec/wire-values';
 export {
-  BALANCING_LEVEL,
   GROUP_VERSION_FEATURE,
   METADATA_VERSION_FEATURE,
   SHARE_VERSION_FEATURE,
   STREAMS_VERSION_FEATURE,
   SUPPORTED_FEATURES,
-  ZK_MIGRATION_LEVEL,
+  METADATA_VERSION_MIN,
 } from './supported-features';
 export { brokerRecord, imageRecords, encodedRecords } from './image-records';
 export {

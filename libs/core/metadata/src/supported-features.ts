@@ -3,11 +3,8 @@ import type { SupportedFeature } from './broker-registration';
 /** Feature that governs which metadata records may be written (KIP-584). */
 export const METADATA_VERSION_FEATURE = 'metadata.version';
 
-/** The metadata.version level (4.3-IV0) that adds cordoned log directories, broker modes and balances. */
-export const BALANCING_LEVEL = 30;
-
-/** The metadata.version level (4.4-IV0) that adds the records of the migration from ZooKeeper to KRaft. */
-export const ZK_MIGRATION_LEVEL = 31;
+/** The lowest metadata.version level that this version can run at: Kafka's 4.4-IV0. */
+export const METADATA_VERSION_MIN = 31;
 
 /** The feature that enables the KIP-848 consumer group protocol. */
 export const GROUP_VERSION_FEATURE = 'group.version';
@@ -20,10 +17,7 @@ export const STREAMS_VERSION_FEATURE = 'streams.version';
 
 /**
  * The features and levels that this version supports, numbered as in Kafka.
- * - metadata.version: 27 is 4.1-IV1 (Fetch version 18). 28 is 4.2-IV0; in Milena it adds controller registrations and
- * metadata transactions. 29 is 4.2-IV1; in Milena it adds client quotas and SCRAM credentials. 30 is
- * 4.3-IV0 (cordoned log directories, KIP-1066); in Milena it also adds balances, maintenance and decommissions. 31 is
- * 4.4-IV0; in Milena it adds the migration from ZooKeeper (KIP-866).
+ * - metadata.version: 31 allows every record type, except those that the features below govern.
  * - kraft.version: 1 allows dynamic voters (KIP-853).
  * - eligible.leader.replicas.version: 1 enables ELR (KIP-966).
  * - transaction.version: 2 bumps the producer epoch for every transaction (KIP-890); 1 has no effect in Milena.
@@ -35,7 +29,7 @@ export const STREAMS_VERSION_FEATURE = 'streams.version';
  * - acl.version (Milena only): 1 allows ACLs, 2 ACLs with a CIDR host (in Kafka: metadata.version 4.4-IV1).
  */
 export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
-  { name: METADATA_VERSION_FEATURE, minLevel: 27, maxLevel: 31 },
+  { name: METADATA_VERSION_FEATURE, minLevel: METADATA_VERSION_MIN, maxLevel: 31 },
   { name: 'kraft.version', minLevel: 0, maxLevel: 1 },
   { name: 'eligible.leader.replicas.version', minLevel: 0, maxLevel: 1 },
   { name: 'transaction.version', minLevel: 0, maxLevel: 2 },

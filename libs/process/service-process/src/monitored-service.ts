@@ -5,6 +5,7 @@ import type { NodeConfig } from '@milena/config';
 import { endpointText, MILENA_VERSION, success, type Endpoint } from '@milena/model';
 import { LocalNode } from '@milena/node-service';
 import type { Logger } from '@milena/platform';
+import { nodeDisk } from '@milena/platform-node';
 import { PROCESS_ROLES } from '@milena/security';
 import {
   createMonitorServer,
@@ -14,6 +15,7 @@ import {
   type ServiceTelemetry,
 } from '@milena/telemetry';
 import { createAutoFormatter } from './auto-format/auto-formatter';
+import { checkMetadataVersion } from './check-metadata-version';
 import { nodeDiagnostics } from './node-diagnostics';
 import { NodeSecurity } from './security/node-security';
 
@@ -41,6 +43,8 @@ export interface MonitoredServiceOptions {
  * can be observed. If `monitor.listeners` is not set and the default port is in use, only a warning is logged.
  */
 export function createMonitoredService({ config, telemetry, create, onFatal }: MonitoredServiceOptions): Service {
+  // This comes first, because every role writes to its directories as it starts.
+  if (!config.isDiskless) checkMetadataVersion(nodeDisk, config.metadataDir);
   const { outputs } = telemetry;
   outputs.meter.gauge('milena_build_info', 'Always 1; the label is the version that this process runs.', () => [
     { labels: { version: MILENA_VERSION }, value: 1 },

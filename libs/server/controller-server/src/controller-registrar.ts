@@ -1,7 +1,7 @@
 import { registerControllerRpc } from '@milena/cluster-protocol';
-import { hasControllerRecords, registerController, type RegisterControllerRequest } from '@milena/controller';
+import { registerController, type RegisterControllerRequest } from '@milena/controller';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
-import type { MetadataImage } from '@milena/metadata';
+import { METADATA_VERSION_FEATURE, type MetadataImage } from '@milena/metadata';
 import { randomUuid, type Result } from '@milena/model';
 import type { Timer, UnaryOutcome } from '@milena/platform';
 import type { ActingController } from './acting-controller';
@@ -45,7 +45,7 @@ export class ControllerRegistrar {
       return;
     }
     const canCall = isActive || options.metadataLog.leader().endpoint !== undefined;
-    if (!hasControllerRecords(image) || !canCall) return;
+    if (image.featureLevel(METADATA_VERSION_FEATURE) === 0 || !canCall) return;
     // The registration would replace that of the voter, which may be running.
     if (options.metadataLog.identity().isNodeIdTaken) return this.#checkAgainLater();
     this.#state = 'calling';

@@ -1,6 +1,7 @@
 import { brokerHeartbeatRpc, createTopicsRpc, registerBrokerRpc } from '@milena/cluster-protocol';
-import { decodeMetadataRecord } from '@milena/metadata';
+import { encodeMetadataRecord, decodeMetadataRecord } from '@milena/metadata';
 import { imageDigest } from '@milena/metadata/testing';
+import { offset } from '@milena/model';
 import { COMMIT_DELAY_MS } from './testing/fake-quorum';
 import { id, registration, SESSION_TIMEOUT_MS, TestCluster, topicRequest } from './testing/test-cluster';
 
@@ -35,6 +36,18 @@ describe('the first active controller', () => {
     await cluster.time.advance(10);
     const since = cluster.quorum.batches.slice(written).flatMap(({ records }) => records);
     expect(since.map((value) => decodeMetadataRecord(value).type)).toEqual(['RegisterControllerRecord']);
+  });
+
+  it('writes nothing to a log that ends at an unsupported metadata.version', async () => {
+    const cluster = new TestCluster();
+    const level = encodeMetadataRecord({ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 30 });
+    cluster.quorum.load({ offset: offset(1), epoch: 0 }, [Buffer.from(level)]);
+    const activation = async (): Promise<void> => {
+      cluster.quorum.elect(101);
+      await cluster.time.advance(10);
+    };
+    await expect(activation()).rejects.toThrow('the cluster is at level 30 of metadata.version');
+    expect(cluster.quorum.batches).toEqual([]);
   });
 });
 

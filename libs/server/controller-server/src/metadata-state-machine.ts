@@ -1,4 +1,3 @@
-import { finalizedFeaturesError } from '@milena/controller';
 import {
   createDelta,
   createSnapshotDelta,
@@ -7,6 +6,8 @@ import {
   emptyImage,
   encodeMetadataRecord,
   encodedRecords,
+  METADATA_VERSION_FEATURE,
+  METADATA_VERSION_MIN,
   type MetadataDelta,
   type MetadataImage,
   type MetadataRecord,
@@ -16,7 +17,7 @@ import { addOffset } from '@milena/model';
 import type { MetadataSnapshot, NewSnapshot } from '@milena/raft-driver';
 import type { ReplayedBatch, StateMachine } from '@milena/replicated-state';
 import { callMemory } from './znodes/call-memory';
-import { UnsupportedFeatureLevel } from './unsupported-feature-level';
+import { checkFeatureLevels } from './unsupported-feature-level';
 
 /**
  * The cluster metadata as a replicated state machine: images, advanced by metadata records. Throws
@@ -52,8 +53,8 @@ export function replayedDelta(
 }
 
 function supported(image: MetadataImage, features: readonly SupportedFeature[]): MetadataImage {
-  const why = finalizedFeaturesError(image, { node: 'this controller', features });
-  if (why !== undefined) throw new UnsupportedFeatureLevel(why);
+  // The history of an upgraded cluster starts at lower levels. A controller checks the last one when it becomes active.
+  if (image.featureLevel(METADATA_VERSION_FEATURE) >= METADATA_VERSION_MIN) checkFeatureLevels(image, features);
   return image;
 }
 

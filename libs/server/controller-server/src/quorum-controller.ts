@@ -30,6 +30,7 @@ import { MigrationControlManager } from './migration/migration-control-manager';
 import { NoOpRecordWriter } from './no-op-record-writer';
 import { PartitionSweeper, type SweepOrigin } from './partition-sweeper';
 import { readBootstrapMetadata } from './read-bootstrap-metadata';
+import { checkFeatureLevels } from './unsupported-feature-level';
 import { traceChanges } from './tracing/change-spans';
 import { eventTrace, type ControllerEvent } from './tracing/event-trace';
 import { ZookeeperControlManager } from './znodes/zookeeper-control-manager';
@@ -335,6 +336,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
   /** The first writes of a new active controller: aborts an open transaction and adds missing bootstrap records. */
   #prepareLog(epoch: number): void {
     const { logger, random } = this.#options.platform;
+    checkFeatureLevels(this.latestImage, this.defaults.supportedFeatures);
     if (abortRecords(this.latestImage).length > 0) {
       logger.warn('aborting a metadata transaction that a previous controller left open', { epoch });
       this.submitInBackground('abort transaction', (image) => decide(abortRecords(image), undefined));
@@ -358,7 +360,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
     if (this.#isControlling) return;
     this.#isControlling = true;
     this.sessions.restart(this.latestImage, this.nowMs());
-    // Users created by `storage format`, by older versions or by Apache Kafka exist without a SCRAM secret.
+    // Users created by `storage format` or by Apache Kafka exist without a SCRAM secret.
     const secret = scramSecretRecords(this.latestImage, (count) => this.#options.platform.random.bytes(count));
     if (secret.length > 0) this.submitInBackground('SCRAM secret', () => decide(secret, undefined));
     this.fencing.start(this.consentHandover.take(this.epoch));

@@ -3,9 +3,9 @@ import { readBootstrapMetadata } from './read-bootstrap-metadata';
 
 it('reads the feature levels from the records written by storage format', () => {
   const records = [
-    encodeMetadataRecord({ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 27 }),
+    encodeMetadataRecord({ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 31 }),
     encodeMetadataRecord({ type: 'NoOpRecord' }),
   ];
-  expect(readBootstrapMetadata(records).chosen).toEqual(new Map([['metadata.version', 27]]));
+  expect(readBootstrapMetadata(records).chosen).toEqual(new Map([['metadata.version', 31]]));
   expect(readBootstrapMetadata([]).chosen).toBeUndefined();
 });

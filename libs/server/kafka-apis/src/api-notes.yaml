@@ -153,14 +153,13 @@ served:
     notes: Served from the broker's own metadata image
   AlterUserScramCredentials:
     notes: >-
-      Credentials are stored in the metadata log. The broker that receives the salted password does not forward it. Needs
-      `metadata.version` 29
+      Credentials are stored in the metadata log. The broker that receives the salted password does not forward it
   DescribeClientQuotas:
     notes: Served from the broker's own metadata image
   AlterClientQuotas:
     notes: >-
       Each broker enforces quotas separately, including `controller_mutation_rate` for the topic changes that it receives. An `ip`
-      entity must be an IP address, not a host name. Needs `metadata.version` 29
+      entity must be an IP address, not a host name
   GetTelemetrySubscriptions:
     notes: >-
       Client metrics (KIP-714), for subscriptions created with `kafka-client-metrics.sh`. Kafka advertises this API only with a

@@ -2,13 +2,7 @@ import { isServerConfigChanged, serverConfigLayers, type BrokerConfig } from '@m
 import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { LogAppend } from '@milena/log-store';
-import {
-  BALANCING_LEVEL,
-  isActiveBroker,
-  METADATA_VERSION_FEATURE,
-  type MetadataDelta,
-  type MetadataImage,
-} from '@milena/metadata';
+import { isActiveBroker, METADATA_VERSION_FEATURE, type MetadataDelta, type MetadataImage } from '@milena/metadata';
 import type { Result, Steps } from '@milena/model';
 import type { Connector, Platform, ServiceHost } from '@milena/platform';
 import { registerCleanerMetrics } from './compaction/cleaner-metrics';
@@ -236,8 +230,8 @@ export class BrokerReplicas implements ReplicaManager {
   #cordon(image: MetadataImage): void {
     const { config, platform } = this.options;
     const entries = layeredServerConfig(serverConfigLayers(image, config)).list('cordoned.log.dirs');
-    if (entries.length > 0 && image.featureLevel(METADATA_VERSION_FEATURE) < BALANCING_LEVEL) {
-      return platform.logger.warn('cordoned.log.dirs has no effect in ZooKeeper mode and below metadata.version 30');
+    if (entries.length > 0 && image.featureLevel(METADATA_VERSION_FEATURE) === 0) {
+      return platform.logger.warn('cordoned.log.dirs has no effect in ZooKeeper mode');
     }
     const unknown = this.directories.cordon(entries);
     if (unknown.length > 0) platform.logger.warn('cordoned.log.dirs has entries that are not in log.dirs', { unknown });

@@ -10,14 +10,14 @@ export function addFeatures(program: MilenaCommand): void {
     .example('Show the feature levels', 'milena features describe')
     .action(async (options: ClusterOptions) => (await commands()).describeFeatures(options));
   clusterCommand(features, 'upgrade', 'Upgrade feature levels atomically')
-    .example('Upgrade the metadata version', 'milena features upgrade metadata.version=29')
+    .example('Enable share groups', 'milena features upgrade share.version=1')
     .argument('<feature=level...>', 'Features and their new levels')
     .option('--dry-run', 'Validate the change without applying it')
     .action(async (words: string[], options: FeatureChangeOptions) =>
       (await commands()).changeFeatures('upgrade', words, options),
     );
   clusterCommand(features, 'downgrade', 'Downgrade feature levels atomically')
-    .example('Check whether a downgrade is possible', 'milena features downgrade metadata.version=28 --dry-run')
+    .example('Check whether a downgrade is possible', 'milena features downgrade share.version=0 --dry-run')
     .argument('<feature=level...>', 'Features and their new levels; level 0 disables a feature')
     .option('--unsafe', 'Allow a downgrade that loses metadata')
     .option('--dry-run', 'Validate the change without applying it')

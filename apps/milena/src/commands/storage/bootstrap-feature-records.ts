@@ -1,41 +1,11 @@
 import { CommandFailure, keyValues } from '@milena/cli-runtime';
-import {
-  encodeMetadataRecord,
-  METADATA_VERSION_FEATURE,
-  SHARE_VERSION_FEATURE,
-  STREAMS_VERSION_FEATURE,
-  SUPPORTED_FEATURES,
-} from '@milena/metadata';
+import { encodeMetadataRecord, METADATA_VERSION_FEATURE, SUPPORTED_FEATURES } from '@milena/metadata';
 
 /** The feature of the Raft layer. Its level is stored in a control record, not in a metadata record. */
 const KRAFT_VERSION_FEATURE = 'kraft.version';
 
-/** The `metadata.version` level of each Kafka release. A release without an `-IV` suffix means its highest level. */
-const METADATA_VERSIONS: ReadonlyMap<string, number> = new Map([
-  ['4.0-IV0', 22],
-  ['4.0-IV1', 23],
-  ['4.0-IV2', 24],
-  ['4.0-IV3', 25],
-  ['4.0', 25],
-  ['4.1-IV0', 26],
-  ['4.1-IV1', 27],
-  ['4.1', 27],
-  ['4.2-IV0', 28],
-  ['4.2-IV1', 29],
-  ['4.2', 29],
-  ['4.3-IV0', 30],
-  ['4.3', 30],
-  ['4.4-IV0', 31],
-]);
-
-/**
- * The `metadata.version` from which Kafka enables level 1, 2 and so on of a feature in a new cluster. The other features
- * have their highest level in every supported release.
- */
-const ENABLED_SINCE: ReadonlyMap<string, readonly number[]> = new Map([
-  [SHARE_VERSION_FEATURE, [28, 31]],
-  [STREAMS_VERSION_FEATURE, [29]],
-]);
+/** The `metadata.version` level of each supported Kafka release. The other features have their highest levels. */
+const METADATA_VERSIONS: ReadonlyMap<string, number> = new Map([['4.4-IV0', 31]]);
 
 /**
  * Encodes the bootstrap FeatureLevelRecords of a new cluster, one per feature. Returns none if neither `--feature` nor
@@ -50,11 +20,7 @@ export function bootstrapFeatureRecords(
   if (features.length === 0 && releaseVersion === undefined) return [];
   const levels = new Map(SUPPORTED_FEATURES.map(({ name, maxLevel }) => [name, maxLevel]));
   levels.set(KRAFT_VERSION_FEATURE, kraftVersion);
-  if (releaseVersion !== undefined) {
-    const release = levelOfRelease(releaseVersion);
-    levels.set(METADATA_VERSION_FEATURE, release);
-    for (const [name, since] of ENABLED_SINCE) levels.set(name, since.filter((each) => each <= release).length);
-  }
+  if (releaseVersion !== undefined) levels.set(METADATA_VERSION_FEATURE, levelOfRelease(releaseVersion));
   for (const { name, value } of keyValues(features, '--feature')) {
     if (name === METADATA_VERSION_FEATURE && releaseVersion !== undefined) {
       throw new CommandFailure(2, `--feature ${name}: cannot be combined with --release-version, which also sets it`);
@@ -74,16 +40,13 @@ export function bootstrapFeatureRecords(
 
 function levelOfRelease(releaseVersion: string): number {
   const level = METADATA_VERSIONS.get(releaseVersion);
-  if (level !== undefined)
-    return supportedLevel(METADATA_VERSION_FEATURE, `${level}`, `--release-version ${releaseVersion}`);
-  const known = [...METADATA_VERSIONS].filter(([, each]) => isSupported(METADATA_VERSION_FEATURE, each));
-  throw new CommandFailure(
-    2,
-    `--release-version ${releaseVersion}: must be one of ${known.map(([name]) => name).join(', ')}`,
-  );
+  if (level !== undefined) return level;
+  const known = [...METADATA_VERSIONS.keys()].join(', ');
+  throw new CommandFailure(2, `--release-version ${releaseVersion}: must be one of ${known}`);
 }
 
-function supportedLevel(name: string, value: string, place = `--feature ${name}=${value}`): number {
+function supportedLevel(name: string, value: string): number {
+  const place = `--feature ${name}=${value}`;
   const feature = SUPPORTED_FEATURES.find((each) => each.name === name);
   if (feature === undefined) {
     const known = SUPPORTED_FEATURES.map((each) => each.name).join(', ');
@@ -96,8 +59,4 @@ function supportedLevel(name: string, value: string, place = `--feature ${name}=
     2,
     `${place}: level ${value} of ${name} is not supported; the supported range is ${minLevel} to ${feature.maxLevel}`,
   );
-}
-
-function isSupported(name: string, level: number): boolean {
-  return SUPPORTED_FEATURES.some((each) => each.name === name && level >= each.minLevel && level <= each.maxLevel);
 }

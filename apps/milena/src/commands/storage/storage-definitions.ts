@@ -31,7 +31,7 @@ export function addStorage(program: MilenaCommand, { environment }: ProgramConte
       repeated,
       [],
     )
-    .option('--release-version <version>', 'Use the feature levels of this Kafka release, such as 4.1')
+    .option('--release-version <version>', 'Use the feature levels of this Kafka release, such as 4.4-IV0')
     .option('--ignore-formatted', 'Skip directories that are already formatted')
     .addOption(outputOption())
     .action(async (options) => (await import('./storage.js')).formatStorageCommand(options, environment));

@@ -152,7 +152,7 @@ describe('storage format', () => {
 
   it.each([
     [{ feature: ['group.version=0', 'kraft.version=0'] }, { name: 'group.version', featureLevel: 0 }],
-    [{ releaseVersion: '4.1' }, { name: 'metadata.version', featureLevel: 27 }],
+    [{ releaseVersion: '4.4-IV0' }, { name: 'metadata.version', featureLevel: 31 }],
     [SCRAM, { type: 'UserScramCredentialRecord', user: 'admin' }],
   ])('stores %j for a static quorum, without voters', async (options, record) => {
     const config = configured(...CONTROLLER, STATIC);
@@ -175,7 +175,7 @@ describe('storage format', () => {
     ['a controller that joins a quorum', [...CONTROLLER, BOOTSTRAP_SERVERS], { initialControllers: false as const }],
   ])('warns that the initial metadata has no effect on %s', async (_, lines, options) => {
     const { result, text } = await capturing(process.stderr, () =>
-      format(configured(...lines), { ...options, ...SCRAM, releaseVersion: '4.1' }),
+      format(configured(...lines), { ...options, ...SCRAM, releaseVersion: '4.4-IV0' }),
     );
     expect(result.code).toBe(0);
     expect(text).toContain('no effect on node 1');

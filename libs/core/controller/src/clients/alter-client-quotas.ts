@@ -1,6 +1,5 @@
 import { quotaEntityOnWire, type ClientQuotaRecord, type MetadataImage, type QuotaEntity } from '@milena/metadata';
 import { addressBytes, failure, NO_OFFSET, success, type Offset, type Result } from '@milena/model';
-import { hasClientRecords } from '../cluster/feature-levels';
 import type { Decision } from '../decision';
 import { quotaKeys, type QuotaRange } from './quota-keys';
 
@@ -45,8 +44,6 @@ export function alterClientQuotas(
   const isExcessive = entries.reduce((sum, { alterations }) => sum + alterations.length, 0) > MAX_QUOTA_CHANGES;
   const records: ClientQuotaRecord[] = [];
   const outcomes = entries.map((entry, index): Result<null> => {
-    if (!hasClientRecords(image))
-      return failure('UNSUPPORTED_VERSION', 'metadata.version is too low for client quotas; upgrade it first');
     if (isExcessive) return failure('POLICY_VIOLATION', `more than ${MAX_QUOTA_CHANGES} quota changes in one request`);
     if ((counts.get(names[index] ?? '') ?? 0) > 1) {
       return failure('INVALID_REQUEST', 'duplicate quota entity in the request');

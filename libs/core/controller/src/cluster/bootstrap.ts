@@ -1,13 +1,12 @@
 import {
   METADATA_VERSION_FEATURE,
-  ZK_MIGRATION_LEVEL,
+  METADATA_VERSION_MIN,
   type MetadataImage,
   type MetadataRecord,
 } from '@milena/metadata';
 import type { Uuid } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
 import { minIsrRecords } from './elr-safety';
-import { CONTROLLER_RECORDS_LEVEL } from './feature-levels';
 import { ELR_FEATURE, KRAFT_VERSION_FEATURE } from './feature-names';
 
 /** The feature levels and other metadata that a new cluster is bootstrapped with. */
@@ -27,8 +26,8 @@ export interface BootstrapMetadata {
 
 /**
  * The records that the first active controller of a cluster writes first: the feature levels and the records that those
- * require, inside a metadata transaction if metadata.version supports it (KIP-868). Empty once the cluster is
- * bootstrapped, so this can be called on every activation.
+ * require, inside a metadata transaction (KIP-868). Empty once the cluster is bootstrapped, so this can
+ * be called on every activation.
  */
 export function bootstrapRecords(
   image: MetadataImage,
@@ -39,21 +38,21 @@ export function bootstrapRecords(
   const { chosen, kraftVersion, others = [] } = { ...metadata, ...migrationOverrides(metadata) };
   const highest = defaults.supportedFeatures.map(({ name, maxLevel }) => [name, maxLevel] as const);
   const levels = new Map([...(chosen ?? highest), [KRAFT_VERSION_FEATURE, kraftVersion]]);
-  const records: readonly MetadataRecord[] = [
+  return [
+    { type: 'BeginTransactionRecord', name: 'bootstrap' },
     ...[...levels]
       .filter(([, level]) => level > 0)
       .map(([name, featureLevel]) => ({ type: 'FeatureLevelRecord' as const, name, featureLevel })),
     ...((levels.get(ELR_FEATURE) ?? 0) > 0 ? minIsrRecords(image, defaults) : []),
     ...others,
+    { type: 'EndTransactionRecord' },
   ];
-  if ((levels.get(METADATA_VERSION_FEATURE) ?? 0) < CONTROLLER_RECORDS_LEVEL) return records;
-  return [{ type: 'BeginTransactionRecord', name: 'bootstrap' }, ...records, { type: 'EndTransactionRecord' }];
 }
 
 function migrationOverrides({ migrationId }: BootstrapMetadata): Partial<BootstrapMetadata> {
   if (migrationId === undefined) return {};
   return {
-    chosen: new Map([[METADATA_VERSION_FEATURE, ZK_MIGRATION_LEVEL]]),
+    chosen: new Map([[METADATA_VERSION_FEATURE, METADATA_VERSION_MIN]]),
     others: [{ type: 'ZkMigrationStateRecord', state: 'PRE_MIGRATION', migrationId }],
   };
 }

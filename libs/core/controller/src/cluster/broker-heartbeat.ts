@@ -5,7 +5,7 @@ import { decide, type Decision } from '../decision';
 import { brokerChange, type BrokerChange } from '../partitions/broker-change';
 import type { BrokerAfter } from '../partitions/partition-rules';
 import { checkBrokerEpoch } from './check-broker-epoch';
-import { hasBalancingRecords } from './feature-levels';
+import { isStoredInZookeeper } from './feature-levels';
 
 /** BrokerHeartbeat (KIP-631). */
 export interface BrokerHeartbeatRequest {
@@ -90,7 +90,7 @@ export function brokerHeartbeat(
   const response = { isCaughtUp, isFenced: after.fenced, shouldShutDown: next === 'SHUTDOWN_NOW' };
   const { records, ...rest } = changeFor(image, broker, after, context);
   // A broker that has not caught up does not know its dynamic configuration yet.
-  const cordoning = isCaughtUp && hasBalancingRecords(image) ? cordonRecords(broker, request) : [];
+  const cordoning = isCaughtUp && !isStoredInZookeeper(image) ? cordonRecords(broker, request) : [];
   return { ...decide([...records, ...cordoning], { ok: true, value: response }), ...rest };
 }
 

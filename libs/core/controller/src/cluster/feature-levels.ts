@@ -1,15 +1,4 @@
-import { BALANCING_LEVEL, METADATA_VERSION_FEATURE, type MetadataImage, type SupportedFeature } from '@milena/metadata';
-
-/** The metadata.version level (4.2-IV0) that adds controller registrations and metadata transactions. */
-export const CONTROLLER_RECORDS_LEVEL = 28;
-
-/** Whether metadata.version allows controller registration records and transaction markers. */
-export function hasControllerRecords(image: MetadataImage): boolean {
-  return image.featureLevel(METADATA_VERSION_FEATURE) >= CONTROLLER_RECORDS_LEVEL;
-}
-
-/** The metadata.version level (4.2-IV1) that adds client quota and SCRAM credential records. */
-const CLIENT_RECORDS_LEVEL = 29;
+import { METADATA_VERSION_FEATURE, type MetadataImage, type SupportedFeature } from '@milena/metadata';
 
 /** Whether the cluster is in ZooKeeper mode. A KRaft controller sets metadata.version before it handles any request. */
 function isZookeeperMode(image: MetadataImage): boolean {
@@ -20,22 +9,6 @@ function isZookeeperMode(image: MetadataImage): boolean {
 export function isStoredInZookeeper(image: MetadataImage): boolean {
   return isZookeeperMode(image) || image.zkMigration.state === 'MIGRATION';
 }
-
-/** Whether the cluster can store client quota and SCRAM credential records. */
-export function hasClientRecords(image: MetadataImage): boolean {
-  return isZookeeperMode(image) || image.featureLevel(METADATA_VERSION_FEATURE) >= CLIENT_RECORDS_LEVEL;
-}
-
-/** Whether the cluster can store cordoned log directories, broker modes and balances. */
-export function hasBalancingRecords(image: MetadataImage): boolean {
-  return image.featureLevel(METADATA_VERSION_FEATURE) >= BALANCING_LEVEL && !isStoredInZookeeper(image);
-}
-
-/**
- * What an operator must do to get the level of `hasBalancingRecords`. The controller cannot check gateways and shims,
- * and an older one cannot read the new records.
- */
-export const BALANCING_UPGRADE_ADVICE = `upgrade every node, including gateways and shims, and then run \`milena features upgrade metadata.version=${BALANCING_LEVEL}\`, which cannot be undone`;
 
 /** The feature levels that one node supports. A level can be finalized only if every node supports it. */
 export interface FeatureSupport {

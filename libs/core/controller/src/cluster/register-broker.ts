@@ -13,7 +13,7 @@ import type { ControllerDefaults } from '../controller-defaults';
 import { decide, type Decision } from '../decision';
 import { brokerChange, continueBrokerChange } from '../partitions/broker-change';
 import type { PartitionSweep, SweepStepLimits } from '../partitions/partition-sweep';
-import { hasBalancingRecords } from './feature-levels';
+import { isStoredInZookeeper } from './feature-levels';
 
 /** BrokerRegistration (KIP-631). */
 export interface RegisterBrokerRequest {
@@ -124,7 +124,7 @@ function fencingOf({ id, epoch }: BrokerRegistration): MetadataRecord {
 /** A new broker ends the decommissioned state of its id, and may wait for the automatic balance. */
 function newBrokerRecords(image: MetadataImage, brokerId: number, defaults: ControllerDefaults): MetadataRecord[] {
   const mode = image.brokerMode(brokerId)?.mode;
-  if (image.broker(brokerId) !== undefined || mode === 'DECOMMISSIONING' || !hasBalancingRecords(image)) return [];
+  if (image.broker(brokerId) !== undefined || mode === 'DECOMMISSIONING' || isStoredInZookeeper(image)) return [];
   if (defaults.balancesOnJoin && image.partitionCount > 0) return [modeRecord(brokerId, 'JOINING')];
   return mode === undefined ? [] : [modeRecord(brokerId, 'NORMAL')];
 }

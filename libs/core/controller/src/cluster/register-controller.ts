@@ -1,7 +1,6 @@
 import type { BrokerListener, MetadataImage, SupportedFeature } from '@milena/metadata';
 import { failure, success, type Result, type Uuid } from '@milena/model';
 import { decide, type Decision } from '../decision';
-import { hasControllerRecords } from './feature-levels';
 
 /** ControllerRegistration (KIP-919). */
 export interface RegisterControllerRequest {
@@ -17,7 +16,7 @@ export interface RegisterControllerRequest {
 
 /**
  * Registers a controller, so that feature levels are raised only if it supports them. Writes nothing if the same
- * incarnation is already registered. Fails with UNSUPPORTED_VERSION if metadata.version is too low for the record.
+ * incarnation is already registered.
  */
 export function registerController(
   image: MetadataImage,
@@ -28,9 +27,6 @@ export function registerController(
   if (request.clusterId !== clusterId) {
     const why = `controller ${controllerId} belongs to cluster ${request.clusterId}, this is cluster ${clusterId}`;
     return decide([], failure('INCONSISTENT_CLUSTER_ID', why));
-  }
-  if (!hasControllerRecords(image)) {
-    return decide([], failure('UNSUPPORTED_VERSION', 'metadata.version is too low for controller registration'));
   }
   const known = image.controllers().find(({ id }) => id === controllerId);
   if (known?.incarnationId === incarnationId) return decide([], success(null));

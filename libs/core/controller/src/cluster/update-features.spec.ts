@@ -10,7 +10,7 @@ function update(
   scenario: Scenario,
   level: number,
   {
-    name = 'metadata.version',
+    name = 'acl.version',
     upgradeType = 'UPGRADE' as FeatureUpgradeType,
     validateOnly = false,
     voterIds = [] as readonly number[],
@@ -33,31 +33,23 @@ const atLowestLevels = () => new Scenario({}, { elr: false });
 describe('updateFeatures', () => {
   it('raises a level, and writes nothing for a validate-only or repeated request', () => {
     const scenario = atLowestLevels();
-    expect(update(scenario, 28, { validateOnly: true })).toMatchObject({ ok: true });
+    expect(update(scenario, 1, { validateOnly: true })).toMatchObject({ ok: true });
     expect(scenario.lastRecords).toEqual([]);
-    expect(update(scenario, 28)).toMatchObject({ ok: true });
-    expect(scenario.image.featureLevel('metadata.version')).toBe(28);
-    expect(update(scenario, 28)).toMatchObject({ ok: true });
+    expect(update(scenario, 1)).toMatchObject({ ok: true });
+    expect(scenario.image.featureLevel('acl.version')).toBe(1);
+    expect(update(scenario, 1)).toMatchObject({ ok: true });
     expect(scenario.lastRecords).toEqual([]);
   });
 
   it.each([
-    [32, 'UPGRADE', 'this controller supports levels 27 to 31 only'],
-    [27, 'UPGRADE', 'the current level is 31, and no downgrade was requested'],
-    [27, 'SAFE_DOWNGRADE', 'metadata may have been written that older versions cannot read'],
-    [27, 'UNSAFE_DOWNGRADE', 'metadata may have been written that older versions cannot read'],
-  ] as const)('rejects metadata.version %d as %s', (level, upgradeType, why) => {
-    const outcome = update(new Scenario(), level, { upgradeType });
+    ['metadata.version', 32, 'UPGRADE', 'this controller supports levels 31 to 31 only'],
+    ['metadata.version', 30, 'UNSAFE_DOWNGRADE', 'this controller supports levels 31 to 31 only'],
+    ['acl.version', 1, 'UPGRADE', 'the current level is 2, and no downgrade was requested'],
+    ['acl.version', 1, 'SAFE_DOWNGRADE', 'metadata may have been written that older versions cannot read'],
+    ['acl.version', 1, 'UNSAFE_DOWNGRADE', 'metadata may have been written that older versions cannot read'],
+  ] as const)('rejects %s %d as %s', (name, level, upgradeType, why) => {
+    const outcome = update(new Scenario(), level, { name, upgradeType });
     expect(outcome).toMatchObject({ error: { code: 'INVALID_UPDATE_VERSION', message: expect.stringContaining(why) } });
-  });
-
-  it('requires upgrading first to the level at which controllers register their features', () => {
-    const scenario = atLowestLevels();
-    expect(update(scenario, 29)).toMatchObject({
-      error: { message: expect.stringContaining('upgrade to level 28 first') },
-    });
-    expect(update(scenario, 28)).toMatchObject({ ok: true });
-    expect(update(scenario, 29)).toMatchObject({ ok: true });
   });
 
   it('raises znodes.version, and never lowers it: the log may hold znodes', () => {
@@ -74,7 +66,6 @@ describe('updateFeatures', () => {
 
   it('rejects a level that a controller or a fenced broker does not support', () => {
     const scenario = atLowestLevels();
-    update(scenario, 28);
     scenario.register(1, { features: OLD });
     const name = ELR_FEATURE;
     expect(update(scenario, 1, { name })).toMatchObject({
@@ -91,18 +82,11 @@ describe('updateFeatures', () => {
     const scenario = atLowestLevels();
     const name = ELR_FEATURE;
     const voterIds = [102];
-    expect(update(scenario, 28, { voterIds })).toMatchObject({ ok: true });
     expect(update(scenario, 1, { name, voterIds })).toMatchObject({
       error: { message: expect.stringContaining('controller 102 has not registered its supported features') },
     });
     expect(addController(scenario, SUPPORTED_FEATURES)).toMatchObject({ ok: true });
     expect(update(scenario, 1, { name, voterIds })).toMatchObject({ ok: true });
-  });
-
-  it('rejects a controller registration while metadata.version is too low', () => {
-    expect(addController(atLowestLevels(), SUPPORTED_FEATURES)).toMatchObject({
-      error: { code: 'UNSUPPORTED_VERSION' },
-    });
   });
 
   it('writes a cluster-wide min.insync.replicas when ELR is enabled', () => {

@@ -3,12 +3,7 @@ import { failure, NO_OFFSET, success, type Failure, type Offset, type Result } f
 import type { ControllerDefaults } from '../controller-defaults';
 import { decide, type Decision } from '../decision';
 import { minIsrRecords } from './elr-safety';
-import {
-  CONTROLLER_RECORDS_LEVEL,
-  hasControllerRecords,
-  supportInCluster,
-  featureSupportError,
-} from './feature-levels';
+import { supportInCluster, featureSupportError } from './feature-levels';
 import { ACL_FEATURE, ELR_FEATURE, KRAFT_VERSION_FEATURE, ZNODES_FEATURE } from './feature-names';
 
 /**
@@ -50,9 +45,8 @@ export interface UpdateFeaturesContext {
 /**
  * Changes finalized feature levels. A level is rejected unless every broker and controller supports it. Nodes write no
  * records of a level before it is finalized, so a rolling upgrade can be rolled back until then (KIP-584, KIP-1022). A
- * voter that has not registered may run an older version, so it blocks the update; this cannot be checked while
- * metadata.version is too low for controller registration. For kraft.version, the quorum itself is upgraded before its
- * copy in the metadata.
+ * voter that has not registered may run an older version, so it blocks the update. For kraft.version, the quorum
+ * itself is upgraded before its copy in the metadata.
  */
 export function updateFeatures(
   image: MetadataImage,
@@ -109,15 +103,9 @@ function featureUpdateError(
 
 function unregisteredVoterError(
   image: MetadataImage,
-  { name, level }: FeatureUpdate,
+  { level }: FeatureUpdate,
   voterIds: readonly number[],
 ): string | undefined {
-  if (!hasControllerRecords(image)) {
-    const isTooFar = name === METADATA_VERSION_FEATURE && level > CONTROLLER_RECORDS_LEVEL;
-    return isTooFar
-      ? `upgrade to level ${CONTROLLER_RECORDS_LEVEL} first, so that controllers register their supported features`
-      : undefined;
-  }
   if (level === 0) return undefined;
   const registered = new Set(image.controllers().map(({ id }) => id));
   const silent = voterIds.find((id) => !registered.has(id));

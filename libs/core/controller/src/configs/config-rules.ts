@@ -9,9 +9,9 @@ import {
   validateTopicConfig,
   type ServerConfig,
 } from '@milena/config-schema';
-import { BALANCING_LEVEL, type ConfigResource, type MetadataImage } from '@milena/metadata';
+import { type ConfigResource, type MetadataImage } from '@milena/metadata';
 import { failure, success, unreachable, type Result } from '@milena/model';
-import { BALANCING_UPGRADE_ADVICE, hasBalancingRecords } from '../cluster/feature-levels';
+import { isStoredInZookeeper } from '../cluster/feature-levels';
 import { isElrEnabled, MIN_ISR_KEY } from '../partitions/partition-rules';
 import { topicNameError } from '../topics/topic-name';
 
@@ -129,12 +129,8 @@ function cordonError(image: MetadataImage, entries: ReadonlyMap<string, string>)
   if (value === undefined) return undefined;
   if (image.zkMigration.state === 'MIGRATION')
     return failure('INVALID_CONFIG', 'cordoned.log.dirs cannot be set until the migration from ZooKeeper is finalized');
-  if (!hasBalancingRecords(image)) {
-    return failure(
-      'INVALID_CONFIG',
-      `cordoned.log.dirs needs KRaft mode with metadata.version ${BALANCING_LEVEL} (4.3-IV0); in KRaft mode, ${BALANCING_UPGRADE_ADVICE}`,
-    );
-  }
+  if (isStoredInZookeeper(image))
+    return failure('INVALID_CONFIG', 'cordoned.log.dirs is not available in ZooKeeper mode');
   if (value === '*' || !value.split(',').some((entry) => entry.trim() === '*')) return undefined;
   return failure('INVALID_REQUEST', 'when cordoned.log.dirs is set to *, it must not contain other values');
 }

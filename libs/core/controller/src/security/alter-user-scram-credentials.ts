@@ -1,6 +1,5 @@
 import type { MetadataImage, MetadataRecord, ScramCredential } from '@milena/metadata';
 import { failure, NO_OFFSET, success, type Offset, type Result } from '@milena/model';
-import { hasClientRecords } from '../cluster/feature-levels';
 import type { Decision } from '../decision';
 
 /** AlterUserScramCredentials request (KIP-554). It carries only the derived keys, never the salted password. */
@@ -36,7 +35,7 @@ export function alterUserScramCredentials(
   const outcomes = new Map<string, Result<null>>();
   const records: MetadataRecord[] = [];
   const decideOn = (user: string, check: () => Result<null>, record: MetadataRecord) => {
-    const general = validateUser(image, { user, isExcessive, isRepeated: (counts.get(user) ?? 0) > 1 });
+    const general = validateUser({ user, isExcessive, isRepeated: (counts.get(user) ?? 0) > 1 });
     const result = general.ok ? check() : general;
     if (result.ok) records.push(record);
     outcomes.set(user, result);
@@ -60,12 +59,15 @@ export function alterUserScramCredentials(
   };
 }
 
-function validateUser(
-  image: MetadataImage,
-  { user, isExcessive, isRepeated }: { user: string; isExcessive: boolean; isRepeated: boolean },
-): Result<null> {
-  if (!hasClientRecords(image))
-    return failure('UNSUPPORTED_VERSION', 'metadata.version is too low for SCRAM credentials; upgrade it first');
+function validateUser({
+  user,
+  isExcessive,
+  isRepeated,
+}: {
+  user: string;
+  isExcessive: boolean;
+  isRepeated: boolean;
+}): Result<null> {
   if (isExcessive) return failure('POLICY_VIOLATION', `more than ${MAX_CREDENTIAL_CHANGES} credentials in one request`);
   if (isRepeated) return failure('DUPLICATE_RESOURCE', 'a user can appear only once in a request');
   return user === '' ? failure('UNACCEPTABLE_CREDENTIAL', 'the user name must not be empty') : success(null);

@@ -76,7 +76,7 @@ export class Scenario {
       supportedFeatures: SUPPORTED_FEATURES,
       ...defaults,
     };
-    // Without ELR, use the lowest feature levels, like a cluster bootstrapped by an older version.
+    // Without ELR, use the lowest feature levels.
     const levels = SUPPORTED_FEATURES.map(({ name, minLevel, maxLevel }) => [name, elr ? maxLevel : minLevel] as const);
     this.append(bootstrapRecords(this.image, this.defaults, { chosen: new Map(levels), kraftVersion }));
   }

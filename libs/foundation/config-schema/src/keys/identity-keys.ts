@@ -44,7 +44,7 @@ export const IDENTITY_KEYS = {
     default: '',
     scope: 'broker',
     update: 'per-broker',
-    doc: 'Comma-separated entries of log.dirs that get no new replicas, or * for all of them (KIP-1066). A broker whose log directories are all cordoned gets no new partitions. Existing replicas stay. Needs metadata.version 30.',
+    doc: 'Comma-separated entries of log.dirs that get no new replicas, or * for all of them (KIP-1066). A broker whose log directories are all cordoned gets no new partitions. Existing replicas stay.',
   },
   'metadata.log.dir': {
     type: 'string',

@@ -3,6 +3,7 @@ import type { ActiveControllerChannel } from '@milena/controller-client';
 import {
   encodeMetadataRecord,
   METADATA_VERSION_FEATURE,
+  METADATA_VERSION_MIN,
   SUPPORTED_FEATURES,
   type MetadataImage,
   type MetadataRecord,
@@ -17,19 +18,19 @@ import { callController } from './call-controller';
 
 const ELR_FEATURE = 'eligible.leader.replicas.version';
 const ZNODES_FEATURE = 'znodes.version';
+/** A level that only the simulated new software version has. It enables nothing. */
+const NEXT_METADATA_VERSION = METADATA_VERSION_MIN + 1;
 const FINAL_LEVELS = [
-  { name: METADATA_VERSION_FEATURE, level: 28 },
-  { name: METADATA_VERSION_FEATURE, level: 29 },
-  { name: METADATA_VERSION_FEATURE, level: 31 },
+  { name: METADATA_VERSION_FEATURE, level: NEXT_METADATA_VERSION },
   { name: ELR_FEATURE, level: 1 },
   { name: ZNODES_FEATURE, level: 2 },
 ] as const;
-/** The highest feature levels that the old software version supports. */
-const OLD_LEVELS: Readonly<Record<string, number>> = { [METADATA_VERSION_FEATURE]: 28, [ELR_FEATURE]: 0 };
-const OLD_FEATURES = SUPPORTED_FEATURES.filter(({ name }) => name !== ZNODES_FEATURE).map((each) => ({
-  ...each,
-  maxLevel: OLD_LEVELS[each.name] ?? each.maxLevel,
-}));
+const OLD_FEATURES = SUPPORTED_FEATURES.filter(({ name }) => name !== ZNODES_FEATURE).map((each) =>
+  each.name === ELR_FEATURE ? { ...each, maxLevel: 0 } : each,
+);
+const NEW_FEATURES = SUPPORTED_FEATURES.map((each) =>
+  each.name === METADATA_VERSION_FEATURE ? { ...each, maxLevel: NEXT_METADATA_VERSION } : each,
+);
 const UPGRADED_WITHIN_MS = 8000;
 
 /** Restarts a node with the new software version. `node` is the host of a controller or the id of a broker. */
@@ -53,7 +54,6 @@ export class RollingUpgrade {
   readonly #random: SeededRandom;
   readonly #stream: ChoiceStream<UpgradeAction>;
   readonly #upgraded = new Set<string>();
-  readonly #firstLevel: number;
   #stopped = false;
   #nodes: readonly UpgradedController[] = [];
 
@@ -63,13 +63,12 @@ export class RollingUpgrade {
     private readonly brokerIds: readonly number[],
   ) {
     this.#random = world.random.fork('rolling upgrade');
-    this.#firstLevel = world.choices.setting('first level', this.#random.chance(0.5) ? 27 : 28, [28]);
     this.#stream = world.choices.stream('upgrade');
   }
 
   /** Returns the features that a node supports at its next start. `node` is a controller's host or a broker's id. */
   featuresOf(node: string | number): readonly SupportedFeature[] {
-    return this.#upgraded.has(`${node}`) ? SUPPORTED_FEATURES : OLD_FEATURES;
+    return this.#upgraded.has(`${node}`) ? NEW_FEATURES : OLD_FEATURES;
   }
 
   /** The bootstrap records that `storage format` writes for the first active controller. */
@@ -77,7 +76,7 @@ export class RollingUpgrade {
     const level = {
       type: 'FeatureLevelRecord',
       name: METADATA_VERSION_FEATURE,
-      featureLevel: this.#firstLevel,
+      featureLevel: METADATA_VERSION_MIN,
     } as const;
     return [Buffer.from(encodeMetadataRecord(level))];
   }

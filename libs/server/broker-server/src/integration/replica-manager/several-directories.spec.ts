@@ -62,11 +62,10 @@ describe('a broker with several log directories', () => {
       resourceName: '1',
       name: 'cordoned.log.dirs',
     } as const;
-    brokers.log.append([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 29 }]);
     brokers.log.append([{ ...config, value: '/data,/c/' }]);
     await brokers.time.advance(1_000);
     expect(logDirectories.describe().filter(({ isCordoned }) => isCordoned)).toEqual([]);
-    brokers.log.append([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 30 }]);
+    brokers.log.append([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 31 }]);
     createTopic(brokers, 'third', testUuid(61), [1]);
     await brokers.time.advance(1_000);
     expect(logDirectories.describe().map(({ isCordoned }) => isCordoned)).toEqual([true, undefined, true]);

@@ -687,7 +687,7 @@ export const BalanceService: GenService<{
   },
   /**
    * Starts exactly the moves of a plan, and returns at once. Fails with INVALID_REPLICA_ASSIGNMENT if the plan is stale,
-   * and with REASSIGNMENT_IN_PROGRESS while another balance is running. Requires metadata.version 30.
+   * and with REASSIGNMENT_IN_PROGRESS while another balance is running.
    *
    * @generated from rpc milena.admin.v1.BalanceService.ExecuteBalance
    */

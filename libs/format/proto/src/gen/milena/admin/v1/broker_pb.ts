@@ -745,7 +745,7 @@ export const BrokerService: GenService<{
   },
   /**
    * Starts to decommission a broker: the controller cordons it, moves all its replicas away and unregisters it. Fails at
-   * once if that cannot finish. Repeating the call is harmless. Requires metadata.version 30.
+   * once if that cannot finish. Repeating the call is harmless.
    *
    * @generated from rpc milena.admin.v1.BrokerService.DecommissionBroker
    */
@@ -766,7 +766,7 @@ export const BrokerService: GenService<{
   },
   /**
    * Puts a broker into maintenance mode: its leaderships move away and stay away, also across restarts. Its replicas
-   * stay in sync. Requires metadata.version 30.
+   * stay in sync.
    *
    * @generated from rpc milena.admin.v1.BrokerService.StartBrokerMaintenance
    */

@@ -1209,7 +1209,7 @@ export const TopicService: GenService<{
   /**
    * Adds or removes replicas until every partition of a topic has the given number. New replicas are spread over racks
    * and brokers; the leader and in-sync replicas are the last to be removed. The change runs as a balance, so it fails
-   * with REASSIGNMENT_IN_PROGRESS while another one is running. Requires metadata.version 30.
+   * with REASSIGNMENT_IN_PROGRESS while another one is running.
    *
    * @generated from rpc milena.admin.v1.TopicService.SetReplicationFactor
    */

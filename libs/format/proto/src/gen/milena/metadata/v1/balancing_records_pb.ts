@@ -2,7 +2,7 @@
 // @generated from file milena/metadata/v1/balancing_records.proto (package milena.metadata.v1, syntax proto3)
 /* eslint-disable */
 
-// Metadata records for balances, maintenance and decommissions. They are Milena's own and need metadata.version 30. For
+// Metadata records for balances, maintenance and decommissions. They are Milena's own. For
 // the frame and the conventions, see records.proto.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";

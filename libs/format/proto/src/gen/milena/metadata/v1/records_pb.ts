@@ -89,14 +89,14 @@ export type RegisterBrokerRecord = Message<"milena.metadata.v1.RegisterBrokerRec
   logDirs: string[];
 
   /**
-   * Directory ids (UUIDs) of the log directories that get no new replicas (KIP-1066). Needs metadata.version 30.
+   * Directory ids (UUIDs) of the log directories that get no new replicas (KIP-1066).
    *
    * @generated from field: repeated string cordoned_log_dirs = 10;
    */
   cordonedLogDirs: string[];
 
   /**
-   * Whether the broker runs in ZooKeeper mode during a migration to KRaft (KIP-866). Needs metadata.version 31.
+   * Whether the broker runs in ZooKeeper mode during a migration to KRaft (KIP-866).
    *
    * @generated from field: bool is_migrating_zk_broker = 11;
    */
@@ -871,7 +871,7 @@ export type BrokerRegistrationChangeRecord = Message<"milena.metadata.v1.BrokerR
   logDirs?: DirectoryIds | undefined;
 
   /**
-   * New directory ids of the cordoned log directories (KIP-1066); unset for no change. Needs metadata.version 30.
+   * New directory ids of the cordoned log directories (KIP-1066); unset for no change.
    *
    * @generated from field: milena.metadata.v1.DirectoryIds cordoned_log_dirs = 6;
    */
@@ -942,7 +942,7 @@ export const FastFencingConsentSchema: GenMessage<FastFencingConsent> = /*@__PUR
   messageDesc(file_milena_metadata_v1_records, 21);
 
 /**
- * Record type 21. Sets the state of the migration from ZooKeeper to KRaft (KIP-866). Needs metadata.version 31.
+ * Record type 21. Sets the state of the migration from ZooKeeper to KRaft (KIP-866).
  *
  * @generated from message milena.metadata.v1.ZkMigrationStateRecord
  */
@@ -1097,7 +1097,7 @@ export type RegisterControllerRecord = Message<"milena.metadata.v1.RegisterContr
   features: BrokerFeature[];
 
   /**
-   * Whether the controller runs with `zookeeper.metadata.migration.enable=true` (KIP-866). Needs metadata.version 31.
+   * Whether the controller runs with `zookeeper.metadata.migration.enable=true` (KIP-866).
    *
    * @generated from field: bool zk_migration_ready = 5;
    */
