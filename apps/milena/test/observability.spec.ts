@@ -152,7 +152,7 @@ describe('traces and metrics of separate processes', () => {
       headers: { 'content-type': 'application/json' },
       body: '{}',
     });
-    const replicas = (...ids: number[]) => ids.map((nodeId) => ({ nodeId, softwareVersion: MILENA_VERSION }));
+    const replicas = (...ids: number[]) => ids.map((nodeId) => ({ nodeId, version: MILENA_VERSION }));
     expect(await response.json()).toMatchObject({
       quorum: { voters: replicas(101), observers: replicas(1, 2, 201, 301) },
     });

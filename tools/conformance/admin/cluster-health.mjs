@@ -53,7 +53,7 @@ async function checkBrokerCommands(gateway) {
   const replicas = await milenaJson('broker', 'replicas', '1', ...gateway);
   deepStrictEqual(
     replicas.map(({ topic }) => topic),
-    ['orders'],
+    ['topics/orders'],
   );
   const unknown = await cli('broker', 'unregister', '9', ...gateway);
   expect(unknown.code !== 0 && /^milena: BROKER_ID_NOT_REGISTERED: .*\n$/.test(unknown.stderr), unknown.stderr);

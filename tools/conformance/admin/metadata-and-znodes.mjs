@@ -52,15 +52,15 @@ async function checkZnodes({ json, text }, clients, shims) {
   });
   same(
     'the sessions',
-    sessions.map(({ id, shim, ephemeralPaths }) => [id, shim, ephemeralPaths]),
+    sessions.map(({ sessionId, shimId, ephemeralPaths }) => [sessionId, shimId, ephemeralPaths]),
     [
       [ids[0], shims[0], ['/locks/one']],
       [ids[1], shims[1], []],
     ],
   );
   same('the watches', await json('znode', 'watches', '/locks'), [
-    { path: '/locks', kind: 'child', sessionId: ids[0], shim: shims[0] },
-    { path: '/locks/one', kind: 'data', sessionId: ids[1], shim: shims[1] },
+    { path: '/locks', kind: 'KIND_CHILD', sessionId: ids[0], shimId: shims[0] },
+    { path: '/locks/one', kind: 'KIND_DATA', sessionId: ids[1], shimId: shims[1] },
   ]);
   return { czxid: stat.czxid, session: ids[0] };
 }
@@ -114,11 +114,7 @@ export async function run() {
     const shims = cluster.ids('zookeeper');
     for (const id of shims)
       clients.push(await startKazoo(cluster.listener('zookeeper', id, 'ZOOKEEPER'), { timeoutMs: 30_000 }));
-    const { czxid, session } = await checkZnodes(
-      cli,
-      clients,
-      shims.map((id) => `nodes/${id}`),
-    );
+    const { czxid, session } = await checkZnodes(cli, clients, shims);
     await clients[0].result('stop');
     same(
       'why',

@@ -43,7 +43,7 @@ function contentOf(record) {
 }
 
 function rowOf(record) {
-  return [record.partition, Number(record.offset), Date.parse(record.time), ...contentOf(record)];
+  return [record.partitionIndex, Number(record.offset), Date.parse(record.time), ...contentOf(record)];
 }
 
 async function gatewayRows({ call }, request = {}) {
@@ -94,7 +94,7 @@ async function compareReads(context) {
   ];
   const { results } = await context.viaGrpcurl('RecordService/ProduceRecords', { parent, records });
   const all = await kcatRows(context);
-  for (const [index, { partition, offset }] of results.entries()) {
+  for (const [index, { partitionIndex: partition, offset }] of results.entries()) {
     const row = all.find((each) => each[0] === partition && each[1] === Number(offset));
     expectSame(`record ${index} as kcat reads it`, row?.slice(3), contentOf(records[index]));
   }

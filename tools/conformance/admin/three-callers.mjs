@@ -130,11 +130,11 @@ async function createdIsSeen(call, cluster, zookeeper, topic) {
 async function topicConfigs(call, name) {
   const listed = await allPages(call, 'TopicService/ListTopicConfigs', { parent: name }, 'configs', 15);
   const own = listed.find(({ key }) => key === 'retention.ms');
-  expect(own?.value === '3600000' && own.source === 'SOURCE_TOPIC', `ListTopicConfigs: ${JSON.stringify(own)}`);
+  expect(own?.value === '3600000' && own.source === 'CONFIG_SOURCE_TOPIC', `ListTopicConfigs: ${JSON.stringify(own)}`);
   expect(listed.length > 15, `ListTopicConfigs has ${listed.length} keys`);
   const { config } = await call('TopicService/GetTopicConfig', { name: `${name}/configs/segment.bytes` });
   expect(
-    config.value === '1073741824' && config.source !== 'SOURCE_TOPIC',
+    config.value === '1073741824' && config.source !== 'CONFIG_SOURCE_TOPIC',
     `GetTopicConfig: ${JSON.stringify(config)}`,
   );
   const alterations = [
@@ -166,14 +166,14 @@ async function topicConfigs(call, name) {
 async function placement(call, name) {
   const first = async () => {
     const { partitions } = await call('TopicService/ListPartitions', { parent: name });
-    return partitions.find(({ index = 0 }) => index === 0);
+    return partitions.find(({ partitionIndex }) => partitionIndex === 0);
   };
   const { replicaIds: before } = await first();
-  const placements = [{ index: 0, brokerIds: [...before.slice(1), before[0]] }];
+  const placements = [{ partitionIndex: 0, replicaIds: [...before.slice(1), before[0]] }];
   await call('TopicService/ReassignPartitions', { name, placements, validateOnly: true });
   expect(`${(await first()).replicaIds}` === `${before}`, 'validate_only reassigned replicas');
   await call('TopicService/ReassignPartitions', { name, placements });
-  expect(`${(await first()).replicaIds}` === `${placements[0].brokerIds}`, `${name}: replicas stayed ${before}`);
+  expect(`${(await first()).replicaIds}` === `${placements[0].replicaIds}`, `${name}: replicas stayed ${before}`);
   await until('nothing to be reassigned', 10_000, async () => {
     const { reassignments = [] } = await call('TopicService/ListReassignments', { parent: name });
     return reassignments.length === 0;
@@ -270,7 +270,7 @@ async function groups(call, cluster, topic, group) {
     const stable = await call('GroupService/ListGroups', { states: ['GROUP_STATE_EMPTY'] });
     expect(!(stable.groups ?? []).some((each) => each.groupId === group), 'a live group is listed as empty');
     const { group: described } = await call('GroupService/GetGroup', { name });
-    const assigned = described.members[0].assignments.flatMap(({ partitions }) => partitions);
+    const assigned = described.members[0].assignments.flatMap(({ partitionIndexes }) => partitionIndexes);
     expect(
       described.state === 'GROUP_STATE_STABLE' && described.members.length === 1 && assigned.length === 3,
       `GetGroup: ${JSON.stringify(described)}`,
@@ -293,7 +293,10 @@ async function groups(call, cluster, topic, group) {
       expect(lag === expected, `a lag of ${lag} after a reset to ${JSON.stringify(target)}`);
     }
     await call('GroupService/DeleteGroupOffsets', { ...of, partitionIndexes: [0, 2] });
-    expect(`${(await committed()).map(({ partition }) => partition)}` === '1', 'DeleteGroupOffsets left others');
+    expect(
+      `${(await committed()).map(({ partitionIndex }) => partitionIndex)}` === '1',
+      'DeleteGroupOffsets left others',
+    );
     await call('GroupService/DeleteGroup', { name, validateOnly: true });
     await call('GroupService/DeleteGroup', { name });
     await refused(call('GroupService/GetGroup', { name }), 'NOT_FOUND', 'GROUP_ID_NOT_FOUND');

@@ -61,8 +61,8 @@ async function byGrpcurl(cluster) {
   for (const { name } of topics) {
     const response = await call('TopicService/ListPartitions', { parent: name, pageSize: 100 });
     const topic = name.slice('topics/'.length);
-    for (const { index = 0, leaderId, isrIds } of response.partitions)
-      partitions.push(line(topic, index, leaderId, isrIds));
+    for (const { partitionIndex, leaderId, isrIds } of response.partitions)
+      partitions.push(line(topic, partitionIndex, leaderId, isrIds));
   }
   const active = brokers.filter(({ state }) => state === 'STATE_ACTIVE');
   return view(

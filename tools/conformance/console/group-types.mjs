@@ -67,7 +67,7 @@ async function hasConsumed(admin, group) {
   const { offsets = [] } = await admin('GroupService/ListGroupOffsets', { parent: `groups/${group}` }).catch(
     () => ({}),
   );
-  return offsets.some((each) => each.topic === topic && each.committedOffset === `${RECORDS}`);
+  return offsets.some((each) => each.topic === `topics/${topic}` && each.committedOffset === `${RECORDS}`);
 }
 
 async function showMember({ page, visit, check }, type) {

@@ -90,7 +90,10 @@ async function brokers(cluster) {
   expect(/orders +0 +under min ISR/.test(output), `the CLI does not list the partition: ${output}`);
   const call = adminCallers['JSON over HTTP']({ http: cluster.monitor('gateway', cluster.ids('gateway')[0]) });
   const { restartCheck } = await call('ClusterService/GetRestartCheck', { nodeId: 1 });
-  expect(restartCheck.safe === false && losesMinIsr(restartCheck), `admin API: ${JSON.stringify(restartCheck)}`);
+  expect(
+    restartCheck.safe === false && restartCheck.underMinIsr.partitionCount === 3,
+    `admin API: ${JSON.stringify(restartCheck)}`,
+  );
 
   // Broker 3 can register again when it is fenced.
   await until('broker 3 to be fenced', withinMs, async () =>

@@ -14,7 +14,7 @@ export async function hangTransaction({ cluster, call }) {
   const brokerId = cluster.ids('broker').at(-1);
   await call('TopicService/CreateTopic', {
     topic: { name: 'topics/ledger' },
-    assignments: [{ brokerIds: [brokerId] }],
+    assignments: [{ replicaIds: [brokerId] }],
   });
   await produce(cluster, 'hanging', '-X', 'transactional.id=checkout-1');
   await until('the commit to be complete', 30_000, async () => {
@@ -29,7 +29,9 @@ export async function hangTransaction({ cluster, call }) {
   await cluster.isReady('broker', brokerId, 90_000);
   await produce(cluster, 'blocked');
   await until('the transaction to be found hanging', 60_000, async () => {
-    const found = await call('TransactionService/FindHangingTransactions', { minIdleMs: 0 }).catch(() => undefined);
+    const found = await call('TransactionService/FindHangingTransactions', { minIdleDuration: '0s' }).catch(
+      () => undefined,
+    );
     return found?.transactions.length === 1;
   });
 }

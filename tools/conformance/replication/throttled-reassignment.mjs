@@ -62,7 +62,7 @@ async function withKafkaTool(cluster, target) {
 
 async function callGateway(cluster, target) {
   const address = cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP');
-  const placements = partitions.map((index) => ({ index, brokerIds: [target] }));
+  const placements = partitions.map((index) => ({ partitionIndex: index, replicaIds: [target] }));
   const response = await fetchFrom(address, '/milena.admin.v1.TopicService/ReassignPartitions', {
     method: 'POST',
     headers: { 'content-type': 'application/json' },

@@ -16,14 +16,14 @@ const RETAINED_MS = 1_800_000;
 
 const formatRecordRate = (rate: number): string => `${formatMeasure(rate)}/s`;
 
-/** Charts of the client traffic of a broker such as `brokers/1`, or by default of the whole cluster. */
-export function ThroughputCharts({ broker = '' }: { readonly broker?: string }): ReactNode {
+/** Charts of the client traffic of one broker, or by default of the whole cluster. */
+export function ThroughputCharts({ brokerId }: { readonly brokerId?: number | undefined }): ReactNode {
   const transport = useTransport();
   const query = useQuery<Samples, ConnectError>({
-    queryKey: ['throughput', broker],
+    queryKey: ['throughput', brokerId],
     gcTime: RETAINED_MS,
     queryFn: async ({ client, queryKey, signal }) => {
-      const request = { broker, includeHistory: true };
+      const request = { brokerId, includeHistory: true };
       const response = await callUnaryMethod(transport, ClusterService.method.getThroughput, request, { signal });
       return appendThroughput(client.getQueryData<Samples>(queryKey), response, Date.now());
     },

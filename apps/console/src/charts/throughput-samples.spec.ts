@@ -4,7 +4,7 @@ import { appendThroughput } from './throughput-samples';
 
 const response = (...rates: number[]) =>
   create(GetThroughputResponseSchema, {
-    sampleSeconds: 5,
+    sampleInterval: { seconds: 5n },
     history: rates.map((bytesInPerSecond) => ({ bytesInPerSecond })),
   });
 const first = appendThroughput(undefined, response(10, 20, 30), 100_000);

@@ -1,3 +1,4 @@
+import { durationMs } from '@bufbuild/protobuf/wkt';
 import type { GetThroughputResponse } from '@milena/proto/admin/throughput';
 import { appendSample, type Samples } from './samples';
 
@@ -7,10 +8,10 @@ import { appendSample, type Samples } from './samples';
  */
 export function appendThroughput(
   previous: Samples | undefined,
-  { history, sampleSeconds }: Pick<GetThroughputResponse, 'history' | 'sampleSeconds'>,
+  { history, sampleInterval }: Pick<GetThroughputResponse, 'history' | 'sampleInterval'>,
   nowMs: number,
 ): Samples {
-  const sampleMs = sampleSeconds * 1_000;
+  const sampleMs = sampleInterval === undefined ? 0 : durationMs(sampleInterval);
   const lastMs = previous?.timesMs.at(-1) ?? -Infinity;
   return history.reduce<Samples>(
     (samples, { bytesInPerSecond, bytesOutPerSecond, recordsInPerSecond }, index) => {

@@ -1,7 +1,7 @@
 import { BrokerService } from '@milena/proto/admin/broker';
 import { ConfigSource, type ConfigEntry } from '@milena/proto/admin/config';
 import { GroupService } from '@milena/proto/admin/group';
-import { TopicConfig_Source as TopicSource, TopicService, type TopicConfig } from '@milena/proto/admin/topic';
+import { TopicService, type TopicConfig } from '@milena/proto/admin/topic';
 import { useState, type ReactNode } from 'react';
 import { filterLiteral } from '../api/filter-literal';
 import { isSecretName } from '../api/grpcurl-command';
@@ -101,13 +101,9 @@ interface ConfigRow extends Pick<ConfigEntry, 'key' | 'value' | 'readOnly' | 'se
 }
 
 function configRow(config: ConfigEntry | TopicConfig, target: ConfigTableProps): ConfigRow {
-  if ('accepts' in config) {
-    const isOverride = config.source === TopicSource.TOPIC;
-    return { ...config, source: TopicSource[config.source], isOverride, readOnly: false, sensitive: false };
-  }
-  const brokerSource = isClusterDefault(target) ? ConfigSource.CLUSTER : ConfigSource.BROKER;
-  const isOverride = config.source === (target.kind === 'groups' ? ConfigSource.GROUP : brokerSource);
-  return { ...config, source: ConfigSource[config.source], isOverride };
+  const brokers = isClusterDefault(target) ? ConfigSource.CLUSTER : ConfigSource.BROKER;
+  const isOverride = config.source === { topics: ConfigSource.TOPIC, groups: ConfigSource.GROUP, brokers }[target.kind];
+  return { readOnly: false, sensitive: false, ...config, source: ConfigSource[config.source], isOverride };
 }
 
 function columns(target: ConfigTableProps, isAllowed: boolean): readonly Column<ConfigRow>[] {

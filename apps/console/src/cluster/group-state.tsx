@@ -1,4 +1,4 @@
-import { GroupState } from '@milena/proto/admin/group';
+import { GroupState, GroupType } from '@milena/proto/admin/group';
 import type { ReactNode } from 'react';
 import { Badge, type Tone } from '../ui/notices';
 
@@ -19,3 +19,6 @@ export function GroupStateBadge({ state }: { readonly state: GroupState }): Reac
   const [label, tone] = GROUP_STATES.get(state) ?? ['Unknown', 'neutral'];
   return <Badge tone={tone}>{label}</Badge>;
 }
+
+/** The type of a group as Kafka names it, such as `classic`. */
+export const groupTypeName = (type: GroupType): string => GroupType[type].toLowerCase();

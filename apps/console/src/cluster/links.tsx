@@ -26,7 +26,7 @@ export function ResourceLink({ name }: { readonly name: string }): ReactNode {
   return <Link href={`/topics/${encodeURIComponent(id)}`}>{partition === undefined ? id : `${id}-${partition}`}</Link>;
 }
 
-/** A broker, given its resource name. It is a link only for a caller who may open the broker's page. */
-export function CoordinatorLink({ name }: { readonly name: string }): ReactNode {
-  return useMay()('DESCRIBE', 'CLUSTER') ? <ResourceLink name={name} /> : name.replace('brokers/', 'Broker ');
+/** A broker. It is a link only for a caller who may open the broker's page. */
+export function CoordinatorLink({ id }: { readonly id: number | undefined }): ReactNode {
+  return useMay()('DESCRIBE', 'CLUSTER') ? <ResourceLink name={`brokers/${id}`} /> : `Broker ${id}`;
 }

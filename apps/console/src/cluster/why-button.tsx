@@ -54,10 +54,10 @@ function Steps({ response: { steps, truncated } }: { readonly response: GetExpla
     <>
       <Timeline label="Changes">
         {shown.map(
-          ({ record, isCause }, index) =>
+          ({ record, cause }, index) =>
             record && (
-              <TimelineEntry key={index} record={record} tone={isCause ? 'warning' : 'info'}>
-                {isCause && <Badge tone="warning">Cause</Badge>}
+              <TimelineEntry key={index} record={record} tone={cause ? 'warning' : 'info'}>
+                {cause && <Badge tone="warning">Cause</Badge>}
                 {record.fromSnapshot && <Badge>Snapshot</Badge>}
                 {record.summary}
               </TimelineEntry>

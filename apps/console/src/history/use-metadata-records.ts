@@ -66,7 +66,7 @@ export function useMetadataRecords({ types, resource, pageSize, before }: Metada
     async onMessage(message) {
       const last = latest();
       // A stream that is about to be replaced may repeat records of the new page.
-      const added = message.records.filter(({ offset }) => last.next !== undefined && offset >= last.next);
+      const added = message.records.filter(({ offset = 0n }) => last.next !== undefined && offset >= last.next);
       if (added.length === 0) return;
       const all = [...added.reverse(), ...last.records];
       collected.current = {

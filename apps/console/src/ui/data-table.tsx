@@ -30,7 +30,7 @@ export interface DataTableProps<T> {
   readonly columns: readonly Column<T>[];
   readonly rows: readonly T[];
   /** Returns a value that is unique among the rows. */
-  readonly rowKey: (row: T, index: number) => string | number;
+  readonly rowKey: (row: T, index: number) => string | number | undefined;
   /** A sentence that replaces a table without rows. */
   readonly empty: ReactNode;
   readonly paging?: Paging;

@@ -269,12 +269,7 @@ export { ReadConsistency, ReadConsistencySchema } from './gen/milena/admin/v1/co
 export { Migration_Phase, MigrationSchema, MigrationService } from './gen/milena/admin/v1/migration_pb';
 export { QuorumReplicaSchema, QuorumService } from './gen/milena/admin/v1/quorum_pb';
 export {
-  ConfigAlteration_Operation as ConfigOperation,
-  ConfigAlteration_OperationSchema as ConfigOperationSchema,
-  type ConfigAlteration,
   PartitionSchema,
-  TopicConfig_Source as TopicConfigSource,
-  TopicConfig_SourceSchema as TopicConfigSourceSchema,
   TopicConfigSchema as AdminTopicConfigSchema,
   TopicSchema,
   TopicService,

@@ -1,5 +1,6 @@
 import { create } from '@bufbuild/protobuf';
-import { ConfigOperation, TopicService } from '@milena/proto';
+import { TopicService } from '@milena/proto';
+import { ConfigAlteration_Operation as ConfigOperation } from '@milena/proto/admin/config';
 import { withoutSecrets } from '@milena/security';
 import { configChanges } from './config-changes';
 

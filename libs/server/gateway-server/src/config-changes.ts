@@ -1,6 +1,10 @@
 import type { ConfigChange } from '@milena/controller';
 import { success, type Result } from '@milena/model';
-import { ConfigOperation, ConfigOperationSchema, type ConfigAlteration } from '@milena/proto';
+import {
+  type ConfigAlteration,
+  ConfigAlteration_Operation as ConfigOperation,
+  ConfigAlteration_OperationSchema as ConfigOperationSchema,
+} from '@milena/proto/admin/config';
 import { invalidEnum, invalidField } from './requests/invalid-field';
 
 /** The fields with which a request changes the configs of a resource. */

@@ -21,7 +21,7 @@ export function startExampleCluster() {
 /** Creates the topic `orders` on brokers 1 to 3 with some records, and the empty group `billing`, which has read them. */
 export async function createExamples(cluster) {
   const call = gatewayCaller(cluster);
-  const assignments = [0, 1, 2].map((first) => ({ brokerIds: [0, 1, 2].map((next) => ((first + next) % 3) + 1) }));
+  const assignments = [0, 1, 2].map((first) => ({ replicaIds: [0, 1, 2].map((next) => ((first + next) % 3) + 1) }));
   await call('TopicService/CreateTopic', { topic: { name: 'topics/orders' }, assignments });
   const lines = Array.from({ length: records }, (_, index) => `customer-${index}:order-${index}\n`).join('');
   await produceLines(cluster.bootstrap, 'orders', (stdin) => stdin.end(lines), { isKeyed: true });

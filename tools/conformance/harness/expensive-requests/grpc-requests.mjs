@@ -105,7 +105,10 @@ function clientRequests(admin) {
     admin('TransactionService/ListTransactions', '10,000 producer ids', { pageSize, producerIds }),
     admin('TransactionService/GetTransaction', 'unknown id', { name: 'transactions/x' }, { code: NOT_FOUND }),
     admin('TransactionService/ListProducers', page, { parent: partition, pageSize }),
-    admin('TransactionService/FindHangingTransactions', '10,000 partitions', { parent: 'topics/-', minIdleMs: '0' }),
+    admin('TransactionService/FindHangingTransactions', '10,000 partitions', {
+      parent: 'topics/-',
+      minIdleDuration: '0s',
+    }),
     admin('TransactionService/AbortHangingTransaction', 'no open transaction', abort, { code: REJECTED }),
   ];
 }
@@ -158,7 +161,7 @@ function balancingRequests(admin, brokerId) {
   return [
     admin('BalanceService/PlanBalance', all, {}),
     admin('BalanceService/ListPlannedMoves', 'unknown plan', { parent: plan, pageSize: 1_000 }, rejected),
-    admin('BalanceService/ExecuteBalance', 'unknown plan', { plan }, rejected),
+    admin('BalanceService/ExecuteBalance', 'unknown plan', { name: plan }, rejected),
     admin('BalanceService/GetBalance', 'no balance', {}, { code: [OK, NOT_FOUND] }),
     admin('BalanceService/CancelBalance', 'no balance', {}, rejected),
     admin('TopicService/SetReplicationFactor', all, { name: 'topics/large', replicationFactor: 1 }),
@@ -191,8 +194,8 @@ export function grpcRequests(cluster, methods) {
   const group = 'groups/large';
   const pageSize = 1_000;
   const partitionIndexes = times(partitionCount, (index) => index);
-  const assignments = times(partitionCount, () => ({ brokerIds: [brokerId] }));
-  const placements = times(partitionCount, (index) => ({ index, brokerIds: [brokerId] }));
+  const assignments = times(partitionCount, () => ({ replicaIds: [brokerId] }));
+  const placements = times(partitionCount, (index) => ({ partitionIndex: index, replicaIds: [brokerId] }));
   const replicas = (brokerIdOfAll) => times(12_000, (index) => `${index}:${brokerIdOfAll}`).join(',');
   const throttled = (operation, value) => ({
     name: 'topics/small',
@@ -308,7 +311,7 @@ export function grpcRequests(cluster, methods) {
       api: 'TopicService/VerifyTopic',
       request: 'all records of a topic',
       send() {
-        const request = JSON.stringify({ parent: 'topics/small' });
+        const request = JSON.stringify({ name: 'topics/small' });
         return runGrpcurl('-max-time', '5', '-d', request, gateway, `${adminPackage}.TopicService/VerifyTopic`);
       },
       ...largeRequest,
@@ -319,7 +322,7 @@ export function grpcRequests(cluster, methods) {
       { parent: name, all: true, validateOnly: true },
       largeRequest,
     ),
-    admin('TopicService/DiscardCorruptRecords', 'no corruption', { parent: name, partitionIndex: 0 }),
+    admin('TopicService/DiscardCorruptRecords', 'no corruption', { name: `${name}/partitions/0` }),
     admin('TopicService/GetTopic', all, { name }),
     admin('TopicService/ListTopics', page, { pageSize }),
     admin('TopicService/ListPartitions', `${page}, with logs`, { parent: name, pageSize, includeLogs: true }),

@@ -149,7 +149,7 @@ function Moves({ plan }: { readonly plan: BalancePlan }): ReactNode {
 function ExecuteForm({ plan }: { readonly plan: BalancePlan }): ReactNode {
   const { fields, limits } = useMoveLimits();
   return (
-    <ActionForm method={executeBalance} request={() => ({ plan: plan.name, ...limits() })} submitLabel="Execute plan">
+    <ActionForm method={executeBalance} request={() => ({ name: plan.name, ...limits() })} submitLabel="Execute plan">
       <p>{summaryOf(plan)} Clients keep running, and you can cancel the balance at any time.</p>
       <Warnings plan={plan} />
       {fields}

@@ -48,7 +48,7 @@ export function BrokerDetails({ broker }: { readonly broker: Broker }): ReactNod
           Rack: broker.rack || 'None',
         }}
       />
-      <ThroughputCharts broker={broker.name} />
+      <ThroughputCharts brokerId={broker.brokerId} />
       <Card title="Log directories">
         <ListTable
           list={list}
@@ -72,11 +72,11 @@ function Process({ broker }: { readonly broker: Broker }): ReactNode {
     <Card title="Process">
       <Facts
         items={{
-          Listeners: broker.listeners.map(({ name, host, port, securityProtocol }) => (
-            <div key={name}>
+          Listeners: broker.listeners.map(({ listenerName, host, port, securityProtocol }) => (
+            <div key={listenerName}>
               <code>{`${host.includes(':') ? `[${host}]` : host}:${port}`}</code>{' '}
               <span className="muted">
-                {Protocol[securityProtocol]}, listener {name}
+                {Protocol[securityProtocol]}, listener {listenerName}
               </span>
             </div>
           )),

@@ -40,7 +40,7 @@ const COLUMNS: readonly Column<BrokerRow>[] = [
 export function BrokerList(): ReactNode {
   const orderBy = useOrderBy(COLUMNS, 'broker_id');
   const { query, paging } = usePagedList(BrokerService.method.listBrokers, { orderBy: orderBy[0] });
-  const ids = query.data?.brokers.map(({ brokerId }) => brokerId) ?? [];
+  const ids = query.data?.brokers.map(({ brokerId = 0 }) => brokerId) ?? [];
   const filter = `broker_id >= ${Math.min(...ids)} AND broker_id <= ${Math.max(...ids)}`;
   const disks = useQuery(
     BrokerService.method.listLogDirectories,

@@ -19,7 +19,7 @@ export function ElectLeadersButton(): ReactNode {
             <p>The leader of {plural(partitions.length, 'partition')} changed.</p>
             {failures[0] && (
               <Notice tone="warning" title={`The election failed for ${plural(failures.length, 'partition')}`}>
-                {failures[0].partition}: {failures[0].message}
+                {failures[0].partition}: {failures[0].errorMessage}
               </Notice>
             )}
           </>

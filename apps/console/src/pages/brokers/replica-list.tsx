@@ -2,7 +2,7 @@ import { BrokerService, type ReplicaLog } from '@milena/proto/admin/broker';
 import type { ReactNode } from 'react';
 import { filterLiteral } from '../../api/filter-literal';
 import { usePagedList } from '../../api/use-paged-list';
-import { TopicLink } from '../../cluster/links';
+import { ResourceLink } from '../../cluster/links';
 import { formatBytes } from '../../format/numbers';
 import type { Column } from '../../ui/data-table';
 import { Checkbox, SearchField } from '../../ui/fields';
@@ -15,11 +15,11 @@ import { useUrlState } from '../../ui/use-url-state';
 const REFRESH_MS = 15_000;
 
 const COLUMNS: readonly Column<ReplicaLog>[] = [
-  { title: 'Topic', kind: 'text', sortField: 'topic', cell: ({ topic }) => <TopicLink topic={topic} /> },
-  { title: 'Partition', kind: 'number', sortField: 'partition', cell: ({ partition }) => partition },
+  { title: 'Topic', kind: 'text', sortField: 'topic', cell: ({ topic }) => <ResourceLink name={topic} /> },
+  { title: 'Partition', kind: 'number', sortField: 'partition_index', cell: ({ partitionIndex }) => partitionIndex },
   {
     title: 'Role',
-    cell: ({ isLeader }) => (isLeader ? <Badge tone="info">Leader</Badge> : <span className="muted">Follower</span>),
+    cell: ({ leader }) => (leader ? <Badge tone="info">Leader</Badge> : <span className="muted">Follower</span>),
   },
   { title: 'Start offset', kind: 'number', cell: ({ logStartOffset }) => `${logStartOffset}` },
   { title: 'High watermark', kind: 'number', cell: ({ highWatermark }) => `${highWatermark}` },
@@ -32,7 +32,7 @@ export function ReplicaList({ broker }: { readonly broker: string }): ReactNode 
   const [search, setSearch] = useUrlState('search');
   const [leaders, setLeaders] = useUrlState('leaders');
   const orderBy = useOrderBy(COLUMNS);
-  const filter = [search && `topic = ${filterLiteral(`*${search.trim()}*`)}`, leaders && 'is_leader = true']
+  const filter = [search && `topic = ${filterLiteral(`topics/*${search.trim()}*`)}`, leaders && 'leader = true']
     .filter(Boolean)
     .join(' AND ');
   const list = usePagedList(
@@ -51,7 +51,7 @@ export function ReplicaList({ broker }: { readonly broker: string }): ReactNode 
         label="Replicas"
         columns={COLUMNS}
         rows={({ replicaLogs }) => replicaLogs}
-        rowKey={({ topic, partition }) => `${topic}/${partition}`}
+        rowKey={({ topic, partitionIndex }) => `${topic}/${partitionIndex}`}
         empty={filter === '' ? 'The broker has no replicas.' : 'No replica matches the filter.'}
         orderBy={orderBy}
       />

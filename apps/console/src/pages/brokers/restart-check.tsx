@@ -13,7 +13,7 @@ const PARTITIONS_SHOWN_MAX = 10;
 const method = ClusterService.method.getRestartCheck;
 
 /** Whether a broker may stop without taking partitions offline or below `min.insync.replicas`. */
-export function RestartCheck({ brokerId }: { readonly brokerId: number }): ReactNode {
+export function RestartCheck({ brokerId }: { readonly brokerId: number | undefined }): ReactNode {
   // An old verdict could be wrong by now, so it is neither cached nor shown after an error.
   const query = useQuery(method, { nodeId: brokerId }, { gcTime: 0 });
   return (
@@ -55,15 +55,15 @@ function Verdict({ check }: { readonly check: Check }): ReactNode {
 }
 
 function partitionLinks(atRisk: PartitionsAtRisk | undefined): ReactNode {
-  if (atRisk === undefined || atRisk.count === 0) return undefined;
+  if (atRisk === undefined || atRisk.partitionCount === 0) return undefined;
   const shown = atRisk.partitions.slice(0, PARTITIONS_SHOWN_MAX);
   return (
     <div className="row brokers-partitions">
-      {shown.map(({ name }) => (
-        <ResourceLink key={name} name={name} />
+      {shown.map(({ partition }) => (
+        <ResourceLink key={partition} name={partition} />
       ))}
-      {atRisk.count > shown.length && (
-        <span className="muted">and {formatCount(atRisk.count - shown.length)} more</span>
+      {atRisk.partitionCount > shown.length && (
+        <span className="muted">and {formatCount(atRisk.partitionCount - shown.length)} more</span>
       )}
     </div>
   );

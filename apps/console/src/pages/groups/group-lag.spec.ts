@@ -3,16 +3,16 @@ import { lagSample, sumLag } from './group-lag';
 describe('the lag of a group', () => {
   it('is summed exactly', () => {
     const lag = sumLag([
-      { topic: 'b', lag: 2n ** 53n },
-      { topic: 'a', lag: 0n },
-      { topic: 'b', lag: 1n },
+      { topic: 'topics/b', lag: 2n ** 53n },
+      { topic: 'topics/a', lag: 0n },
+      { topic: 'topics/b', lag: 1n },
     ]);
-    expect([...lag.byTopic].map(String)).toEqual(['a,0', 'b,9007199254740993']);
+    expect([...lag.byTopic].map(String)).toEqual(['topics/a,0', 'topics/b,9007199254740993']);
     expect(`${lag.total}`).toBe('9007199254740993');
   });
 
   it('is unknown, and not too low, while the lag of one partition is unknown', () => {
-    const lag = sumLag([{ topic: 'a' }, { topic: 'a', lag: 5n }, { topic: 'b', lag: 1n }]);
+    const lag = sumLag([{ topic: 'topics/a' }, { topic: 'topics/a', lag: 5n }, { topic: 'topics/b', lag: 1n }]);
     expect(lag.total).toBeUndefined();
     expect(lagSample(lag)).toEqual({ a: null, b: 1 });
   });

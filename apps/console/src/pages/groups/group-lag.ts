@@ -1,5 +1,6 @@
 import type { GroupOffset } from '@milena/proto/admin/group';
 import type { Sample } from '../../charts/samples';
+import { topicOf } from '../../cluster/topic-of';
 
 /** A chart with more lines is not legible. */
 const LINES_MAX = 5;
@@ -7,7 +8,7 @@ const LINES_MAX = 5;
 /** The lag of some partitions. A sum is undefined if the lag of one of its partitions is unknown. */
 export interface GroupLag {
   readonly total: bigint | undefined;
-  /** Sorted by topic. */
+  /** By the resource name of the topic, in order. */
   readonly byTopic: ReadonlyMap<string, bigint | undefined>;
 }
 
@@ -29,6 +30,9 @@ export function sumLag(offsets: readonly PartitionLag[]): GroupLag {
 
 /** One line per topic, or one line for the sum of many topics. */
 export function lagSample({ total, byTopic }: GroupLag): Sample {
-  const lines = byTopic.size > LINES_MAX ? [['All topics', total] as const] : [...byTopic];
+  const lines =
+    byTopic.size > LINES_MAX
+      ? [['All topics', total] as const]
+      : [...byTopic].map(([name, lag]) => [topicOf(name), lag] as const);
   return Object.fromEntries(lines.map(([name, lag]) => [name, lag === undefined ? null : Number(lag)]));
 }

@@ -4,10 +4,10 @@ import { filterLiteral } from '../../api/filter-literal';
 import { useLocalPages } from '../../api/use-local-pages';
 import { usePagedList } from '../../api/use-paged-list';
 import { useCaller } from '../../caller/caller';
-import { GROUP_STATES, GroupStateBadge } from '../../cluster/group-state';
+import { GROUP_STATES, GroupStateBadge, groupTypeName } from '../../cluster/group-state';
 import { CoordinatorLink, GroupLink } from '../../cluster/links';
 import { OpenById } from '../../cluster/open-by-id';
-import { formatCount, UNKNOWN } from '../../format/numbers';
+import { formatCount } from '../../format/numbers';
 import { DataTable, type Column } from '../../ui/data-table';
 import { Checkbox, SearchField, Select } from '../../ui/fields';
 import { ListTable } from '../../ui/list-table';
@@ -23,9 +23,13 @@ const STATES = {
 
 const COLUMNS: readonly Column<Group>[] = [
   { title: 'Group', kind: 'text', sortField: 'group_id', cell: ({ groupId }) => <GroupLink id={groupId} /> },
-  { title: 'Type', sortField: 'type', cell: ({ type }) => type || UNKNOWN },
+  { title: 'Type', sortField: 'type', cell: ({ type }) => groupTypeName(type) },
   { title: 'State', sortField: 'state', cell: ({ state }) => <GroupStateBadge state={state} /> },
-  { title: 'Coordinator', sortField: 'coordinator', cell: ({ coordinator }) => <CoordinatorLink name={coordinator} /> },
+  {
+    title: 'Coordinator',
+    sortField: 'coordinator_id',
+    cell: ({ coordinatorId }) => <CoordinatorLink id={coordinatorId} />,
+  },
   { title: 'Members', kind: 'number', cell: ({ memberCount }) => formatCount(memberCount) },
   { title: 'Lag', kind: 'number', sortField: 'lag', cell: ({ lag }) => formatCount(lag) },
 ];

@@ -1,7 +1,7 @@
 import type { Group, GroupMember } from '@milena/proto/admin/group';
 import type { ReactNode } from 'react';
 import { useLocalPages } from '../../api/use-local-pages';
-import { TopicLink } from '../../cluster/links';
+import { ResourceLink } from '../../cluster/links';
 import { plural, UNKNOWN } from '../../format/numbers';
 import { formatPartitions } from '../../format/partitions';
 import { DataTable, type Column } from '../../ui/data-table';
@@ -45,14 +45,14 @@ export function GroupMembers({ group }: { readonly group: Group }): ReactNode {
 }
 
 function assignmentCell({ subscribedTopics, assignments }: GroupMember): ReactNode {
-  const assigned = new Map(assignments.map(({ topic, partitions }) => [topic, partitions]));
+  const assigned = new Map(assignments.map(({ topic, partitionIndexes }) => [topic, partitionIndexes]));
   const topics = [...new Set([...assigned.keys(), ...subscribedTopics])];
   if (topics.length === 0) return UNKNOWN;
   return (
     <>
       {topics.slice(0, TOPICS_SHOWN_MAX).map((topic) => (
         <div key={topic}>
-          <TopicLink topic={topic} />{' '}
+          <ResourceLink name={topic} />{' '}
           {formatPartitions(assigned.get(topic) ?? []) || <span className="muted">none</span>}
         </div>
       ))}

@@ -1,9 +1,10 @@
-import { GroupService, type Group, type GroupOffset } from '@milena/proto/admin/group';
+import { type Group, type GroupOffset, GroupService, GroupType } from '@milena/proto/admin/group';
 import type { ReactNode } from 'react';
 import { filterLiteral } from '../../api/filter-literal';
 import { usePagedList } from '../../api/use-paged-list';
 import { useMay } from '../../caller/caller';
-import { TopicLink } from '../../cluster/links';
+import { ResourceLink } from '../../cluster/links';
+import { topicOf } from '../../cluster/topic-of';
 import { formatCount, plural, UNKNOWN } from '../../format/numbers';
 import { ActionButton } from '../../ui/action';
 import type { Column } from '../../ui/data-table';
@@ -19,11 +20,11 @@ export function GroupOffsets({ group, topics }: OffsetFormProps): ReactNode {
   const [search, setSearch] = useUrlState('topic');
   const [lagging, setLagging] = useUrlState('lagging');
   const columns: readonly Column<GroupOffset>[] = [
-    { title: 'Topic', kind: 'text', sortField: 'topic', cell: ({ topic }) => <TopicLink topic={topic} /> },
-    { title: 'Partition', kind: 'number', sortField: 'partition', cell: ({ partition }) => partition },
+    { title: 'Topic', kind: 'text', sortField: 'topic', cell: ({ topic }) => <ResourceLink name={topic} /> },
+    { title: 'Partition', kind: 'number', sortField: 'partition_index', cell: ({ partitionIndex }) => partitionIndex },
     { title: 'Assigned to', kind: 'text', cell: (offset) => assignee(group, offset) },
     {
-      title: group.type === 'share' ? 'Start offset' : 'Committed offset',
+      title: group.type === GroupType.SHARE ? 'Start offset' : 'Committed offset',
       kind: 'number',
       cell: ({ committedOffset }) => `${committedOffset}`,
     },
@@ -36,10 +37,10 @@ export function GroupOffsets({ group, topics }: OffsetFormProps): ReactNode {
         <ActionButton
           label="Reset"
           title="Reset offsets"
-          aria-label={`Reset ${offset.topic} partition ${offset.partition}`}
+          aria-label={`Reset ${topicOf(offset.topic)} partition ${offset.partitionIndex}`}
           variant="quiet"
           isWide
-          isAllowed={may('READ', 'GROUP', group.groupId) && may('READ', 'TOPIC', offset.topic)}
+          isAllowed={may('READ', 'GROUP', group.groupId) && may('READ', 'TOPIC', topicOf(offset.topic))}
         >
           <ResetOffsetsForm group={group} topics={topics} offset={offset} />
         </ActionButton>
@@ -47,7 +48,7 @@ export function GroupOffsets({ group, topics }: OffsetFormProps): ReactNode {
     },
   ];
   const orderBy = useOrderBy(columns);
-  const filter = [search && `topic = ${filterLiteral(`*${search}*`)}`, lagging && 'lag > 0']
+  const filter = [search && `topic = ${filterLiteral(`topics/*${search}*`)}`, lagging && 'lag > 0']
     .filter(Boolean)
     .join(' AND ');
   const request = { parent: group.name, filter, orderBy: orderBy[0] };
@@ -63,7 +64,7 @@ export function GroupOffsets({ group, topics }: OffsetFormProps): ReactNode {
         label="Offsets"
         columns={columns}
         rows={({ offsets }) => offsets}
-        rowKey={({ topic, partition }) => `${topic} ${partition}`}
+        rowKey={({ topic, partitionIndex }) => `${topic} ${partitionIndex}`}
         empty={
           filter === ''
             ? 'The group has no offsets in the topics that you may see.'
@@ -76,9 +77,9 @@ export function GroupOffsets({ group, topics }: OffsetFormProps): ReactNode {
 }
 
 /** The client id of the member that has the partition. In a share group, several members may have it. */
-function assignee({ members }: Group, { topic, partition }: GroupOffset): ReactNode {
+function assignee({ members }: Group, { topic, partitionIndex = 0 }: GroupOffset): ReactNode {
   const [first, ...others] = members.filter(({ assignments }) =>
-    assignments.some((each) => each.topic === topic && each.partitions.includes(partition)),
+    assignments.some((each) => each.topic === topic && each.partitionIndexes.includes(partitionIndex)),
   );
   if (first === undefined) return <span className="muted">no member</span>;
   return others.length > 0 ? (

@@ -7,8 +7,9 @@ import { useMay } from '../../caller/caller';
 import { TimeChart } from '../../charts/time-chart';
 import { useSamples } from '../../charts/use-samples';
 import { ConfigTable } from '../../cluster/config-table';
-import { GroupStateBadge } from '../../cluster/group-state';
+import { GroupStateBadge, groupTypeName } from '../../cluster/group-state';
 import { CoordinatorLink } from '../../cluster/links';
+import { topicOf } from '../../cluster/topic-of';
 import { formatCount, plural } from '../../format/numbers';
 import { ActionButton, ActionForm } from '../../ui/action';
 import { Stats } from '../../ui/facts';
@@ -33,7 +34,7 @@ export function GroupPage({ id }: { readonly id: string }): ReactNode {
   const lagQuery = useQuery(GroupService.method.listGroupOffsets, lagRequest, { enabled: group !== undefined });
   const lag = lagQuery.data && sumLag(lagQuery.data.offsets);
   const samples = useSamples(lagQuery.dataUpdatedAt, lag && lagSample(lag));
-  const topics = [...(lag?.byTopic.keys() ?? [])];
+  const topics = [...(lag?.byTopic.keys() ?? [])].map(topicOf);
   const isPartial = Boolean(lagQuery.data?.nextPageToken);
   const total = lagQuery.isError || topics.length === 0 ? undefined : lag?.total;
   const search = new URLSearchParams({ id });
@@ -42,10 +43,10 @@ export function GroupPage({ id }: { readonly id: string }): ReactNode {
       <Stats
         items={{
           State: <GroupStateBadge state={shown.state} />,
-          Type: shown.type || undefined,
+          Type: groupTypeName(shown.type),
           Members: formatCount(shown.members.length),
           Lag: `${isPartial && total !== undefined ? '≥ ' : ''}${formatCount(total)}`,
-          Coordinator: <CoordinatorLink name={shown.coordinator} />,
+          Coordinator: <CoordinatorLink id={shown.coordinatorId} />,
         }}
       />
       <Tabs

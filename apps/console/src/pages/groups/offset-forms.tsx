@@ -1,8 +1,9 @@
 import { timestampNow } from '@bufbuild/protobuf/wkt';
 import { useTransport } from '@connectrpc/connect-query';
-import { GroupService, type Group, type GroupOffset } from '@milena/proto/admin/group';
+import { type Group, type GroupOffset, GroupService, GroupType } from '@milena/proto/admin/group';
 import { useMutation } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
+import { topicOf } from '../../cluster/topic-of';
 import { plural } from '../../format/numbers';
 import { parsePartitions } from '../../format/partitions';
 import { formatTime } from '../../format/time';
@@ -51,8 +52,8 @@ export function ResetOffsetsForm({
 }: OffsetFormProps & { readonly offset?: GroupOffset }): ReactNode {
   const transport = useTransport();
   const [fields, setFields] = useState<ResetFields>({
-    topic: offset?.topic ?? '',
-    partitions: `${offset?.partition ?? ''}`,
+    topic: topicOf(offset?.topic ?? ''),
+    partitions: `${offset?.partitionIndex ?? ''}`,
     target: 'earliest',
     value: '',
   });
@@ -85,7 +86,10 @@ export function ResetOffsetsForm({
         ) : (
           <Select
             {...topicField}
-            options={{ '': 'All topics of the group', ...optionsOf(offset ? [...topics, offset.topic] : topics) }}
+            options={{
+              '': 'All topics of the group',
+              ...optionsOf(offset ? [...topics, topicOf(offset.topic)] : topics),
+            }}
           />
         )}
         <PartitionsField
@@ -118,8 +122,8 @@ export function ResetOffsetsForm({
 export function DeleteOffsetsForm({ group, topics }: OffsetFormProps): ReactNode {
   const [topic, setTopic] = useState(topics[0] ?? '');
   const [partitions, setPartitions] = useState('');
-  const isShare = group.type === 'share';
-  const isInUse = group.members.some(({ subscribedTopics }) => isShare || subscribedTopics.includes(topic));
+  const isShare = group.type === GroupType.SHARE;
+  const isInUse = group.members.some(({ subscribedTopics }) => isShare || subscribedTopics.includes(`topics/${topic}`));
   return (
     <ActionForm
       method={GroupService.method.deleteGroupOffsets}

@@ -3,6 +3,7 @@ import { GroupService, type GroupOffset } from '@milena/proto/admin/group';
 import type { ReactNode } from 'react';
 import { filterLiteral } from '../../api/filter-literal';
 import { useLocalPages } from '../../api/use-local-pages';
+import { topicOf } from '../../cluster/topic-of';
 import { formatCount, plural, UNKNOWN } from '../../format/numbers';
 import { DataTable, type Column } from '../../ui/data-table';
 import { Badge } from '../../ui/notices';
@@ -12,7 +13,7 @@ import { resetRequest, type ResetFields } from './reset-request';
 const COMPARED_MAX = 1_000;
 
 /** A new offset. `previous` is undefined if the partition has no committed offset, or if it was not loaded. */
-interface OffsetChange extends Pick<GroupOffset, 'topic' | 'partition' | 'committedOffset'> {
+interface OffsetChange extends Pick<GroupOffset, 'topic' | 'partitionIndex' | 'committedOffset'> {
   readonly previous: bigint | undefined;
 }
 
@@ -28,7 +29,8 @@ export async function previewReset(transport: Transport, name: string, fields: R
   const request = resetRequest(name, fields);
   const { offsets } = await client.resetGroupOffsets({ ...request, validateOnly: true });
   const filter =
-    fields.topic && `topic = ${filterLiteral(fields.topic)} AND partition >= ${offsets[0]?.partition ?? 0}`;
+    fields.topic &&
+    `topic = ${filterLiteral(`topics/${fields.topic}`)} AND partition_index >= ${offsets[0]?.partitionIndex ?? 0}`;
   const current = await client.listGroupOffsets({ parent: name, filter, pageSize: COMPARED_MAX });
   const previous = new Map(current.offsets.map((each) => [partitionKey(each), each.committedOffset]));
   return {
@@ -37,17 +39,17 @@ export async function previewReset(transport: Transport, name: string, fields: R
   };
 }
 
-const partitionKey = ({ topic, partition }: Pick<GroupOffset, 'topic' | 'partition'>): string =>
-  `${topic} ${partition}`;
+const partitionKey = ({ topic, partitionIndex }: Pick<GroupOffset, 'topic' | 'partitionIndex'>): string =>
+  `${topic} ${partitionIndex}`;
 
 const COLUMNS: readonly Column<OffsetChange>[] = [
-  { title: 'Topic', kind: 'text', cell: ({ topic }) => topic },
-  { title: 'Partition', kind: 'number', cell: ({ partition }) => partition },
+  { title: 'Topic', kind: 'text', cell: ({ topic }) => topicOf(topic) },
+  { title: 'Partition', kind: 'number', cell: ({ partitionIndex }) => partitionIndex },
   { title: 'Current offset', kind: 'number', cell: ({ previous }) => `${previous ?? UNKNOWN}` },
   { title: 'New offset', kind: 'number', cell: ({ committedOffset }) => <strong>{`${committedOffset}`}</strong> },
   {
     title: 'Effect',
-    cell: ({ previous, committedOffset }) => {
+    cell: ({ previous, committedOffset = 0n }) => {
       if (previous === undefined) return UNKNOWN;
       if (committedOffset > previous)
         return <Badge tone="warning">Skips {formatCount(committedOffset - previous)}</Badge>;

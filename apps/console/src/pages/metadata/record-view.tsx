@@ -2,6 +2,7 @@ import { useQuery } from '@connectrpc/connect-query';
 import { MetadataService, type MetadataLogRecord } from '@milena/proto/admin/metadata';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
+import { topicOf } from '../../cluster/topic-of';
 import { formatTime } from '../../format/time';
 import { TraceLink } from '../../history/trace-link';
 import { Facts } from '../../ui/facts';
@@ -21,7 +22,7 @@ export function RecordView({ offset }: { readonly offset: bigint }): ReactNode {
   return (
     <Page title={`Record ${offset}`} parent={{ label: 'Metadata log', href: '/metadata' }}>
       <HistoryView query={query}>
-        {({ records: [record], highWatermark }) => {
+        {({ records: [record], highWatermark = 0n }) => {
           if (record !== undefined) return <Details record={record} />;
           if (offset >= highWatermark) return <Empty>The metadata log has not reached this offset yet.</Empty>;
           return <Empty>This record changes nothing, or your ACLs do not allow you to see it.</Empty>;
@@ -34,7 +35,7 @@ export function RecordView({ offset }: { readonly offset: bigint }): ReactNode {
 
 function Details({ record }: { readonly record: MetadataLogRecord }): ReactNode {
   const { offset, epoch, time, type, summary, fields, topic, traceId } = record;
-  const topicHistory = `/metadata?${new URLSearchParams({ resource: `topics/${topic}` })}`;
+  const topicHistory = `/metadata?${new URLSearchParams({ resource: topic })}`;
   return (
     <>
       <Card title={summary}>
@@ -43,7 +44,7 @@ function Details({ record }: { readonly record: MetadataLogRecord }): ReactNode 
             Type: type,
             Time: formatTime(time, 'ms'),
             'Controller epoch': epoch,
-            Topic: topic === '' ? undefined : <Link href={topicHistory}>All records of {topic}</Link>,
+            Topic: topic === '' ? undefined : <Link href={topicHistory}>All records of {topicOf(topic)}</Link>,
             Trace: traceId === '' ? undefined : <TraceLink traceId={traceId} />,
             Cluster: <Link href={`/metadata/state?at=${offset}`}>State at {`${offset}`}</Link>,
           }}

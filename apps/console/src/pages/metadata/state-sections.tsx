@@ -2,6 +2,7 @@ import type { JsonValue } from '@bufbuild/protobuf';
 import type { MetadataLogRecord } from '@milena/proto/admin/metadata';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
+import { topicOf } from '../../cluster/topic-of';
 import { UNKNOWN } from '../../format/numbers';
 import type { Column } from '../../ui/data-table';
 import { Badge } from '../../ui/notices';
@@ -35,8 +36,8 @@ const field = (title: string, name: string, kind?: StateColumn['kind']): StateCo
 });
 
 function TopicCell({ topic, offset }: MetadataLogRecord): ReactNode {
-  const query = new URLSearchParams({ at: `${offset}`, show: 'partitions', resource: `topics/${topic}` });
-  return <Link href={`/metadata/state?${query}`}>{topic}</Link>;
+  const query = new URLSearchParams({ at: `${offset}`, show: 'partitions', resource: topic });
+  return <Link href={`/metadata/state?${query}`}>{topicOf(topic)}</Link>;
 }
 
 function brokerState({ fields }: MetadataLogRecord): ReactNode {
@@ -68,7 +69,11 @@ export const STATE_SECTIONS: Readonly<Record<string, StateSection> & { topics: S
     type: 'PartitionRecord',
     hasResource: true,
     columns: [
-      { title: 'Partition', kind: 'text', cell: ({ topic, fields }) => `${topic}-${text(fields?.['partitionId'])}` },
+      {
+        title: 'Partition',
+        kind: 'text',
+        cell: ({ topic, fields }) => `${topicOf(topic)}-${text(fields?.['partitionId'])}`,
+      },
       { title: 'State', cell: partitionState },
       { title: 'Leader', cell: ({ fields }) => (fields?.['leader'] === -1 ? UNKNOWN : text(fields?.['leader'])) },
       field('ISR', 'isr'),

@@ -84,11 +84,13 @@ interface MomentProps {
   readonly wanted: bigint | undefined;
 }
 
-function Moment({ state: { offset, epoch, time }, wanted = offset }: MomentProps): ReactNode {
-  if (offset < 0n) return <Notice>This point is before the first metadata record.</Notice>;
+function Moment({ state: { offset, epoch, time }, wanted }: MomentProps): ReactNode {
+  if (offset === undefined) return <Notice>This point is before the first metadata record.</Notice>;
   return (
     <Notice title={`The cluster at offset ${offset}`}>
-      {wanted < offset && `Records ${wanted} to ${offset} were written together, so the state includes them all. `}
+      {wanted !== undefined &&
+        wanted < offset &&
+        `Records ${wanted} to ${offset} were written together, so the state includes them all. `}
       The last change up to this point was written on {formatTime(time, 'ms')} ({formatAge(time)}), in controller epoch{' '}
       {epoch}. <Link href={`/metadata?before=${offset + 1n}`}>Show the records up to it</Link>
     </Notice>

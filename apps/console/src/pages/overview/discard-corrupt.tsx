@@ -5,6 +5,7 @@ import { useMutation } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { useLocalPages } from '../../api/use-local-pages';
 import { useMay } from '../../caller/caller';
+import { topicOf } from '../../cluster/topic-of';
 import { formatBytes } from '../../format/numbers';
 import { ActionButton, ActionForm } from '../../ui/action';
 import { Button } from '../../ui/button';
@@ -22,7 +23,7 @@ interface DiscardCorruptProps {
 /** Opens the dialog that gives up the corrupt records of one partition. */
 export function DiscardCorruptButton({ partitions }: DiscardCorruptProps): ReactNode {
   const may = useMay();
-  const allowed = partitions.filter((name) => may('DELETE', 'TOPIC', parsePartition(name).topic));
+  const allowed = partitions.filter((name) => may('DELETE', 'TOPIC', topicOf(name)));
   return (
     <ActionButton label="Discard corrupt records" isWide isAllowed={may('ALTER', 'CLUSTER') && allowed.length > 0}>
       <DiscardCorruptForm partitions={allowed} />
@@ -35,8 +36,7 @@ function DiscardCorruptForm({ partitions }: DiscardCorruptProps): ReactNode {
   const transport = useTransport();
   const [selected, setSelected] = useState(partitions[0] ?? '');
   const preview = useMutation({
-    mutationFn: (name: string) =>
-      callUnaryMethod(transport, discardCorruptRecords, { ...discardRequest(name), validateOnly: true }),
+    mutationFn: (name: string) => callUnaryMethod(transport, discardCorruptRecords, { name, validateOnly: true }),
   });
   const current = preview.variables === selected ? preview : undefined;
   // The selected partition leaves the finding if a repair succeeds while the dialog is open.
@@ -44,7 +44,7 @@ function DiscardCorruptForm({ partitions }: DiscardCorruptProps): ReactNode {
   return (
     <ActionForm
       method={discardCorruptRecords}
-      request={() => discardRequest(selected)}
+      request={() => ({ name: selected })}
       submitLabel="Discard records"
       confirmName={partitionLabel(selected)}
       isDisabled={current?.data === undefined || current.data.ranges.length === 0}
@@ -86,21 +86,11 @@ function CorruptRanges({ ranges }: { readonly ranges: readonly DiscardedRange[] 
   );
 }
 
-function parsePartition(name: string) {
-  const [, topic = '', , index] = name.split('/');
-  return { topic, index: Number(index) };
-}
-
 function partitionLabel(name: string): string {
-  const { topic, index } = parsePartition(name);
+  const [, topic, , index] = name.split('/');
   return `${topic}-${index}`;
 }
 
-function discardRequest(name: string) {
-  const { topic, index } = parsePartition(name);
-  return { parent: `topics/${topic}`, partitionIndex: index };
-}
-
-function offsetsText({ startOffset, endOffset }: Pick<DiscardedRange, 'startOffset' | 'endOffset'>): string {
+function offsetsText({ startOffset = 0n, endOffset = 0n }: Pick<DiscardedRange, 'startOffset' | 'endOffset'>): string {
   return endOffset > startOffset ? `${startOffset} to ${endOffset - 1n}` : 'None';
 }

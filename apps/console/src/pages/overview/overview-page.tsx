@@ -63,7 +63,7 @@ function KeyFigures({ cluster, health }: KeyFiguresProps): ReactNode {
   const hasQuorum = health?.findings.every(({ code }) => code !== 'NO_ACTIVE_CONTROLLER') ?? true;
   const controller = hasQuorum ? (cluster?.activeControllerId ?? UNKNOWN) : 'None';
   const brokers =
-    cluster && health ? `${cluster.brokerCount - health.inactiveBrokers.length} of ${cluster.brokerCount}` : UNKNOWN;
+    cluster && health ? `${cluster.brokerCount - health.inactiveBrokerIds.length} of ${cluster.brokerCount}` : UNKNOWN;
   return (
     <Stats
       items={{

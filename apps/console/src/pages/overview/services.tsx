@@ -64,7 +64,7 @@ export function Services(): ReactNode {
             columns={COLUMNS}
             rows={[
               ...(paging.page === 1 ? unreachable : []).map((name) => ({ id: Number(name.split('/')[1]) })),
-              ...nodes.map((node) => ({ id: node.nodeId, node })),
+              ...nodes.map((node) => ({ id: node.nodeId ?? 0, node })),
             ]}
             rowKey={({ id }) => id}
             empty="No process responded."

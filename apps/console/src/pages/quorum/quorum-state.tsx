@@ -81,7 +81,7 @@ interface WithoutLeaderProps {
 
 function WithoutLeader({ last, nodes, hasFailed }: WithoutLeaderProps): ReactNode {
   const known = last?.voters ?? nodes?.filter(({ roles }) => roles.includes('controller')) ?? [];
-  const voters = known.map(({ nodeId }): ReplicaStatus => {
+  const voters = known.map(({ nodeId = 0 }): ReplicaStatus => {
     // The list of nodes is refreshed too rarely to describe an election that has just begun.
     if (!hasFailed || nodes === undefined)
       return { nodeId, state: 'Unknown', detail: nodeId === last?.leaderId ? 'last leader' : 'voter' };

@@ -15,7 +15,7 @@ export interface ReplicaStatus {
 
 /** Classifies a replica by the leader's clock, which the leader reports as its own last fetch time. */
 export function replicaStatus(replica: QuorumReplica, { leaderId, voters }: Quorum): ReplicaStatus {
-  const { nodeId, lag, logEndOffset, lastFetchTime, lastCaughtUpTime } = replica;
+  const { nodeId = 0, lag, logEndOffset, lastFetchTime, lastCaughtUpTime } = replica;
   if (nodeId === leaderId) return { nodeId, state: 'Leader', detail: `log end ${logEndOffset ?? 0}` };
   const now = voters.find((voter) => voter.nodeId === leaderId)?.lastFetchTime;
   const sinceMs = (time: Timestamp | undefined): number =>

@@ -44,13 +44,10 @@ export function ExplainAccess(): ReactNode {
       {enabled ? (
         <Card title={`May ${request.principal} perform ${request.operation} on ${resource}?`}>
           <QueryView query={query}>
-            {({ decision, gatewayDecision, broker }) => (
+            {({ decision, gatewayDecision, brokerId }) => (
               <>
                 <div className="columns">
-                  <Decision
-                    title={`for Kafka clients of ${broker.replace('brokers/', 'broker ')}`}
-                    decision={decision}
-                  />
+                  <Decision title={`for Kafka clients of broker ${brokerId}`} decision={decision} />
                   <Decision title="for callers of this gateway" decision={gatewayDecision} />
                 </div>
                 {decision?.allowed !== gatewayDecision?.allowed && (

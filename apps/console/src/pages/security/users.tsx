@@ -27,7 +27,7 @@ export function Users(): ReactNode {
   const isAllowed = useMay()('ALTER', 'CLUSTER');
   const { authorizerEnabled } = useCaller();
   const [search, setSearch] = useUrlState('search');
-  const list = usePagedList(listUsers, { filter: search && `user = ${filterLiteral(`*${search}*`)}` });
+  const list = usePagedList(listUsers, { filter: search && `name = ${filterLiteral(`users/*${search}*`)}` });
   const columns: Column<User>[] = [
     { title: 'User', kind: 'text', cell: userName },
     { title: 'Mechanisms', cell: (user) => mechanismsOf(user).join(', ') },
@@ -102,7 +102,11 @@ function PasswordForm({ user }: { readonly user?: User }): ReactNode {
   const [password, setPassword] = useState('');
   const [mechanisms, setMechanisms] = useState(user ? mechanismsOf(user).join(' ') : 'SCRAM-SHA-512');
   // One method creates a user and replaces a password, so the form must not create a user that exists.
-  const { data } = useQuery(listUsers, { filter: `user = ${filterLiteral(name)}` }, { enabled: user === undefined });
+  const { data } = useQuery(
+    listUsers,
+    { filter: `name = ${filterLiteral(`users/${name}`)}` },
+    { enabled: user === undefined },
+  );
   const isTaken = user === undefined && data?.users.some((each) => userName(each) === name) === true;
   return (
     <ActionForm

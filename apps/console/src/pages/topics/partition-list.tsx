@@ -16,7 +16,7 @@ import { AddPartitionsForm, ElectLeadersForm, ReplicationFactorForm } from './to
 export function PartitionList({ topic }: { readonly topic: Topic }): ReactNode {
   const may = useMay();
   const columns = partitionColumns(topic, may('DESCRIBE', 'CLUSTER'));
-  const orderBy = useOrderBy(columns, 'index');
+  const orderBy = useOrderBy(columns, 'partition_index');
   const request = { parent: topic.name, includeLogs: true, orderBy: orderBy[0] };
   const list = usePagedList(TopicService.method.listPartitions, request);
   const mayAdd = may('ALTER', 'TOPIC', topic.name.slice('topics/'.length)) && !topic.internal;
@@ -38,7 +38,7 @@ export function PartitionList({ topic }: { readonly topic: Topic }): ReactNode {
         label="Partitions"
         columns={columns}
         rows={({ partitions }) => partitions}
-        rowKey={({ index }) => index}
+        rowKey={({ partitionIndex }) => partitionIndex}
         empty="The topic has no partitions."
         orderBy={orderBy}
       />
@@ -57,8 +57,8 @@ function partitionColumns(topic: Topic, mayDescribeCluster: boolean): readonly C
   return [
     {
       title: 'Partition',
-      sortField: 'index',
-      cell: ({ index }) => <Link href={`/${topic.name}?partition=${index}`}>{index}</Link>,
+      sortField: 'partition_index',
+      cell: ({ partitionIndex }) => <Link href={`/${topic.name}?partition=${partitionIndex}`}>{partitionIndex}</Link>,
     },
     { title: 'State', cell: stateBadge },
     { title: 'Leader', sortField: 'leader_id', cell: leader },

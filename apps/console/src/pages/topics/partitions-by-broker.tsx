@@ -26,7 +26,7 @@ export function PartitionsByBroker({ topic }: { readonly topic: Topic }): ReactN
           <UnreachableNotice names={unreachable} />
           {topic.partitionCount > PAGE_SIZE && (
             <Notice>
-              These figures cover partitions {partitions[0]?.index} to {partitions.at(-1)?.index} of{' '}
+              These figures cover partitions {partitions[0]?.partitionIndex} to {partitions.at(-1)?.partitionIndex} of{' '}
               {formatCount(topic.partitionCount)}.
             </Notice>
           )}
@@ -84,12 +84,12 @@ function columns(mayDescribeCluster: boolean): readonly Column<BrokerRow>[] {
 function replicaBadges([id, partitions]: BrokerRow): ReactNode {
   return (
     <div className="row topic-replicas">
-      {partitions.slice(0, BADGES_MAX).map(({ index, leaderId, isrIds }) => {
+      {partitions.slice(0, BADGES_MAX).map(({ partitionIndex, leaderId, isrIds }) => {
         const follower = isrIds.includes(id) ? (['neutral', ''] as const) : (['warning', '! '] as const);
         const [tone, mark] = leaderId === id ? (['info', '★ '] as const) : follower;
         return (
-          <Badge key={index} tone={tone}>
-            {mark + index}
+          <Badge key={partitionIndex} tone={tone}>
+            {`${mark}${partitionIndex}`}
           </Badge>
         );
       })}

@@ -136,9 +136,9 @@ export function ElectLeadersForm({ topic }: { readonly topic: Topic }): ReactNod
           <Notice tone="success">{plural(partitions.length, 'partition')} got a new leader.</Notice>
           {failures.length > 0 && (
             <Notice tone="warning" title={`The election failed for ${plural(failures.length, 'partition')}`}>
-              {failures.slice(0, FAILURES_SHOWN_MAX).map(({ partition, message }) => (
+              {failures.slice(0, FAILURES_SHOWN_MAX).map(({ partition, errorMessage }) => (
                 <p key={partition}>
-                  {partition}: {message}
+                  {partition}: {errorMessage}
                 </p>
               ))}
             </Notice>

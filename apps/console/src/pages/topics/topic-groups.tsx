@@ -2,7 +2,7 @@ import { GroupService, type Group } from '@milena/proto/admin/group';
 import type { Topic } from '@milena/proto/admin/topic';
 import type { ReactNode } from 'react';
 import { usePagedList } from '../../api/use-paged-list';
-import { GroupStateBadge } from '../../cluster/group-state';
+import { GroupStateBadge, groupTypeName } from '../../cluster/group-state';
 import { GroupLink } from '../../cluster/links';
 import { formatCount } from '../../format/numbers';
 import type { Column } from '../../ui/data-table';
@@ -11,7 +11,7 @@ import { useOrderBy } from '../../ui/use-order-by';
 
 const COLUMNS: readonly Column<Group>[] = [
   { title: 'Group', kind: 'text', sortField: 'group_id', cell: ({ groupId }) => <GroupLink id={groupId} /> },
-  { title: 'Type', sortField: 'type', cell: ({ type }) => type },
+  { title: 'Type', sortField: 'type', cell: ({ type }) => groupTypeName(type) },
   { title: 'State', sortField: 'state', cell: ({ state }) => <GroupStateBadge state={state} /> },
   { title: 'Lag in this topic', kind: 'number', sortField: 'lag', cell: ({ lag }) => formatCount(lag) },
 ];

@@ -4,6 +4,7 @@ import { useState, type ReactNode } from 'react';
 import { Form } from 'react-aria-components';
 import { useLocalPages } from '../../api/use-local-pages';
 import { useCaller, useMay } from '../../caller/caller';
+import { topicOf } from '../../cluster/topic-of';
 import { UNKNOWN } from '../../format/numbers';
 import { formatAge } from '../../format/time';
 import { ActionButton, ActionForm } from '../../ui/action';
@@ -14,7 +15,7 @@ import { Grpcurl } from '../../ui/grpcurl';
 import { Empty, Notice, UnreachableNotice } from '../../ui/notices';
 import { QueryView } from '../../ui/query-view';
 import { useUrlState } from '../../ui/use-url-state';
-import { PARTITION_COLUMNS, topicOf, TransactionLink } from './transaction-cells';
+import { PARTITION_COLUMNS, TransactionLink } from './transaction-cells';
 
 const { findHangingTransactions, abortHangingTransaction } = TransactionService.method;
 
@@ -25,7 +26,7 @@ export function HangingTransactions(): ReactNode {
   const [recent, setRecent] = useUrlState('recent');
   const [typedTopic, setTypedTopic] = useState(topic);
   const enabled = topic === '' ? may('DESCRIBE', 'CLUSTER') : may('READ', 'TOPIC', topic);
-  const request = { parent: topic && `topics/${topic}`, ...(recent !== '' && { minIdleMs: 0n }) };
+  const request = { parent: topic && `topics/${topic}`, ...(recent !== '' && { minIdleDuration: { seconds: 0n } }) };
   const query = useQuery(findHangingTransactions, request, {
     enabled,
     refetchInterval: false,

@@ -2,6 +2,7 @@ import { TransactionState } from '@milena/proto/admin/transaction';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { TopicLink } from '../../cluster/links';
+import { topicOf } from '../../cluster/topic-of';
 import type { Column } from '../../ui/data-table';
 import { Badge, type Tone } from '../../ui/notices';
 
@@ -23,9 +24,6 @@ export function TransactionStateBadge({ state }: { readonly state: TransactionSt
 export function TransactionLink({ id }: { readonly id: string }): ReactNode {
   return <Link href={`/transactions/detail?${new URLSearchParams({ id })}`}>{id}</Link>;
 }
-
-/** The topic in the resource name of a partition, such as `topics/orders/partitions/0`. */
-export const topicOf = (partition: string): string => partition.split('/')[1] ?? '';
 
 /** The columns for the resource name of a partition. */
 export const PARTITION_COLUMNS: readonly Column<{ readonly partition: string }>[] = [

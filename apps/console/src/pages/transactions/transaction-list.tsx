@@ -21,7 +21,7 @@ const COLUMNS: readonly Column<Transaction>[] = [
   { title: 'Transactional id', kind: 'text', cell: ({ transactionalId }) => <TransactionLink id={transactionalId} /> },
   { title: 'State', cell: ({ state }) => <TransactionStateBadge state={state} /> },
   { title: 'Started', cell: ({ startTime }) => <span title={formatTime(startTime)}>{formatAge(startTime)}</span> },
-  { title: 'Coordinator', cell: ({ coordinator }) => <CoordinatorLink name={coordinator} /> },
+  { title: 'Coordinator', cell: ({ coordinatorId }) => <CoordinatorLink id={coordinatorId} /> },
   { title: 'Producer id', kind: 'number', cell: ({ producerId }) => `${producerId}` },
   { title: 'Epoch', kind: 'number', cell: ({ producerEpoch }) => producerEpoch },
 ];
@@ -34,7 +34,7 @@ export function TransactionList(): ReactNode {
   const request = {
     states: [...TRANSACTION_STATES.keys()].filter((each) => stateName(each) === state),
     producerIds: isValid && producer !== '' ? [BigInt(producer)] : [],
-    ...(/^\d{1,6}m$/.test(age) && { minDurationMs: BigInt(parseInt(age)) * 60_000n }),
+    ...(/^\d{1,6}m$/.test(age) && { minDuration: { seconds: BigInt(parseInt(age)) * 60n } }),
   };
   const list = usePagedList(TransactionService.method.listTransactions, request, { enabled: isValid });
   const empty =

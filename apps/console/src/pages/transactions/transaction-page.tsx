@@ -1,3 +1,4 @@
+import { durationMs } from '@bufbuild/protobuf/wkt';
 import { useQuery } from '@connectrpc/connect-query';
 import { TransactionService } from '@milena/proto/admin/transaction';
 import type { ReactNode } from 'react';
@@ -30,10 +31,10 @@ export function TransactionPage({ id }: { readonly id: string }): ReactNode {
                       Started:
                         transaction.startTime &&
                         `${formatTime(transaction.startTime)} (${formatAge(transaction.startTime)})`,
-                      Timeout: formatDuration(transaction.timeoutMs),
+                      Timeout: transaction.timeout && formatDuration(durationMs(transaction.timeout)),
                       'Producer id': `${transaction.producerId}`,
                       'Producer epoch': transaction.producerEpoch,
-                      Coordinator: <CoordinatorLink name={transaction.coordinator} />,
+                      Coordinator: <CoordinatorLink id={transaction.coordinatorId} />,
                     }}
                   />
                 </Card>

@@ -50,7 +50,7 @@ export function MigrationView(): ReactNode {
 }
 
 function Progress({ migration }: { readonly migration: Migration }): ReactNode {
-  const { phase, migrationId, zkBrokers, kraftBrokers, waitingFor, findings, writeBehindLag, complete, nextStep } =
+  const { phase, migrationId, zkBrokerIds, kraftBrokerIds, waitingFor, findings, writeBehindLag, complete, nextStep } =
     migration;
   const current = STEPS.findIndex(([each]) => each === phase);
   return (
@@ -81,9 +81,9 @@ function Progress({ migration }: { readonly migration: Migration }): ReactNode {
         <Facts
           items={{
             'Migration id': <span className="mono">{migrationId}</span>,
-            'Brokers in ZooKeeper mode': zkBrokers.join(', ') || 'None',
-            'Brokers in KRaft mode': kraftBrokers.join(', ') || 'None',
-            'Not yet written to ZooKeeper': plural(writeBehindLag, 'record'),
+            'Brokers in ZooKeeper mode': zkBrokerIds.join(', ') || 'None',
+            'Brokers in KRaft mode': kraftBrokerIds.join(', ') || 'None',
+            'Not yet written to ZooKeeper': plural(writeBehindLag ?? 0n, 'record'),
           }}
         />
       </Card>

@@ -1,3 +1,4 @@
+import { durationMs } from '@bufbuild/protobuf/wkt';
 import { ZnodeService, type ZnodeSession } from '@milena/proto/admin/znode';
 import type { ReactNode } from 'react';
 import { usePagedList } from '../../api/use-paged-list';
@@ -43,15 +44,15 @@ export function SessionsView(): ReactNode {
   const columns: readonly Column<ZnodeSession>[] = [
     {
       title: 'Session',
-      cell: ({ id }) => (id === selected ? <strong className="mono">{id}</strong> : <SessionLink id={id} />),
+      cell: ({ sessionId: id }) => (id === selected ? <strong className="mono">{id}</strong> : <SessionLink id={id} />),
     },
     { title: 'Client', cell: ({ clientAddress }) => clientAddress || <Badge tone="warning">Not connected</Badge> },
-    { title: 'Shim', cell: ({ shim }) => shim.replace('nodes/', '') || UNKNOWN },
-    { title: 'Timeout', kind: 'number', cell: ({ timeoutMs }) => `${formatCount(timeoutMs)} ms` },
+    { title: 'Shim', cell: ({ shimId }) => shimId ?? UNKNOWN },
+    { title: 'Timeout', kind: 'number', cell: ({ timeout }) => `${formatCount(timeout && durationMs(timeout))} ms` },
     {
       title: 'Ephemeral znodes',
       kind: 'text',
-      cell: (session) => <Ephemerals session={session} isSelected={session.id === selected} />,
+      cell: (session) => <Ephemerals session={session} isSelected={session.sessionId === selected} />,
     },
   ];
   return (
@@ -64,7 +65,7 @@ export function SessionsView(): ReactNode {
         label="Sessions"
         columns={columns}
         rows={({ sessions }) => sessions}
-        rowKey={({ id }) => id}
+        rowKey={({ sessionId }) => sessionId}
         empty="No ZooKeeper client has a session."
       />
     </>

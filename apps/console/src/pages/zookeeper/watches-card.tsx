@@ -1,4 +1,4 @@
-import { ZnodeService, type ZnodeWatch } from '@milena/proto/admin/znode';
+import { ZnodeService, type ZnodeWatch, ZnodeWatch_Kind as Kind } from '@milena/proto/admin/znode';
 import type { ReactNode } from 'react';
 import { usePagedList } from '../../api/use-paged-list';
 import type { Column } from '../../ui/data-table';
@@ -8,7 +8,7 @@ import { SessionLink, ZnodeLink } from './znode-links';
 
 const COLUMNS: readonly Column<ZnodeWatch>[] = [
   { title: 'Path', kind: 'text', cell: ({ path }) => <ZnodeLink path={path} /> },
-  { title: 'Kind', cell: ({ kind }) => kind },
+  { title: 'Kind', cell: ({ kind }) => Kind[kind].toLowerCase() },
   { title: 'Session', cell: ({ sessionId }) => <SessionLink id={sessionId} /> },
 ];
 

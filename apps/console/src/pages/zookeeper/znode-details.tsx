@@ -71,7 +71,7 @@ function Content({ znode: { path, data, stat, acl } }: { readonly znode: Znode }
 function Stat({ stat }: { readonly stat: ZnodeStat }): ReactNode {
   const withZxid = (text: string, name: 'czxid' | 'mzxid' | 'pzxid'): ReactNode => (
     <>
-      {text} <span className="muted">· {`${name} 0x${stat[name].toString(16)}`}</span>
+      {text} <span className="muted">· {`${name} 0x${stat[name]?.toString(16)}`}</span>
     </>
   );
   return (

@@ -105,8 +105,8 @@ function addRegistration(broker: MilenaCommand): void {
   )
     .example('List the replicas of broker 1', 'milena broker replicas 1')
     .argument('<broker>', 'Broker id', nodeId);
-  addListOptions(replicas, 'topic, partition, size_bytes, is_leader').action(async (id: number, options: ListOptions) =>
-    (await import('./list-replicas.js')).listReplicas(id, options),
+  addListOptions(replicas, 'topic, partition_index, size_bytes, leader').action(
+    async (id: number, options: ListOptions) => (await import('./list-replicas.js')).listReplicas(id, options),
   );
   adminCommand(
     broker,

@@ -13,9 +13,9 @@ export async function listReplicas(id: number, options: ListOptions): Promise<vo
     ),
   );
   await printMessages(options.output, AdminReplicaLogSchema, logs, [
-    { heading: 'TOPIC', cell: (log) => log.topic },
-    { heading: 'PARTITION', cell: (log) => log.partition },
-    { heading: 'ROLE', cell: (log) => (log.isLeader ? 'leader' : 'follower') },
+    { heading: 'TOPIC', cell: (log) => log.topic.slice('topics/'.length) },
+    { heading: 'PARTITION', cell: (log) => log.partitionIndex },
+    { heading: 'ROLE', cell: (log) => (log.leader ? 'leader' : 'follower') },
     { heading: 'START', cell: (log) => `${log.logStartOffset}` },
     { heading: 'HIGH WATERMARK', cell: (log) => `${log.highWatermark}` },
     { heading: 'END', cell: (log) => `${log.logEndOffset}` },

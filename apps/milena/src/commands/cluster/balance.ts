@@ -45,7 +45,7 @@ async function executePlan(gateway: GatewayClient, options: BalanceOptions): Pro
     if (output === 'table') await printPlan(gateway, plan, options);
     name = plan.name;
   }
-  const { balance } = await gateway.client(BalanceService).executeBalance({ plan: name, ...limitFields(options) });
+  const { balance } = await gateway.client(BalanceService).executeBalance({ name, ...limitFields(options) });
   if (balance === undefined) {
     if (output !== 'table') process.stdout.write(await dataText(output, null));
     else if (options.plan !== undefined) process.stdout.write('Nothing to move.\n');

@@ -47,7 +47,7 @@ export function addGroup(program: MilenaCommand): void {
     'Show the groups that are behind',
     "milena group lag --filter 'lag > 1000' --order-by 'lag desc'",
   );
-  addListOptions(lag, 'group_id, type, state, protocol_type, coordinator, lag').action(async (options: ListOptions) =>
-    (await import('./group-lag.js')).listGroupLag(options),
+  addListOptions(lag, 'group_id, type, state, protocol_type, coordinator_id, lag').action(
+    async (options: ListOptions) => (await import('./group-lag.js')).listGroupLag(options),
   );
 }

@@ -1,5 +1,6 @@
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { GroupSchema, GroupService, GroupState } from '@milena/proto';
+import { GroupType } from '@milena/proto/admin/group';
 import type { ListOptions } from '../list-options';
 import { listRows } from '../list-rows';
 
@@ -14,7 +15,7 @@ export async function listGroupLag(options: ListOptions): Promise<void> {
   );
   await printMessages(options.output, GroupSchema, groups, [
     { heading: 'GROUP', cell: ({ groupId }) => groupId },
-    { heading: 'TYPE', cell: ({ type }) => type || '-' },
+    { heading: 'TYPE', cell: ({ type }) => GroupType[type]?.toLowerCase() },
     { heading: 'STATE', cell: ({ state }) => GroupState[state]?.toLowerCase() ?? '-' },
     { heading: 'LAG', cell: ({ lag }) => lag?.toString() ?? '-' },
   ]);

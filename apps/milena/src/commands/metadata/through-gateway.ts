@@ -38,7 +38,7 @@ export async function printLastRecords(options: GatewayOptions & RecordFilter & 
   await withGateway(options, async (gateway) => {
     const client = gateway.client(MetadataService);
     const request = { ...selected, newestFirst: true, pageSize: Math.min(Math.max(lines, 1), PAGE_SIZE) };
-    const { records, highWatermark, nextPageToken } = await client.listMetadataRecords(request);
+    const { records, highWatermark = 0n, nextPageToken } = await client.listMetadataRecords(request);
     for (let pageToken = nextPageToken; records.length < lines && pageToken !== '';) {
       const page = await client.listMetadataRecords({ ...request, pageToken });
       records.push(...page.records);
@@ -78,14 +78,14 @@ export async function printExplanation(subject: string, options: GatewayOptions)
   );
   if (truncated)
     process.stderr.write(`milena: older records are omitted; see milena metadata dump --about ${subject}\n`);
-  const links = steps.flatMap(({ record, isCause }) => (record === undefined ? [] : [{ record, isCause }]));
+  const links = steps.flatMap(({ record, cause }) => (record === undefined ? [] : [{ record, cause }]));
   if (options.output !== 'table') {
-    const data = links.map(({ record, isCause }) => ({ record: json(record), isCause }));
+    const data = links.map(({ record, cause }) => ({ record: json(record), cause }));
     return void process.stdout.write(await dataText(options.output, data));
   }
-  for (const { record, isCause } of links) {
-    process.stdout.write(`${isCause ? '  because' : '         '}${recordLine(record)}`);
-    if (record.traceId !== '' && !isCause) process.stdout.write(`${' '.repeat(25)}trace ${record.traceId}\n`);
+  for (const { record, cause } of links) {
+    process.stdout.write(`${cause ? '  because' : '         '}${recordLine(record)}`);
+    if (record.traceId !== '' && !cause) process.stdout.write(`${' '.repeat(25)}trace ${record.traceId}\n`);
   }
 }
 

@@ -27,7 +27,7 @@ export async function deleteRecords(topic: string, options: DeleteRecordsOptions
   const request = { parent: `topics/${topic}`, partitionIndexes: [...partition], range, validateOnly: options.dryRun };
   const { partitions } = await withGateway(options, (gateway) => gateway.client(RecordService).deleteRecords(request));
   await printMessages(options.output, TruncatedPartitionSchema, partitions, [
-    { heading: 'PARTITION', cell: (each) => String(each.partition) },
+    { heading: 'PARTITION', cell: (each) => String(each.partitionIndex) },
     { heading: 'OLD-START', cell: (each) => String(each.previousLogStartOffset) },
     { heading: 'NEW-START', cell: (each) => String(each.logStartOffset) },
   ]);

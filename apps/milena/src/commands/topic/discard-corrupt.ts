@@ -2,6 +2,7 @@ import type { GatewayOptions } from '@milena/cli-runtime';
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { sizeText } from '@milena/model';
 import { DiscardedRangeSchema, TopicService } from '@milena/proto';
+import { type DiscardedRange } from '@milena/proto/admin/verification';
 
 /** The brokers rewrite whole segments, one replica after another. */
 const TIMEOUT_MS = 1_800_000;
@@ -13,7 +14,7 @@ export interface DiscardCorruptOptions extends GatewayOptions {
 
 /** `milena topic discard-corrupt`. */
 export async function discardCorrupt(topic: string, options: DiscardCorruptOptions): Promise<void> {
-  const request = { parent: `topics/${topic}`, partitionIndex: options.partition, validateOnly: options.dryRun };
+  const request = { name: `topics/${topic}/partitions/${options.partition}`, validateOnly: options.dryRun };
   const { ranges } = await withGateway(options, (gateway) =>
     gateway.client(TopicService).discardCorruptRecords(request, { timeoutMs: TIMEOUT_MS }),
   );
@@ -29,6 +30,6 @@ export async function discardCorrupt(topic: string, options: DiscardCorruptOptio
   } else if (options.dryRun) process.stderr.write('Dry run: no records were discarded.\n');
 }
 
-function offsetsText({ startOffset, endOffset }: { readonly startOffset: bigint; readonly endOffset: bigint }): string {
+function offsetsText({ startOffset = 0n, endOffset = 0n }: Pick<DiscardedRange, 'startOffset' | 'endOffset'>): string {
   return endOffset > startOffset ? `${startOffset} to ${endOffset - 1n}` : '-';
 }

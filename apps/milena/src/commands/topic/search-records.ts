@@ -24,7 +24,7 @@ export interface SearchOptions extends GatewayOptions {
 type FoundRecord = MessageShape<typeof AdminRecordSchema>;
 
 const COLUMNS: readonly Column<FoundRecord>[] = [
-  { heading: 'PARTITION', cell: ({ partition }) => String(partition) },
+  { heading: 'PARTITION', cell: ({ partitionIndex }) => partitionIndex },
   { heading: 'OFFSET', cell: ({ offset }) => String(offset) },
   { heading: 'TIME', cell: ({ time }) => timeCell(time) },
   { heading: 'KEY', cell: (record) => cellOf(record, record.keyData.value) },
@@ -53,8 +53,8 @@ export async function searchRecords(topic: string, text: string | undefined, opt
         .client(RecordService)
         .searchRecords({ ...request, pageSize, pageToken: totals.pageToken });
       records.push(...page.records);
-      totals.scanned += page.scannedRecords;
-      totals.skipped += page.skippedRecords;
+      totals.scanned += page.scannedRecordCount;
+      totals.skipped += page.skippedRecordCount;
       totals.pageToken = page.nextPageToken;
     } while (totals.pageToken !== '' && records.length < count);
   });

@@ -17,7 +17,7 @@ const EXIT_CODES = { intact: 0, problems: 4, incomplete: 5 };
 
 /** `milena topic verify`. As text, it prints each partition as soon as its check ends. */
 export async function verifyTopic(topic: string, options: VerifyOptions): Promise<void> {
-  const request = { parent: `topics/${topic}`, partitionIndexes: [...options.partition] };
+  const request = { name: `topics/${topic}`, partitionIndexes: [...options.partition] };
   const partitions: PartitionVerification[] = [];
   await withGateway(options, async (gateway) => {
     for await (const { partition } of gateway.client(TopicService).verifyTopic(request)) {
@@ -40,13 +40,13 @@ function outcomeOf({ problemCount, replicas }: PartitionVerification): keyof typ
 }
 
 function partitionText(topic: string, partition: PartitionVerification): string {
-  const { index, replicas, problems, problemCount } = partition;
+  const { partitionIndex, replicas, problems, problemCount } = partition;
   const unchecked = replicas.filter(({ error }) => error !== '');
   const size = sizeText(replicas.reduce((sum, { checkedBytes }) => sum + checkedBytes, 0n));
   const outcome = problemCount > 0 ? `${problemCount} problem${problemCount === 1 ? '' : 's'}` : outcomeOf(partition);
   const lines = [
-    `${topic}-${index}: ${outcome} (checked ${replicas.length - unchecked.length} of ${replicas.length} replicas, ${size})`,
-    ...problems.map(({ kind, brokerId, segmentBaseOffset, startOffset, endOffset, reason }) => {
+    `${topic}-${partitionIndex}: ${outcome} (checked ${replicas.length - unchecked.length} of ${replicas.length} replicas, ${size})`,
+    ...problems.map(({ kind, brokerId, segmentBaseOffset, startOffset = 0n, endOffset = 0n, reason }) => {
       const segment = `${String(segmentBaseOffset).padStart(20, '0')}.log`;
       const offsets =
         endOffset > startOffset ? `offsets ${startOffset} to ${endOffset - 1n}` : `before offset ${endOffset}`;
@@ -55,7 +55,8 @@ function partitionText(topic: string, partition: PartitionVerification): string 
     }),
     ...(problemCount > problems.length ? [`  and ${problemCount - problems.length} more problems`] : []),
     ...unchecked.map(
-      ({ brokerId, endOffset, error }) => `  broker ${brokerId} was not checked from offset ${endOffset}: ${error}`,
+      ({ brokerId, endOffset, error, errorMessage }) =>
+        `  broker ${brokerId} was not checked from offset ${endOffset}: ${error}: ${errorMessage}`,
     ),
   ];
   return lines.map((line) => `${printable(line)}\n`).join('');

@@ -1,3 +1,4 @@
+import { durationFromMs } from '@bufbuild/protobuf/wkt';
 import { CommandFailure, type GatewayOptions } from '@milena/cli-runtime';
 import { allPages, printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import type { TopicPartition } from '@milena/model';
@@ -38,7 +39,7 @@ export async function findHanging(
 ): Promise<void> {
   const request = {
     parent: `topics/${topic ?? '-'}`,
-    ...(minIdleMs !== undefined && { minIdleMs: BigInt(minIdleMs) }),
+    ...(minIdleMs !== undefined && { minIdleDuration: durationFromMs(minIdleMs) }),
   };
   const { transactions, truncated, unreachable } = await withGateway(options, (gateway) =>
     gateway.client(AdminTransactionService).findHangingTransactions(request),

@@ -1,3 +1,4 @@
+import { durationFromMs } from '@bufbuild/protobuf/wkt';
 import type { GatewayOptions } from '@milena/cli-runtime';
 import { allPages, printMessage, printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { AdminTransactionSchema, AdminTransactionService, AdminTransactionStateSchema } from '@milena/proto';
@@ -28,7 +29,7 @@ export async function listTransactions({
   const filters = {
     states: [...STATE_NAMES].filter(([, name]) => state.includes(name)).map(([number]) => number),
     producerIds: producerId === undefined ? [] : [BigInt(producerId)],
-    ...(minDurationMs !== undefined && { minDurationMs: BigInt(minDurationMs) }),
+    ...(minDurationMs !== undefined && { minDuration: durationFromMs(minDurationMs) }),
   };
   const pages = await withGateway(options, (gateway) =>
     allPages((page) => gateway.client(AdminTransactionService).listTransactions({ ...filters, ...page })),
@@ -42,7 +43,7 @@ export async function listTransactions({
       { heading: 'STATE', cell: (each) => STATE_NAMES.get(each.state) ?? '-' },
       { heading: 'PRODUCER-ID', cell: (each) => `${each.producerId}` },
       { heading: 'STARTED', cell: (each) => timeCell(each.startTime) },
-      { heading: 'COORDINATOR', cell: (each) => each.coordinator },
+      { heading: 'COORDINATOR', cell: (each) => each.coordinatorId },
     ],
   );
   warnOfUnreachable(pages);

@@ -1,3 +1,5 @@
+import { durationMs } from '@bufbuild/protobuf/wkt';
+import { ZnodeWatch_Kind } from '@milena/proto/admin/znode';
 import { isUtf8 } from 'node:buffer';
 import { printObject, type GatewayOptions } from '@milena/cli-runtime';
 import { allPages, messageJson, printMessage, printMessages, withGateway } from '@milena/cli-runtime/gateway';
@@ -25,7 +27,7 @@ export async function listZnodes(path: string, options: GatewayOptions): Promise
     pages.flatMap(({ znodes }) => znodes),
     [
       { heading: 'PATH', cell: (znode) => znode.path },
-      { heading: 'BYTES', cell: ({ stat }) => stat?.dataLength ?? '-' },
+      { heading: 'BYTES', cell: ({ stat }) => stat?.sizeBytes ?? '-' },
       { heading: 'CHILDREN', cell: ({ stat }) => stat?.childCount ?? '-' },
       { heading: 'VERSION', cell: ({ stat }) => stat?.version ?? '-' },
       { heading: 'EPHEMERAL OWNER', cell: ({ stat }) => stat?.ephemeralOwner || '-' },
@@ -43,9 +45,9 @@ export async function listSessions(options: GatewayOptions): Promise<void> {
     ZnodeSessionSchema,
     pages.flatMap(({ sessions }) => sessions),
     [
-      { heading: 'SESSION', cell: ({ id }) => id },
-      { heading: 'TIMEOUT MS', cell: ({ timeoutMs }) => timeoutMs },
-      { heading: 'SHIM', cell: ({ shim }) => shim || '-' },
+      { heading: 'SESSION', cell: ({ sessionId }) => sessionId },
+      { heading: 'TIMEOUT MS', cell: ({ timeout }) => timeout && durationMs(timeout) },
+      { heading: 'SHIM', cell: ({ shimId }) => shimId },
       { heading: 'CLIENT', cell: ({ clientAddress }) => clientAddress || '-' },
       { heading: 'EPHEMERALS', cell: ({ ephemeralCount }) => ephemeralCount },
       { heading: 'PATHS', cell: ({ ephemeralPaths }) => ephemeralPaths.join() || '-' },
@@ -68,9 +70,9 @@ export async function listWatches(
     pages.flatMap(({ watches }) => watches),
     [
       { heading: 'PATH', cell: (watch) => watch.path },
-      { heading: 'KIND', cell: ({ kind }) => kind },
+      { heading: 'KIND', cell: ({ kind }) => ZnodeWatch_Kind[kind].toLowerCase() },
       { heading: 'SESSION', cell: ({ sessionId }) => sessionId },
-      { heading: 'SHIM', cell: ({ shim }) => shim },
+      { heading: 'SHIM', cell: ({ shimId }) => shimId },
     ],
   );
   warnOfUnreachable(pages);

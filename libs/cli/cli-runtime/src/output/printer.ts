@@ -4,10 +4,10 @@ export type OutputFormat = 'table' | 'json' | 'yaml' | 'ndjson';
 /** The output formats. The first is the default. */
 export const OUTPUT_FORMATS: readonly OutputFormat[] = ['table', 'json', 'yaml', 'ndjson'];
 
-/** A column of a table: its heading and the text of a row's cell. */
+/** A column of a table: its heading and the text of a row's cell. An undefined cell is printed as `-`. */
 export interface Column<Row> {
   readonly heading: string;
-  readonly cell: (row: Row) => string | number;
+  readonly cell: (row: Row) => string | number | undefined;
 }
 
 /** Prints `rows` to stdout as a table, or `data` (by default the rows) in a machine-readable format. */
@@ -49,7 +49,7 @@ export async function dataText(format: Exclude<OutputFormat, 'table'>, data: unk
 export function tableText<Row>(rows: readonly Row[], columns: readonly Column<Row>[]): string {
   const lines = [
     columns.map(({ heading }) => heading),
-    ...rows.map((row) => columns.map(({ cell }) => printable(`${cell(row)}`))),
+    ...rows.map((row) => columns.map(({ cell }) => printable(`${cell(row) ?? '-'}`))),
   ];
   const widths = columns.map((_, index) => lines.reduce((most, line) => Math.max(most, line[index]?.length ?? 0), 0));
   const padded = (line: readonly string[]) => line.map((cell, index) => cell.padEnd(widths[index] ?? 0));

@@ -69,7 +69,7 @@ describe('BalanceService', () => {
     expect(second['nextPageToken']).toBeUndefined();
     fixture.log.commit([broker(4)]);
     await fixture.call('BalanceService/ExecuteBalance', {
-      plan: name,
+      name,
       maxConcurrentMoves: 2,
       throttleBytesPerSecond: 5n,
     });
@@ -83,15 +83,15 @@ describe('BalanceService', () => {
     const { name } = await (await cluster(6)).plan();
     const same = await cluster(6);
     const changed = await cluster(6, broker(4));
-    expect((await same.fixture.call('BalanceService/ExecuteBalance', { plan: name })).failure).toBeUndefined();
-    expect((await changed.fixture.call('BalanceService/ExecuteBalance', { plan: name })).failure?.message).toContain(
+    expect((await same.fixture.call('BalanceService/ExecuteBalance', { name })).failure).toBeUndefined();
+    expect((await changed.fixture.call('BalanceService/ExecuteBalance', { name })).failure?.message).toContain(
       'is stale',
     );
     expect([same.started.length, changed.started.length]).toEqual([1, 0]);
   });
 
   it.each([
-    [{ plan: '' }, 'plan'],
+    [{ name: '' }, 'name'],
     [{ maxConcurrentMoves: -1 }, 'max_concurrent_moves'],
     [{ throttleBytesPerSecond: 2n ** 63n - 1n }, 'throttle_bytes_per_second'],
   ])('rejects the invalid request %#', async (request, field) => {

@@ -35,10 +35,10 @@ export function balanceService(context: GatewayContext, planner: Planner): reado
       }));
       return success({ moves, nextPageToken: end < all.value.length ? page.value.tokenAfter(String(end - 1)) : '' });
     },
-    async executeBalance({ plan, validateOnly, ...fields }, call) {
+    async executeBalance({ name, validateOnly, ...fields }, call) {
       const limits = moveLimits(fields);
       if (!limits.ok) return limits;
-      const moves = await plans.moves(plan, 'plan', call);
+      const moves = await plans.moves(name, 'name', call);
       return moves.ok
         ? await startBalance(context, { ...limits.value, moves: moves.value, validateOnly }, call)
         : moves;

@@ -21,8 +21,8 @@ describe('BrokerService', () => {
     expect(found).toMatchObject({
       incarnationId: testUuid(101),
       listeners: [
-        { name: 'PLAINTEXT', host: 'broker1', port: 9092, securityProtocol: 'SECURITY_PROTOCOL_PLAINTEXT' },
-        { name: 'INTERNAL', port: 9094 },
+        { listenerName: 'PLAINTEXT', host: 'broker1', port: 9092, securityProtocol: 'SECURITY_PROTOCOL_PLAINTEXT' },
+        { listenerName: 'INTERNAL', port: 9094 },
       ],
       supportedFeatures: { 'kraft.version': { maxLevel: 1 } },
     });
@@ -74,17 +74,18 @@ describe('BrokerService', () => {
     const first = await fixture.call('BrokerService/ListReplicaLogs', { parent: 'brokers/1', pageSize: 1 });
     expect(first['replicaLogs']).toEqual([
       {
-        topic: 'orders',
+        topic: 'topics/orders',
+        partitionIndex: 0,
         logStartOffset: '1',
         logEndOffset: '9',
         highWatermark: '8',
         sizeBytes: '77',
-        isLeader: true,
+        leader: true,
       },
     ]);
     const pageToken = first['nextPageToken'];
     const second = await fixture.call('BrokerService/ListReplicaLogs', { parent: 'brokers/1', pageSize: 1, pageToken });
-    expect(second['replicaLogs']).toMatchObject([{ partition: 1 }]);
+    expect(second['replicaLogs']).toMatchObject([{ partitionIndex: 1 }]);
     expect(second['nextPageToken']).toBeUndefined();
     expect(requested).toEqual([{ limit: 2 }, { after: { topic: 'orders', partition: 0 }, limit: 2 }]);
   });
@@ -159,7 +160,7 @@ describe('QuorumService', () => {
             logEndOffset: '7',
             lag: '3',
             lastFetchTime: '2025-06-15T15:06:40.500Z',
-            softwareVersion: '7.8.9',
+            version: '7.8.9',
           },
         ],
         observers: [{ nodeId: 1 }],

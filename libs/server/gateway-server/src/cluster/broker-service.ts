@@ -114,7 +114,7 @@ function brokerMessage(image: MetadataImage, broker: BrokerRegistration): Broker
     incarnationId,
     rack,
     listeners: listeners.map(({ name, host, port, securityProtocol }) => ({
-      name,
+      listenerName: name,
       host,
       port,
       securityProtocol: AdminSecurityProtocol[securityProtocol],

@@ -32,15 +32,15 @@ describe('ClusterService', () => {
     } while (pageToken !== undefined);
     // The fixture's broker does not support the other features.
     expect(pages).toEqual([
-      { name: 'features/acl.version' },
-      { name: 'features/eligible.leader.replicas.version' },
-      { name: 'features/group.version' },
-      { name: 'features/kraft.version', supported: { maxLevel: 1 } },
-      { name: 'features/metadata.version' },
-      { name: 'features/share.version' },
-      { name: 'features/streams.version' },
-      { name: 'features/transaction.version' },
-      { name: 'features/znodes.version' },
+      { name: 'features/acl.version', finalizedLevel: 0 },
+      { name: 'features/eligible.leader.replicas.version', finalizedLevel: 0 },
+      { name: 'features/group.version', finalizedLevel: 0 },
+      { name: 'features/kraft.version', finalizedLevel: 0, supported: { minLevel: 0, maxLevel: 1 } },
+      { name: 'features/metadata.version', finalizedLevel: 0 },
+      { name: 'features/share.version', finalizedLevel: 0 },
+      { name: 'features/streams.version', finalizedLevel: 0 },
+      { name: 'features/transaction.version', finalizedLevel: 0 },
+      { name: 'features/znodes.version', finalizedLevel: 0 },
     ]);
   });
 });

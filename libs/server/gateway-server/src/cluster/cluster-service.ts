@@ -2,6 +2,7 @@ import type { MetadataImage } from '@milena/metadata';
 import { success } from '@milena/model';
 import { ClusterService } from '@milena/proto';
 import { adminMethods, type AdminResponse, type AdminCall, type AdminMethod } from '../admin-method';
+import { metadataOffsetField } from '../metadata-offset-field';
 import { getFeature, listFeatures, updateFeature } from './features';
 import { getRestartCheck } from './restart-check';
 import { getThroughput } from './throughput';
@@ -44,7 +45,7 @@ async function getCluster(
     brokerCount: image.brokers().length,
     topicCount: image.topicCount,
     partitionCount: partitionCount(image),
-    metadataOffset: BigInt(image.provenance.offset),
+    ...metadataOffsetField(image.provenance.offset),
     ...(timeMs === undefined ? {} : { metadataTime: timestampMessage(timeMs) }),
     features: Object.fromEntries(image.features()),
   };

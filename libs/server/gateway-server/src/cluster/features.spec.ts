@@ -16,9 +16,9 @@ describe('ClusterService, features', () => {
     });
     const change = { name, level: 1, direction: 1 };
     expect(await fixture.call('ClusterService/UpdateFeature', change)).toMatchObject({
-      feature: { name, finalizedLevel: 1, supported: { maxLevel: 1 } },
+      feature: { name, finalizedLevel: 1, supported: { minLevel: 0, maxLevel: 1 } },
     });
-    const feature = { name, finalizedLevel: 1, supported: { maxLevel: 1 } };
+    const feature = { name, finalizedLevel: 1, supported: { minLevel: 0, maxLevel: 1 } };
     expect(await fixture.call('ClusterService/GetFeature', { name })).toEqual({ feature });
     const { failure: unknown } = await fixture.call('ClusterService/GetFeature', { name: 'features/none' });
     expect(unknown).toMatchObject({ code: 'RESOURCE_NOT_FOUND', about: { feature: 'features/none' } });

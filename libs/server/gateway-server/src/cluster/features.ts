@@ -54,14 +54,14 @@ function featureIn(image: MetadataImage, name: string): Result<{ feature: Featur
 /** Changes the finalized level of a feature. */
 export async function updateFeature(
   context: GatewayContext,
-  { name, level, direction, validateOnly }: MessageShape<(typeof ClusterService.method)['updateFeature']['input']>,
+  { name, level = -1, direction, validateOnly }: MessageShape<(typeof ClusterService.method)['updateFeature']['input']>,
   call: AdminCall,
 ): AdminResponse<typeof ClusterService, 'updateFeature'> {
   const parsed = parseFeatureName(name, 'name');
   if (!parsed.ok) return parsed;
   const upgradeType = UPGRADE_TYPES.get(direction);
   if (upgradeType === undefined) return invalidEnum('direction', FeatureDirectionSchema);
-  if (level < 0) return invalidField('level', 'must not be negative');
+  if (level < 0) return invalidField('level', 'is required, and must not be negative');
   const updates = [{ name: parsed.value, level, upgradeType }];
   const response = await context.change(updateFeaturesRpc, { updates, validateOnly }, call);
   const outcome = response.ok ? response.value.result : response;

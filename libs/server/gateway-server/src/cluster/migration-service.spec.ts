@@ -32,8 +32,8 @@ describe('MigrationService', () => {
       migration: {
         phase: 'PHASE_HYBRID',
         migrationId,
-        zkBrokers: [1],
-        kraftBrokers: [2],
+        zkBrokerIds: [1],
+        kraftBrokerIds: [2],
         waitingFor: status.waitingFor,
         findings: [{ code: warning.code, message: warning.message }],
         writeBehindLag: '7',

@@ -40,8 +40,8 @@ function responseOf(status: Result<MigrationStatus>): Result<{ migration: Messag
     migration: {
       phase: Migration_Phase[phase],
       migrationId,
-      zkBrokers: [...zkBrokers],
-      kraftBrokers: [...kraftBrokers],
+      zkBrokerIds: [...zkBrokers],
+      kraftBrokerIds: [...kraftBrokers],
       waitingFor: [...waitingFor],
       findings: findings.map(problemMessage),
       writeBehindLag: BigInt(status.value.writeBehindLag),

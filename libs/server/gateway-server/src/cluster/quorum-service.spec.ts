@@ -4,7 +4,7 @@ import type { AddVoterRequest } from '@milena/raft';
 import { GatewayFixture, served, testUuid } from '../testing/gateway-fixture';
 
 const facts = { error: 'NONE', epoch: 3, leaderId: 101 } as const;
-const newcomer = { nodeId: 104, directoryId: testUuid(4), host: 'new', port: 9093, timeoutMs: 900 };
+const newcomer = { nodeId: 104, directoryId: testUuid(4), host: 'new', port: 9093, timeout: { nanos: 900_000_000 } };
 
 describe('voter changes', () => {
   it('forwards AddVoter to the leader', async () => {
@@ -44,7 +44,7 @@ describe('voter changes', () => {
     ['directory_id', { ...newcomer, directoryId: 'x' }],
     ['host', { ...newcomer, host: '' }],
     ['port', { ...newcomer, port: 70_000 }],
-    ['timeout_ms', { ...newcomer, timeoutMs: -1 }],
+    ['timeout', { ...newcomer, timeout: { seconds: -1n } }],
   ])('rejects a request with an invalid %s without contacting the leader', async (field, request) => {
     const fixture = await GatewayFixture.with();
     expect((await fixture.call('QuorumService/AddVoter', request)).failure?.violations).toMatchObject([{ field }]);

@@ -1,4 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
+import { durationMs } from '@bufbuild/protobuf/wkt';
 import { addVoterRpc, describeQuorumRpc, removeVoterRpc } from '@milena/cluster-protocol';
 import { errorInfo, failure, isUuid, success, type Result } from '@milena/model';
 import { QuorumService, type QuorumReplicaSchema } from '@milena/proto';
@@ -24,11 +25,13 @@ export function quorumService(context: GatewayContext): readonly AdminMethod[] {
       );
       return described.ok ? success({ quorum: quorumMessage(described.value) }) : described;
     },
-    async addVoter({ nodeId, directoryId, host, port, timeoutMs: wanted }, call) {
+    async addVoter({ nodeId, directoryId, host, port, timeout }, call) {
+      if (nodeId === undefined) return invalidField('node_id', 'is required');
+      const wanted = timeout === undefined ? 0 : durationMs(timeout);
       if (!isUuid(directoryId)) return invalidField('directory_id', 'must be a uuid of 22 characters');
       if (host === '') return invalidField('host', 'must be a host name or address');
       if (port < 1 || port > 65_535) return invalidField('port', 'must be from 1 to 65535');
-      if (wanted < 0) return invalidField('timeout_ms', 'must not be negative');
+      if (wanted < 0) return invalidField('timeout', 'must not be negative');
       const timeoutMs = Math.min(wanted === 0 ? CHANGE_TIMEOUT_MS.default : wanted, CHANGE_TIMEOUT_MS.max);
       const request = {
         type: 'addVoter',
@@ -40,6 +43,7 @@ export function quorumService(context: GatewayContext): readonly AdminMethod[] {
       return changed(await context.quorum.send(addVoterRpc, request, leaderCall('change', timeoutMs + GRACE_MS, call)));
     },
     async removeVoter({ nodeId, directoryId }, call) {
+      if (nodeId === undefined) return invalidField('node_id', 'is required');
       if (!isUuid(directoryId)) return invalidField('directory_id', 'must be a uuid of 22 characters');
       const request = { type: 'removeVoter', voter: { id: nodeId, directoryId } } as const;
       const limits = leaderCall('change', CHANGE_TIMEOUT_MS.default, call);
@@ -74,7 +78,7 @@ function replicaMessage(progress: ReplicaProgress, logEnd: number): MessageInitS
   return {
     nodeId: replica.id,
     directoryId: replica.directoryId ?? '',
-    softwareVersion: progress.softwareVersion ?? '',
+    version: progress.softwareVersion ?? '',
     ...(logEndOffset < 0 ? {} : { logEndOffset: BigInt(logEndOffset) }),
     ...(logEndOffset < 0 || logEnd < 0 ? {} : { lag: BigInt(Math.max(0, logEnd - logEndOffset)) }),
     ...(lastFetchTimestamp < 0 ? {} : { lastFetchTime: timestampMessage(lastFetchTimestamp) }),

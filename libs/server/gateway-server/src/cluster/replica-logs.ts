@@ -3,7 +3,7 @@ import { success } from '@milena/model';
 import type { BrokerService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import { partitionQuery } from '../lists/partition-query';
+import { partitionFields, partitionQuery } from '../lists/partition-query';
 import { brokerName, parseBrokerName } from '../requests/resource-name';
 
 /** Maximum number of logs that a broker returns in one response. */
@@ -19,7 +19,7 @@ export async function listReplicaLogs(
   if (!id.ok) return id;
   const query = partitionQuery<ReplicaLogState>(request, `${brokerName(id.value)}/logs`, {
     size_bytes: { type: 'number', of: ({ sizeInBytes }) => sizeInBytes },
-    is_leader: { type: 'boolean', of: ({ isLeader }) => isLeader },
+    leader: { type: 'boolean', of: ({ isLeader }) => isLeader },
   });
   if (!query.ok) return query;
   const metadata = context.metadata();
@@ -36,12 +36,12 @@ export async function listReplicaLogs(
   }
   const { items, nextPageToken } = query.value.page(logs);
   const replicaLogs = items.map(({ topicPartition, isLeader, ...log }) => ({
-    ...topicPartition,
+    ...partitionFields(topicPartition),
     logStartOffset: BigInt(log.logStartOffset),
     logEndOffset: BigInt(log.logEndOffset),
     highWatermark: BigInt(log.highWatermark),
     sizeBytes: BigInt(log.sizeInBytes),
-    isLeader,
+    leader: isLeader,
   }));
   return success({ replicaLogs, nextPageToken });
 }

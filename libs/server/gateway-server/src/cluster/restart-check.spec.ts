@@ -27,13 +27,15 @@ describe('GetRestartCheck', () => {
     const fixture = await clusterWith({ minInsyncReplicas: 2 });
     expect((await fixture.call(METHOD, { nodeId: 1 }))['restartCheck']).toMatchObject({
       safe: true,
-      neverSafe: { count: 1, partitions: [{ name: 'topics/t/partitions/0', minInsyncReplicas: 2 }] },
+      neverSafe: { partitionCount: 1, partitions: [{ partition: 'topics/t/partitions/0', minInsyncReplicas: 2 }] },
     });
   });
 
   it('does not count a restarted broker whose previous incarnation is still in the ISR', async () => {
     const fixture = await clusterWith({ minInsyncReplicas: 1, isReady: false });
-    expect((await fixture.call(METHOD, { nodeId: 1 }))['restartCheck']).toMatchObject({ offline: { count: 1 } });
+    expect((await fixture.call(METHOD, { nodeId: 1 }))['restartCheck']).toMatchObject({
+      offline: { partitionCount: 1 },
+    });
   });
 
   it('is not safe without a controller', async () => {

@@ -29,7 +29,7 @@ export async function getRestartCheck(
       ...(underMinIsr && { underMinIsr: listMessage(underMinIsr) }),
       ...(neverSafe && { neverSafe: listMessage(neverSafe) }),
       ...(quorum && {
-        quorum: { ...quorum, voters: [...quorum.voters], remainingVoters: [...quorum.remainingVoters] },
+        quorum: { ...quorum, voterIds: [...quorum.voters], remainingVoterIds: [...quorum.remainingVoters] },
       }),
     },
   });
@@ -52,11 +52,11 @@ async function check(context: GatewayContext, nodeId: number, call: AdminCall): 
 
 function listMessage({ count, partitions }: PartitionsAtRisk) {
   return {
-    count,
+    partitionCount: count,
     partitions: partitions.map((each) => ({
-      name: partitionName(each),
-      replicas: [...each.replicas],
-      remainingIsr: [...each.remainingIsr],
+      partition: partitionName(each),
+      replicaIds: [...each.replicas],
+      remainingIsrIds: [...each.remainingIsr],
       minInsyncReplicas: each.minInsyncReplicas,
     })),
   };

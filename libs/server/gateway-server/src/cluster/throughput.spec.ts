@@ -41,21 +41,20 @@ it('adds up the samples of the brokers by age, also without a quorum', async () 
       { brokerId: 2, throughput: { bytesInPerSecond: 3 } },
     ],
     history: [{ bytesInPerSecond: 1 }, { bytesInPerSecond: 22 }, { bytesInPerSecond: 12 }],
-    sampleSeconds: 5,
+    sampleInterval: '5s',
     unreachable: ['brokers/3'],
   });
 });
 
 it('reports one broker, and rejects an unknown one', async () => {
   const fixture = serveBrokers(await GatewayFixture.with(cluster));
-  const call = (name: string) => fixture.call('ClusterService/GetThroughput', { broker: name });
-  expect(await call('brokers/2')).toEqual({
+  const call = (brokerId: number) => fixture.call('ClusterService/GetThroughput', { brokerId });
+  expect(await call(2)).toEqual({
     total: { bytesInPerSecond: 3 },
     brokers: [{ brokerId: 2, throughput: { bytesInPerSecond: 3 } }],
-    sampleSeconds: 5,
+    sampleInterval: '5s',
   });
-  expect((await call('brokers/7')).failure?.code).toBe('BROKER_ID_NOT_REGISTERED');
-  expect((await call('topics/a')).failure?.code).toBe('INVALID_REQUEST');
+  expect((await call(7)).failure?.code).toBe('BROKER_ID_NOT_REGISTERED');
 });
 
 it('sorts topics by their rates on all brokers', async () => {

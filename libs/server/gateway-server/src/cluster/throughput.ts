@@ -10,20 +10,18 @@ import type { ClusterService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import { unknownBroker } from '../broker-calls';
 import type { GatewayContext } from '../gateway-context';
-import { brokerName, parseBrokerName } from '../requests/resource-name';
+import { brokerName } from '../requests/resource-name';
 
 /** Returns the throughput of all brokers or of one. It needs no quorum. */
 export async function getThroughput(
   context: GatewayContext,
-  { broker, includeHistory }: AdminRequest<typeof ClusterService, 'getThroughput'>,
+  { brokerId: only, includeHistory }: AdminRequest<typeof ClusterService, 'getThroughput'>,
   call: AdminCall,
 ): AdminResponse<typeof ClusterService, 'getThroughput'> {
-  const only = broker === '' ? undefined : parseBrokerName(broker, 'broker');
-  if (only?.ok === false) return only;
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
-  const wanted = metadata.value.image.brokers().filter(({ id }) => only === undefined || id === only.value);
-  if (only !== undefined && wanted.length === 0) return unknownBroker(only.value);
+  const wanted = metadata.value.image.brokers().filter(({ id }) => only === undefined || id === only);
+  if (only !== undefined && wanted.length === 0) return unknownBroker(only);
   const { brokers, unreachable } = await queryThroughput(context, wanted, [], call);
   const totalAt = (age: number): Throughput => sumThroughput(brokers.map(({ samples }) => samples[age]));
   const length = includeHistory ? Math.max(0, ...brokers.map(({ samples }) => samples.length)) : 0;
@@ -31,7 +29,7 @@ export async function getThroughput(
     total: totalAt(0),
     brokers: brokers.map(({ brokerId, samples }) => ({ brokerId, throughput: sumThroughput([samples[0]]) })),
     history: Array.from({ length }, (_, index) => totalAt(length - 1 - index)),
-    sampleSeconds: THROUGHPUT_SAMPLE_SECONDS,
+    sampleInterval: { seconds: BigInt(THROUGHPUT_SAMPLE_SECONDS) },
     unreachable,
   });
 }

@@ -9,13 +9,15 @@ import { enumField, listQuery, type ListFields, type QueryFields } from '../list
 import type { ReadFields } from '../read-metadata';
 
 const SOURCES: ReadonlyMap<number, AdminConfigSource> = new Map([
+  [CONFIG_SOURCES.topic, AdminConfigSource.TOPIC],
   [CONFIG_SOURCES.group, AdminConfigSource.GROUP],
   [CONFIG_SOURCES.broker, AdminConfigSource.BROKER],
   [CONFIG_SOURCES.cluster, AdminConfigSource.CLUSTER],
   [CONFIG_SOURCES.static, AdminConfigSource.STATIC],
 ]);
 
-const sourceOf = ({ source }: { readonly source: number }) => SOURCES.get(source) ?? AdminConfigSource.DEFAULT;
+/** Converts Kafka's id of a config source (DescribeConfigs) to the admin API enum. */
+export const sourceOf = ({ source }: { readonly source: number }) => SOURCES.get(source) ?? AdminConfigSource.DEFAULT;
 
 const FIELDS: ListFields<BrokerConfigEntry> = {
   key: { type: 'string', of: ({ name }) => name },

@@ -4,6 +4,7 @@ import type { BrokerGroupMember } from '@milena/cluster-protocol';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
 import type { GroupMemberSchema } from '@milena/proto';
 import type { Access } from '@milena/security';
+import { topicName } from '../requests/resource-name';
 
 /** The protocol types whose member metadata and assignments are in the consumer protocol format. */
 const CONSUMER_PROTOCOL_TYPES: readonly string[] = ['consumer', 'share', 'streams'];
@@ -27,12 +28,12 @@ export function groupMemberMessage(
     ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
     clientId,
     clientHost,
-    subscribedTopics: (subscription?.topics ?? []).filter(isVisible).sort(),
+    subscribedTopics: (subscription?.topics ?? []).filter(isVisible).sort().map(topicName),
     assignments: (assigned?.assignedPartitions ?? [])
       .filter(({ topic }) => isVisible(topic))
       .map(({ topic, partitions }) => ({
-        topic,
-        partitions: [...partitions].sort((left, right) => left - right),
+        topic: topicName(topic),
+        partitionIndexes: [...partitions].sort((left, right) => left - right),
       })),
   };
 }

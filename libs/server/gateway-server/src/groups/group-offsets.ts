@@ -5,7 +5,7 @@ import type { GroupOffsetSchema, GroupService } from '@milena/proto';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import type { QueryFields } from '../lists/list-query';
-import { partitionQuery } from '../lists/partition-query';
+import { partitionFields, partitionQuery } from '../lists/partition-query';
 import { partitionKey } from '../partition-key';
 import { groupName, parseGroupName } from '../requests/resource-name';
 import { callCoordinator } from './call-coordinator';
@@ -88,7 +88,7 @@ function offsetMessage(item: BrokerGroupOffset, ends: LogEnds): MessageInitShape
   const highWatermark = ends.logs.get(partitionKey(topicPartition))?.highWatermark;
   const lag = lagOf(item, ends);
   return {
-    ...topicPartition,
+    ...partitionFields(topicPartition),
     committedOffset: BigInt(offset),
     ...(leaderEpoch < 0 ? {} : { leaderEpoch }),
     metadata,

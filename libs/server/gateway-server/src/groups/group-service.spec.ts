@@ -45,8 +45,8 @@ describe('GroupService', () => {
     fixture.server('broker2', 9094, at('b', 'c'));
     const first = await fixture.call('GroupService/ListGroups', { pageSize: 3 });
     expect(first['groups']).toMatchObject([
-      { name: 'groups/a', groupId: 'a', state: 'GROUP_STATE_EMPTY', coordinator: 'brokers/1' },
-      { groupId: 'b', coordinator: 'brokers/2' },
+      { name: 'groups/a', groupId: 'a', state: 'GROUP_STATE_EMPTY', coordinatorId: 1 },
+      { groupId: 'b', coordinatorId: 2 },
       { groupId: 'c' },
     ]);
     const second = await fixture.call('GroupService/ListGroups', { pageSize: 3, pageToken: first['nextPageToken'] });
@@ -103,15 +103,15 @@ describe('GroupService', () => {
         state: 'GROUP_STATE_STABLE',
         protocolType: 'consumer',
         protocolName: 'range',
-        coordinator: 'brokers/2',
+        coordinatorId: 2,
         members: [
           {
             memberId: 'm-1',
             groupInstanceId: 'static-1',
             clientId: 'app',
             clientHost: '/10.0.0.1',
-            subscribedTopics: ['audit', 'orders'],
-            assignments: [{ topic: 'orders', partitions: [0, 1] }],
+            subscribedTopics: ['topics/audit', 'topics/orders'],
+            assignments: [{ topic: 'topics/orders', partitionIndexes: [0, 1] }],
           },
         ],
       },
@@ -150,7 +150,7 @@ describe('GroupService', () => {
       fixture.log.commit([leader]);
     });
     const { group } = await fixture.call('GroupService/GetGroup', { name: `groups/${atOne}` });
-    expect(group).toMatchObject({ coordinator: 'brokers/2' });
+    expect(group).toMatchObject({ coordinatorId: 2 });
 
     const stuck = await GatewayFixture.with(cluster);
     stuck.server('broker1', 9094, moved);
@@ -209,9 +209,16 @@ describe('GroupService', () => {
     fixture.network.join('broker2');
     expect(await fixture.call('GroupService/ListGroupOffsets', { parent: `groups/${atOne}` })).toEqual({
       offsets: [
-        { topic: 'deleted', committedOffset: '3' },
-        { topic: 'orders', committedOffset: '5', leaderEpoch: 4, highWatermark: '11', lag: '6' },
-        { topic: 'orders', partition: 1, committedOffset: '6' },
+        { topic: 'topics/deleted', partitionIndex: 0, committedOffset: '3' },
+        {
+          topic: 'topics/orders',
+          partitionIndex: 0,
+          committedOffset: '5',
+          leaderEpoch: 4,
+          highWatermark: '11',
+          lag: '6',
+        },
+        { topic: 'topics/orders', partitionIndex: 1, committedOffset: '6' },
       ],
       unreachable: ['brokers/2'],
     });
@@ -283,7 +290,7 @@ describe('the offsets of a group', () => {
     });
     expect(response['offsets']).toMatchObject([
       { committedOffset: `${at}` },
-      { partition: 1, committedOffset: `${at}` },
+      { partitionIndex: 1, committedOffset: `${at}` },
     ]);
     expect(changes).toEqual([
       { groupId: atOne, topic: 'orders', offsets: [0, 1].map((partition) => ({ partition, offset: at })) },
@@ -441,7 +448,7 @@ describe('topics that the caller may not describe', () => {
       served(describeGroupRpc, () => success({ error: 'NONE', ...stable })),
     );
     const response = await fixture.call('GroupService/GetGroup', { name: `groups/${atOne}` });
-    expect(response).toMatchObject({ group: { members: [{ subscribedTopics: ['audit'] }] } });
+    expect(response).toMatchObject({ group: { members: [{ subscribedTopics: ['topics/audit'] }] } });
     expect(JSON.stringify(response)).not.toContain('orders');
   });
 
@@ -462,7 +469,9 @@ describe('topics that the caller may not describe', () => {
       fixture.call('GroupService/ListGroupOffsets', { parent: `groups/${atOne}`, pageSize: 1, pageToken });
     const first = await list('');
     expect(Buffer.from(String(first['nextPageToken']), 'base64url').toString()).toContain('audit');
-    expect(first).toMatchObject({ offsets: [{ topic: 'audit' }] });
-    expect(await list(first['nextPageToken'])).toEqual({ offsets: [{ topic: 'visits', committedOffset: '1' }] });
+    expect(first).toMatchObject({ offsets: [{ topic: 'topics/audit' }] });
+    expect(await list(first['nextPageToken'])).toEqual({
+      offsets: [{ topic: 'topics/visits', partitionIndex: 0, committedOffset: '1' }],
+    });
   });
 });

@@ -4,12 +4,12 @@ import { GroupService } from '@milena/proto';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import { listGroupConfigs, updateGroupConfigs } from '../configs/group-configs';
 import type { GatewayContext } from '../gateway-context';
-import { brokerName, groupName, parseGroupName } from '../requests/resource-name';
+import { groupName, parseGroupName } from '../requests/resource-name';
 import { callCoordinator } from './call-coordinator';
 import { checkEmpty } from './check-empty';
 import { groupMemberMessage } from './group-member-message';
 import { listGroupOffsets } from './group-offsets';
-import { groupStateMessage } from './group-state';
+import { groupStateMessage, groupTypeMessage } from './group-state';
 import { listGroups } from './list-groups';
 import { deleteGroupOffsets, resetGroupOffsets } from './offset-changes';
 
@@ -33,15 +33,15 @@ async function getGroup(context: GatewayContext, name: string, call: AdminCall) 
   const reply = await callCoordinator(context, groupId.value, describeGroupRpc, { groupId: groupId.value }, call);
   if (!reply.ok) return reply;
   const { coordinatorId, response } = reply.value;
-  const { state, type = '', protocolType, protocolName, members } = response;
+  const { state, type, protocolType, protocolName, members } = response;
   const group = {
     name: groupName(groupId.value),
     groupId: groupId.value,
-    type,
+    type: groupTypeMessage(type),
     state: groupStateMessage(state),
     protocolType,
     protocolName,
-    coordinator: brokerName(coordinatorId),
+    coordinatorId,
     members: sorted(members).map((member) => groupMemberMessage(member, protocolType, call.access)),
   };
   return success({ group });

@@ -1,4 +1,5 @@
 import { GroupState } from '@milena/proto';
+import { GroupType } from '@milena/proto/admin/group';
 
 const STATES: ReadonlyMap<string, GroupState> = new Map([
   ['Empty', GroupState.EMPTY],
@@ -10,6 +11,12 @@ const STATES: ReadonlyMap<string, GroupState> = new Map([
   ['Reconciling', GroupState.RECONCILING],
   ['NotReady', GroupState.NOT_READY],
 ]);
+const TYPES: ReadonlyMap<string | undefined, GroupType> = new Map([
+  ['classic', GroupType.CLASSIC],
+  ['consumer', GroupType.CONSUMER],
+  ['share', GroupType.SHARE],
+  ['streams', GroupType.STREAMS],
+]);
 const NAMES: ReadonlyMap<GroupState, string> = new Map([...STATES].map(([name, state]) => [state, name]));
 
 /** Converts Kafka's name of a group state to the admin API enum; UNSPECIFIED for an unknown name. */
@@ -20,4 +27,9 @@ export function groupStateMessage(name: string): GroupState {
 /** Returns Kafka's name of a group state; undefined for UNSPECIFIED and for unknown values. */
 export function groupStateName(state: GroupState): string | undefined {
   return NAMES.get(state);
+}
+
+/** Converts Kafka's name of a group type, such as `classic`, to the admin API enum; UNSPECIFIED for an unknown name. */
+export function groupTypeMessage(name: string | undefined): GroupType {
+  return TYPES.get(name) ?? GroupType.UNSPECIFIED;
 }

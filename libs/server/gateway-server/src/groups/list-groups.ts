@@ -2,23 +2,24 @@ import { listGroupsRpc, type BrokerListGroupsRequest } from '@milena/cluster-pro
 import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
 import { NO_NODE, success, type Result } from '@milena/model';
 import { GroupStateSchema, type GroupService } from '@milena/proto';
+import { GroupTypeSchema } from '@milena/proto/admin/group';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { enumField, listQuery, type ListFields } from '../lists/list-query';
 import { invalidEnum } from '../requests/invalid-field';
 import { brokerName, groupName, parseTopicName, partitionName } from '../requests/resource-name';
 import { withLag, type GroupListing, type ListedGroup } from './group-lag';
-import { groupStateMessage, groupStateName } from './group-state';
+import { groupStateMessage, groupStateName, groupTypeMessage } from './group-state';
 
 /** Maximum number of groups that a broker returns in one response. */
 const GROUPS_PER_REQUEST = 1_001;
 
 const FIELDS: ListFields<ListedGroup> = {
   group_id: { type: 'string', of: ({ groupId }) => groupId },
-  type: { type: 'enum', values: ['classic', 'consumer', 'share', 'streams'], of: ({ type }) => type },
+  type: enumField(GroupTypeSchema, ({ type }) => groupTypeMessage(type)),
   state: enumField(GroupStateSchema, ({ state }) => groupStateMessage(state)),
   protocol_type: { type: 'string', of: ({ protocolType }) => protocolType },
-  coordinator: { type: 'string', of: ({ coordinatorId }) => brokerName(coordinatorId) },
+  coordinator_id: { type: 'number', of: ({ coordinatorId }) => coordinatorId },
   lag: { type: 'number', of: ({ lag }) => lag },
 };
 
@@ -125,16 +126,16 @@ function coordinatorsOf(image: MetadataImage): { coordinators: readonly number[]
 }
 
 function groupMessage(
-  { groupId, type = '', protocolType, state, coordinatorId, lag, memberCount }: ListedGroup,
+  { groupId, type, protocolType, state, coordinatorId, lag, memberCount }: ListedGroup,
   call: AdminCall,
 ) {
   return {
     name: groupName(groupId),
     groupId,
-    type,
+    type: groupTypeMessage(type),
     state: groupStateMessage(state),
     protocolType,
-    coordinator: brokerName(coordinatorId),
+    coordinatorId,
     ...(lag === undefined ? {} : { lag: BigInt(lag) }),
     ...(memberCount !== undefined && call.access.may('DESCRIBE', 'GROUP', groupId) && { memberCount }),
   };

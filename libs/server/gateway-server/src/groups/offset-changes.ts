@@ -7,6 +7,7 @@ import { failure, success, type Result } from '@milena/model';
 import { ReadConsistency, type GroupService } from '@milena/proto';
 import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { partitionFields } from '../lists/partition-query';
 import { partitionKey } from '../partition-key';
 import { invalidField } from '../requests/invalid-field';
 import { parseGroupName, parseTopicName, topicName } from '../requests/resource-name';
@@ -118,7 +119,10 @@ export async function resetGroupOffsets(
   }
   return success({
     offsets: commits.flatMap(({ topic, offsets }) =>
-      offsets.map(({ partition, offset }) => ({ topic, partition, committedOffset: BigInt(offset) })),
+      offsets.map(({ partition, offset }) => ({
+        ...partitionFields({ topic, partition }),
+        committedOffset: BigInt(offset),
+      })),
     ),
   });
 }

@@ -129,7 +129,7 @@ describe('GetClusterHealth', () => {
         'Broker 2 is fenced: it is down, starting, or cut off from the controllers.',
         '1 partition of topic orders has replicas that are not in sync, on broker 2.',
       ],
-      inactiveBrokers: ['brokers/2'],
+      inactiveBrokerIds: [2],
       underReplicatedPartitionCount: 1,
       underMinIsrPartitionCount: 1,
       affectedPartitions: ['topics/orders/partitions/0'],
@@ -207,7 +207,7 @@ describe('GetClusterHealth', () => {
     ['any replica', { isr: [], elr: [], lastKnownElr: [1] }],
   ])('names the broker that an offline partition is waiting for, and the override: %s', async (_name, sets) => {
     const found = await health({ records: [broker(2, { fenced: true }), change({ leader: -1, ...sets })] });
-    expect(found).toMatchObject({ status: 'STATUS_UNAVAILABLE', leaderlessPartitionCount: 1 });
+    expect(found).toMatchObject({ status: 'STATUS_UNAVAILABLE', offlinePartitionCount: 1 });
     expect(found.findings?.[0]?.action).toMatch(/^Start broker 2 .*milena topic elect-leader --unclean/);
   });
 

@@ -1,7 +1,6 @@
 import { create } from '@bufbuild/protobuf';
 import { isActiveBroker, type MetadataImage } from '@milena/metadata';
 import { ClusterHealth_Status, ClusterHealthSchema, type ClusterHealth } from '@milena/proto';
-import { brokerName } from '../requests/resource-name';
 import { brokerFindings } from './broker-findings';
 import { corruptionFindings } from './corruption-findings';
 import { FINDING_CODES, type BrokerReports, type Finding } from './finding';
@@ -29,8 +28,8 @@ export function clusterHealth(
       ...internalTopicFindings(image, reports),
       ...strayFindings(reports),
     ]),
-    inactiveBrokers: image.brokers().flatMap((broker) => (isActiveBroker(broker) ? [] : [brokerName(broker.id)])),
-    leaderlessPartitionCount: offline.count,
+    inactiveBrokerIds: image.brokers().flatMap((broker) => (isActiveBroker(broker) ? [] : [broker.id])),
+    offlinePartitionCount: offline.count,
     underReplicatedPartitionCount: underReplicated.count,
     underMinIsrPartitionCount: underMinIsr.count,
     affectedPartitions: [...affected].slice(0, AFFECTED_MAX),

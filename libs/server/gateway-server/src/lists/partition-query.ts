@@ -1,4 +1,5 @@
 import { success, type Result, type TopicPartition } from '@milena/model';
+import { topicName } from '../requests/resource-name';
 import { listQuery, type ListFields, type ListQuery, type QueryFields } from './list-query';
 
 const PARTITION_MAX = 2 ** 31 - 1;
@@ -9,7 +10,7 @@ interface PartitionQuery<Item> extends ListQuery<Item> {
   readonly needed: { readonly after?: TopicPartition; readonly limit: number };
 }
 
-/** Validates a request for a list with one item per partition. Adds the fields `topic` and `partition` to `fields`. */
+/** Validates a request for a list with one item per partition. Adds the fields `topic` and `partition_index` to `fields`. */
 export function partitionQuery<Item extends { readonly topicPartition: TopicPartition }>(
   request: QueryFields,
   listing: string,
@@ -20,8 +21,8 @@ export function partitionQuery<Item extends { readonly topicPartition: TopicPart
     {
       listing,
       fields: {
-        topic: { type: 'string', of: ({ topicPartition }) => topicPartition.topic },
-        partition: { type: 'number', of: ({ topicPartition }) => topicPartition.partition },
+        topic: { type: 'string', of: ({ topicPartition }) => topicName(topicPartition.topic) },
+        partition_index: { type: 'number', of: ({ topicPartition }) => topicPartition.partition },
         ...fields,
       },
       key: ({ topicPartition }) => [topicPartition.topic, topicPartition.partition],
@@ -32,6 +33,11 @@ export function partitionQuery<Item extends { readonly topicPartition: TopicPart
   const { after, limit = Infinity } = query.value.range ?? {};
   const start = after && { after: { topic: String(after[0]), partition: Number(after[1]) } };
   return success({ ...query.value, needed: { ...start, limit } });
+}
+
+/** The fields by which an item of such a list names its partition. */
+export function partitionFields({ topic, partition }: TopicPartition) {
+  return { topic: topicName(topic), partitionIndex: partition };
 }
 
 function isPartitionKey([topic, index]: readonly unknown[]): boolean {

@@ -130,7 +130,7 @@ it('explains a leader by the fencing that caused it, from a snapshot on', async 
     steps: [
       { record: { offset: '3', fromSnapshot: true, summary: 'Topic orders was created.' } },
       { record: { offset: '3', type: 'PartitionRecord' } },
-      { isCause: true, record: { summary: 'Broker 1 was fenced.' } },
+      { cause: true, record: { summary: 'Broker 1 was fenced.' } },
       { record: { offset: '7', traceId: TRACE, summary: 'Partition orders-0 now has leader 2, ISR [2].' } },
     ],
   });

@@ -55,7 +55,12 @@ export class PastStates {
       if (slicer.isDue()) await slicer.pause();
     }
     const time = timestamp === undefined ? {} : { time: timestampMessage(timestamp) };
-    return success({ records: view.take(), nextPageToken, offset: BigInt(offset), epoch, ...time });
+    return success({
+      records: view.take(),
+      nextPageToken,
+      ...(offset >= 0 && { offset: BigInt(offset), epoch }),
+      ...time,
+    });
   }
 
   #forget(): void {

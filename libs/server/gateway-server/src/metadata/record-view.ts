@@ -15,6 +15,7 @@ import { isPathVisible } from '@milena/zookeeper';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../requests/invalid-field';
+import { topicName } from '../requests/resource-name';
 import { timestampMessage } from '../timestamp';
 import { znodeViewer } from '../znodes/znode-viewer';
 import { parseSubject } from './parse-subject';
@@ -92,6 +93,7 @@ export class RecordView {
     const { nameOf } = this.context.topicNames;
     const json = JSON.stringify(shownFields(each.fields, { hidesData: true }));
     const bytes = Buffer.byteLength(json);
+    const topic = each.record && topicOf(each.record, nameOf);
     const message = create(MetadataLogRecordSchema, {
       offset: BigInt(each.offset),
       epoch: each.epoch,
@@ -99,7 +101,7 @@ export class RecordView {
       type: each.type,
       summary: recordSummary(each, nameOf),
       ...(bytes > FIELDS_BYTES_MAX ? {} : { fields: JSON.parse(json) as JsonObject }),
-      topic: (each.record && topicOf(each.record, nameOf)) ?? '',
+      topic: topic === undefined ? '' : topicName(topic),
       traceId: SAMPLED_TRACEPARENT.exec(each.traceparent ?? '')?.[1] ?? '',
       fromSnapshot: each.snapshot !== undefined,
     });

@@ -96,8 +96,9 @@ function diagnosticsMessage({ configs, metrics, omittedMetrics, warnings }: Node
     configs: configs.map(({ value, ...config }) => ({ ...config, ...(value !== undefined && { value }) })),
     metrics,
     omittedMetrics: [...omittedMetrics],
-    warnings: warnings.map(({ timeMs, occurrence, ...line }) => ({
+    warnings: warnings.map(({ timeMs, occurrence, level, ...line }) => ({
       ...line,
+      logLevel: level,
       time: timestampMessage(timeMs),
       occurrence: BigInt(occurrence),
     })),

@@ -55,7 +55,7 @@ export async function deleteRecords(
   for (const [partition, start] of advanced) {
     if (!start.ok) return start;
     const previousLogStartOffset = BigInt(plans.get(partition)?.start ?? 0);
-    partitions.push({ partition, previousLogStartOffset, logStartOffset: BigInt(start.value) });
+    partitions.push({ partitionIndex: partition, previousLogStartOffset, logStartOffset: BigInt(start.value) });
   }
   return success({ partitions });
 }

@@ -49,7 +49,13 @@ export class RecordLister {
     });
     if (!read.ok) return read;
     const { records, scannedRecords, scannedBytes, skippedRecords } = read.value.page;
-    return success({ records, scannedRecords, scannedBytes, skippedRecords, nextPageToken: read.value.nextPageToken });
+    return success({
+      records,
+      scannedRecordCount: scannedRecords,
+      scannedBytes,
+      skippedRecordCount: skippedRecords,
+      nextPageToken: read.value.nextPageToken,
+    });
   }
 
   async #limited<Value>(read: () => Promise<Result<Value>>): Promise<Result<Value>> {

@@ -39,8 +39,9 @@ export async function produceRecords(
     const record = newRecord(message, `records[${position}]`);
     if (!record.ok) return record;
     const { key } = record.value;
-    const partition = message.partition ?? (key === null ? unkeyed : partitionOfKey(key, leaders.topic.partitionCount));
-    const valid = leaders.select([partition], `records[${position}].partition`);
+    const partition =
+      message.partitionIndex ?? (key === null ? unkeyed : partitionOfKey(key, leaders.topic.partitionCount));
+    const valid = leaders.select([partition], `records[${position}].partition_index`);
     if (!valid.ok) return valid;
     const batch = batches.get(partition) ?? [];
     batches.set(partition, batch);
@@ -51,8 +52,8 @@ export async function produceRecords(
   if (first?.ok === false && ![...appended.values()].some(({ ok }) => ok)) return first;
   const results = placed.map(({ partition, index }) => {
     const base = appended.get(partition);
-    if (base?.ok === true) return { partition, offset: BigInt(base.value + index) };
-    return { partition, error: base?.error.code ?? '', errorMessage: base?.error.message ?? '' };
+    if (base?.ok === true) return { partitionIndex: partition, offset: BigInt(base.value + index) };
+    return { partitionIndex: partition, error: base?.error.code ?? '', errorMessage: base?.error.message ?? '' };
   });
   return success({ results });
 }

@@ -57,7 +57,7 @@ export class RecordPage {
     const contentOmitted = bytes > RECORD_BYTES_MAX;
     this.#bytes += OVERHEAD_BYTES + (contentOmitted ? 0 : bytes);
     this.records.push({
-      partition,
+      partitionIndex: partition,
       offset: BigInt(record.offset),
       ...(isTimestamp(timestamp) && { time: timestampMessage(timestamp) }),
       sizeBytes,

@@ -125,8 +125,8 @@ describe('ListRecords', () => {
     logs[0].append(batchOf([{ value: null, headers }]));
     const { records } = await fixture.call('RecordService/ListRecords', { parent });
     expect(records).toEqual([
-      { partition: 0, offset: '0', keyBytes: '/w==', valueBytes: '77u/', sizeBytes: 10 },
-      { partition: 0, offset: '1', time: '1970-01-01T00:00:01Z', contentOmitted: true, sizeBytes: 60_008 },
+      { partitionIndex: 0, offset: '0', keyBytes: '/w==', valueBytes: '77u/', sizeBytes: 10 },
+      { partitionIndex: 0, offset: '1', time: '1970-01-01T00:00:01Z', contentOmitted: true, sizeBytes: 60_008 },
     ]);
   });
 });
@@ -146,7 +146,7 @@ describe('SearchRecords', () => {
       parent,
       filter: { value: '(?i)err', regex: true },
     });
-    expect([valuesOf(page), page['skippedRecords']]).toEqual([['an Error'], 1]);
+    expect([valuesOf(page), page['skippedRecordCount']]).toEqual([['an Error'], 1]);
   });
 });
 
@@ -160,7 +160,7 @@ describe('TailRecords', () => {
     state.leaders[0] = 2;
     logs[0].append(batchOf(['new']));
     await fixture.time.advance(1_000);
-    expect(stream.messages.at(-1)).toEqual({ unavailablePartitions: [0] });
+    expect(stream.messages.at(-1)).toEqual({ unavailablePartitionIndexes: [0] });
     fixture.log.commit([{ type: 'PartitionChangeRecord', topicId: testUuid(1), partitionId: 0, leader: 2 }]);
     await fixture.time.advance(1_000);
     expect(stream.messages.flatMap(valuesOf)).toEqual(['new']);
@@ -188,11 +188,11 @@ describe('TailRecords', () => {
 it('reports the outcome of each produced record if only some partitions fail', async () => {
   const { fixture, state } = await cluster();
   state.leaders[1] = 3;
-  const records = [0, 1, 0].map((partition) => ({ partition }));
+  const records = [0, 1, 0].map((partitionIndex) => ({ partitionIndex }));
   expect((await fixture.call('RecordService/ProduceRecords', { parent, records }))['results']).toMatchObject([
-    { partition: 0, offset: '0' },
-    { partition: 1, error: 'NOT_LEADER_OR_FOLLOWER' },
-    { partition: 0, offset: '1' },
+    { partitionIndex: 0, offset: '0' },
+    { partitionIndex: 1, error: 'NOT_LEADER_OR_FOLLOWER' },
+    { partitionIndex: 0, offset: '1' },
   ]);
   const { failure: failed } = await fixture.call('RecordService/ProduceRecords', { parent, records: [records[1]] });
   expect(failed?.code).toBe('NOT_LEADER_OR_FOLLOWER');

@@ -43,7 +43,7 @@ export async function* tailRecords(
       const hasRead = await tail.read(partitions, page);
       isIdle &&= hasRead.ok && !hasRead.value;
       if (tail.hasNews)
-        yield success({ ...tail.takeNews(), records: page.records, skippedRecords: page.skippedRecords });
+        yield success({ ...tail.takeNews(), records: page.records, skippedRecordCount: page.skippedRecords });
       if (!hasRead.ok) return yield hasRead;
       if (call.signal.aborted) return;
     }
@@ -88,11 +88,11 @@ class Tail {
     private readonly options: TailOptions,
   ) {}
 
-  takeNews(): { nextOffsets: Record<number, bigint>; unavailablePartitions: number[] } {
+  takeNews(): { nextOffsets: Record<number, bigint>; unavailablePartitionIndexes: number[] } {
     const nextOffsets = this.#moved;
     this.#moved = {};
     this.hasNews = false;
-    return { nextOffsets, unavailablePartitions: [...this.#unavailable].sort((left, right) => left - right) };
+    return { nextOffsets, unavailablePartitionIndexes: [...this.#unavailable].sort((left, right) => left - right) };
   }
 
   /** Looks up the start offsets that are still unknown. Fails if the topic has been deleted. */

@@ -6,7 +6,6 @@ import { decideAccess } from '@milena/security';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../requests/invalid-field';
-import { brokerName, parseBrokerName } from '../requests/resource-name';
 
 /** Number of brokers that are tried if the request names none. Each may take the whole timeout of a call. */
 const BROKERS_TRIED = 3;
@@ -32,26 +31,24 @@ export async function explainAccess(
   const action = parseAcl({ ...request, host, resourceName, patternType: 'LITERAL', permissionType: 'ALLOW' });
   if (!action.ok) return action;
   if (action.value.operation === 'ALL') return invalidField('operation', 'must be one operation, such as READ');
-  const found = await authorizerConfig(context, request.broker, call);
+  const found = await authorizerConfig(context, request.brokerId, call);
   if (!found.ok) return found;
   const { brokerId, enabled, ...configs } = found.value;
   return success({
     decision: enabled
       ? decisionMessage(decideAccess({ acls: rules.acls, ...configs }, action.value, action.value))
       : { allowed: true, cause: AccessCause.NO_AUTHORIZER },
-    broker: brokerName(brokerId),
+    brokerId,
     gatewayDecision: decisionMessage(decideAccess(rules, action.value, action.value)),
   });
 }
 
-async function authorizerConfig(context: GatewayContext, name: string, call: AdminCall) {
-  const named = name === '' ? undefined : parseBrokerName(name, 'broker');
-  if (named?.ok === false) return named;
+async function authorizerConfig(context: GatewayContext, named: number | undefined, call: AdminCall) {
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
   const active = [...metadata.value.image.brokers()].filter(isActiveBroker).map(({ id }) => id);
   let { error } = failure('BROKER_NOT_AVAILABLE', 'no broker is active');
-  for (const brokerId of named ? [named.value] : active.slice(0, BROKERS_TRIED)) {
+  for (const brokerId of named === undefined ? active.slice(0, BROKERS_TRIED) : [named]) {
     const response = await context.callBroker(brokerId, getAuthorizerConfigRpc, null, call);
     if (response.ok) return success({ brokerId, ...response.value });
     error = response.error;

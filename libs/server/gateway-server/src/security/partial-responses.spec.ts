@@ -78,6 +78,10 @@ it.each([{ includeSizes: true }, { filter: 'size_bytes > 5' }, { orderBy: 'disk_
 it('ListPartitions returns offsets, but no size, without DESCRIBE on the cluster', async () => {
   const request = { parent: 'topics/orders', includeLogs: true };
   const call = async (...grants: Grant[]) => (await granted(...grants)).call('TopicService/ListPartitions', request);
-  expect(await call(['ALL', 'TOPIC'])).toHaveProperty('partitions.0.log', { highWatermark: '9', logEndOffset: '9' });
+  expect(await call(['ALL', 'TOPIC'])).toHaveProperty('partitions.0.log', {
+    logStartOffset: '0',
+    highWatermark: '9',
+    logEndOffset: '9',
+  });
   expect(await call(['ALL', 'TOPIC'], ['DESCRIBE', 'CLUSTER'])).toHaveProperty('partitions.0.log.sizeBytes', '77');
 });

@@ -116,7 +116,7 @@ it("explains a broker's decision with the broker's configs, not with the gateway
   const request = { principal: 'User:bob', operation: 'read', resourceType: 'topic', resourceName: 'orders' };
   expect(await fixture.call('UserService/ExplainAccess', request)).toMatchObject({
     decision: { allowed: true, cause: 'CAUSE_SUPER_USER' },
-    broker: 'brokers/1',
+    brokerId: 1,
     gatewayDecision: { allowed: false, cause: 'CAUSE_ACL', acl: { permissionType: 'DENY', resourceName: 'orders' } },
   });
 });

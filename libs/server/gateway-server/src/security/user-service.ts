@@ -22,7 +22,7 @@ interface User {
 }
 
 const FIELDS: ListFields<User> = {
-  user: { type: 'string', of: ({ user }) => user },
+  name: { type: 'string', of: ({ user }) => userName(user) },
   mechanisms: { type: 'strings', of: ({ credentials }) => credentials.map(({ mechanism }) => mechanism) },
 };
 

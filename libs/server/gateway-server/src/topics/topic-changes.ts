@@ -46,7 +46,7 @@ export async function createTopic(
     name: name.value,
     partitions: orDefault(wanted.partitionCount),
     replicationFactor: orDefault(wanted.replicationFactor),
-    assignments: assignments.map(({ brokerIds }, partition) => ({ partition, brokerIds })),
+    assignments: assignments.map(({ replicaIds }, partition) => ({ partition, brokerIds: replicaIds })),
     configs: Object.entries(wanted.configs).map(([key, value]) => ({ name: key, value })),
   };
   // Only the controller knows its num.partitions, so the rest of a default count is charged after the response.
@@ -134,7 +134,7 @@ export async function addPartitions(
   const added = count - (metadata.value.image.topicByName(parsed.value)?.partitionCount ?? count);
   const admitted = context.mutationQuota(call.principal, Math.max(0, added));
   if (!admitted.ok) return admitted;
-  const brokerIds = assignments.map((assignment) => assignment.brokerIds);
+  const brokerIds = assignments.map((assignment) => assignment.replicaIds);
   const wanted = { name: parsed.value, count, assignments: brokerIds.length === 0 ? undefined : brokerIds };
   const response = await context.change(createPartitionsRpc, { topics: [wanted], validateOnly }, call);
   const outcome = onlyOutcome(response, parsed.value, ({ topics }) => topics[0]?.result);

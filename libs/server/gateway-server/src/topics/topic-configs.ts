@@ -3,14 +3,10 @@ import { listTopicConfigsRpc, type BrokerTopicConfig } from '@milena/cluster-pro
 import { TOPIC_KEYS, topicKeyValidValues, type KeyTable } from '@milena/config-schema';
 import { isActiveBroker, type MetadataImage, type TopicImage } from '@milena/metadata';
 import { failure, success, ZERO_OFFSET, type Result } from '@milena/model';
-import {
-  ReadConsistency,
-  TopicConfigSource,
-  TopicConfigSourceSchema,
-  type AdminTopicConfigSchema,
-  type TopicService,
-} from '@milena/proto';
+import { ReadConsistency, type AdminTopicConfigSchema, type TopicService } from '@milena/proto';
+import { ConfigSourceSchema } from '@milena/proto/admin/config';
 import type { AdminResponse, AdminCall } from '../admin-method';
+import { sourceOf } from '../configs/config-list';
 import type { GatewayContext } from '../gateway-context';
 import { enumField, listQuery, type ListFields, type QueryFields } from '../lists/list-query';
 import type { ReadFields } from '../read-metadata';
@@ -21,16 +17,13 @@ type ConfigMessage = MessageInitShape<typeof AdminTopicConfigSchema>;
 
 /** Maximum number of brokers to try. Any broker will do, because their configurations are usually identical. */
 const BROKERS_TRIED_MAX = 3;
-/** Kafka's config source ids (DescribeConfigs). All other ids are broker-level sources. */
-const SOURCE_TOPIC = 1;
-const SOURCE_DEFAULT = 5;
 
 const definitions: KeyTable = TOPIC_KEYS;
 
 const FIELDS: ListFields<BrokerTopicConfig> = {
   key: { type: 'string', of: ({ key }) => key },
   value: { type: 'string', of: ({ value }) => value },
-  source: enumField(TopicConfigSourceSchema, ({ source }) => sourceMessage(source)),
+  source: enumField(ConfigSourceSchema, sourceOf),
 };
 
 /** Describes one config key of a topic. */
@@ -100,13 +93,8 @@ function configMessage(topic: string, { key, value, source }: BrokerTopicConfig)
     name: topicConfigName(topic, key),
     key,
     ...(value === undefined ? {} : { value }),
-    source: sourceMessage(source),
+    source: sourceOf({ source }),
     accepts: topicKeyValidValues(key) ?? '',
     documentation: Object.hasOwn(definitions, key) ? (definitions[key]?.doc ?? '') : '',
   };
-}
-
-function sourceMessage(source: number): TopicConfigSource {
-  if (source === SOURCE_TOPIC) return TopicConfigSource.TOPIC;
-  return source === SOURCE_DEFAULT ? TopicConfigSource.DEFAULT : TopicConfigSource.BROKER;
 }

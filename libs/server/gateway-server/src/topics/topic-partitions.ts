@@ -12,7 +12,7 @@ import { brokerName, partitionName } from '../requests/resource-name';
 import { findTopic } from './topic-message';
 
 const FIELDS: ListFields<{ readonly index: number; readonly state: PartitionState }> = {
-  index: { type: 'number', of: ({ index }) => index },
+  partition_index: { type: 'number', of: ({ index }) => index },
   leader_id: { type: 'number', of: ({ state }) => (state.leader === NO_NODE ? undefined : state.leader) },
   replica_ids: { type: 'strings', of: ({ state }) => state.replicas.map(String) },
   isr_ids: { type: 'strings', of: ({ state }) => state.isr.map(String) },
@@ -96,7 +96,7 @@ function partitionMessage(
 ): MessageInitShape<typeof PartitionSchema> {
   return {
     name: partitionName(topicPartition),
-    index: topicPartition.partition,
+    partitionIndex: topicPartition.partition,
     ...(state.leader === NO_NODE ? {} : { leaderId: state.leader }),
     leaderEpoch: state.leaderEpoch,
     partitionEpoch: state.partitionEpoch,

@@ -44,9 +44,9 @@ describe('TopicService, reassignments and elections', () => {
       return success({ topics: [{ name: 'orders', partitions }], metadataOffset });
     });
     const placements = [
-      { index: 0, brokerIds: [3, 2] },
-      { index: 1, brokerIds: [1, 2] },
-      { index: 9, brokerIds: [1, 2] },
+      { partitionIndex: 0, replicaIds: [3, 2] },
+      { partitionIndex: 1, replicaIds: [1, 2] },
+      { partitionIndex: 9, replicaIds: [1, 2] },
     ];
     const response = await fixture.call('TopicService/ReassignPartitions', {
       name,
@@ -63,7 +63,7 @@ describe('TopicService, reassignments and elections', () => {
           isrIds: [1, 2],
         },
       ],
-      failures: [{ partition: partition(9), reason: 'UNKNOWN_TOPIC_OR_PARTITION', message: 'no such partition' }],
+      failures: [{ partition: partition(9), error: 'UNKNOWN_TOPIC_OR_PARTITION', errorMessage: 'no such partition' }],
     });
     const none = await fixture.call('TopicService/ReassignPartitions', { name });
     expect(none.failure?.violations).toMatchObject([{ field: 'placements' }]);
@@ -136,7 +136,7 @@ describe('TopicService, reassignments and elections', () => {
     expect(await fixture.call('TopicService/ElectLeaders', { name, electionType })).toEqual({
       partitions: [partition(1)],
       failures: [
-        { partition: partition(2), reason: 'PREFERRED_LEADER_NOT_AVAILABLE', message: 'broker 1 is not in sync' },
+        { partition: partition(2), error: 'PREFERRED_LEADER_NOT_AVAILABLE', errorMessage: 'broker 1 is not in sync' },
       ],
     });
     fixture.controller(electLeadersRpc, ({ electionType: type, topics }) => {

@@ -42,7 +42,10 @@ export async function reassignPartitions(
     const throttled = await setThrottle(context, { name, throttleBytesPerSecond, validateOnly }, call);
     if (!throttled.ok) return throttled;
   }
-  const partitions = placements.map(({ index, brokerIds }) => ({ partition: index, target: brokerIds }));
+  const partitions = placements.map(({ partitionIndex = 0, replicaIds }) => ({
+    partition: partitionIndex,
+    target: replicaIds,
+  }));
   const wanted = { partitions, allowReplicationFactorChange: !keepReplicationFactor, validateOnly };
   const outcome = await alter(context, name, wanted, call);
   if (!outcome.ok) return outcome;
@@ -177,7 +180,7 @@ function outcomesOf(
     if (result.ok || !isWorthAWord(result.error)) continue;
     if (done.length === 0) return aboutPartition(result.error, { topic, partition });
     const { code, message } = result.error;
-    failures.push({ partition: partitionName({ topic, partition }), reason: code, message });
+    failures.push({ partition: partitionName({ topic, partition }), error: code, errorMessage: message });
   }
   return success({ done, failures, offset: metadataOffsetField(metadataOffset) });
 }

@@ -56,13 +56,14 @@ describe('TopicService, reads', () => {
       partitions: [
         {
           name: name(0),
+          partitionIndex: 0,
           leaderId: 1,
           ...partition,
           isrIds: [1, 2],
-          log: { highWatermark: '8', logEndOffset: '9', sizeBytes: '77' },
+          log: { logStartOffset: '0', highWatermark: '8', logEndOffset: '9', sizeBytes: '77' },
         },
-        { name: name(1), index: 1, leaderId: 2, ...partition, isrIds: [1, 2] },
-        { name: name(2), index: 2, ...partition, isrIds: [2] },
+        { name: name(1), partitionIndex: 1, leaderId: 2, ...partition, isrIds: [1, 2] },
+        { name: name(2), partitionIndex: 2, ...partition, isrIds: [2] },
       ],
       unreachable: ['brokers/2'],
     });
@@ -85,11 +86,16 @@ describe('TopicService, reads', () => {
     );
     const listed = await fixture.call('TopicService/ListTopicConfigs', { parent: 'topics/orders', pageSize: 2 });
     expect(listed['configs']).toMatchObject([
-      { name: 'topics/orders/configs/retention.ms', value: '5', source: 'SOURCE_TOPIC' },
-      { key: 'segment.bytes', value: '6', source: 'SOURCE_BROKER', documentation: expect.stringContaining('egment') },
+      { name: 'topics/orders/configs/retention.ms', value: '5', source: 'CONFIG_SOURCE_TOPIC' },
+      {
+        key: 'segment.bytes',
+        value: '6',
+        source: 'CONFIG_SOURCE_STATIC',
+        documentation: expect.stringContaining('egment'),
+      },
     ]);
     const one = await fixture.call('TopicService/GetTopicConfig', { name: 'topics/orders/configs/segment.ms' });
-    expect(one['config']).toMatchObject({ key: 'segment.ms', source: 'SOURCE_DEFAULT' });
+    expect(one['config']).toMatchObject({ key: 'segment.ms', source: 'CONFIG_SOURCE_DEFAULT' });
     expect(one['config']).not.toHaveProperty('value');
     const none = await fixture.call('TopicService/GetTopicConfig', { name: 'topics/orders/configs/none' });
     expect(none.failure?.code).toBe('INVALID_CONFIG');
@@ -208,7 +214,7 @@ describe('TopicService, writes', () => {
     ['CreateTopic', { topic: { name: 'topics/__consumer_offsets' } }, 'topic.name'],
     [
       'CreateTopic',
-      { topic: { name: 'topics/a', partitionCount: 1 }, assignments: [{ brokerIds: [1] }] },
+      { topic: { name: 'topics/a', partitionCount: 1 }, assignments: [{ replicaIds: [1] }] },
       'assignments',
     ],
     ['DeleteTopic', { name: 'orders' }, 'name'],
@@ -243,7 +249,7 @@ describe('TopicService, writes', () => {
     const responded = fixture.call('TopicService/AddPartitions', {
       name: 'topics/orders',
       partitionCount: 2,
-      assignments: [{ brokerIds: [2, 1] }],
+      assignments: [{ replicaIds: [2, 1] }],
     });
     fixture.log.commit(topic('orders', 1, [1, 2]).slice(2));
     expect(await responded).toEqual({ topic: orders, metadataOffset: '2' });

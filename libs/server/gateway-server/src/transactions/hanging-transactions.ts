@@ -1,6 +1,7 @@
 // Finds and aborts hanging transactions (KIP-664). A partition is added to a transaction at the coordinator before the
 // first record is appended, and removed after the marker. A transaction is therefore hanging if its coordinator does
 // not have the partition at a moment when the transaction is open in it.
+import { durationMs } from '@bufbuild/protobuf/wkt';
 import {
   abortTransactionRpc,
   listOpenTransactionsRpc,
@@ -28,10 +29,10 @@ const LEADERLESS_SHOWN_MAX = 100;
 
 export async function findHangingTransactions(
   context: GatewayContext,
-  { parent, minIdleMs }: AdminRequest<Service, 'findHangingTransactions'>,
+  { parent, minIdleDuration }: AdminRequest<Service, 'findHangingTransactions'>,
   call: AdminCall,
 ): AdminResponse<Service, 'findHangingTransactions'> {
-  const idle = minIdleMs === undefined ? undefined : naturalField('min_idle_ms', minIdleMs);
+  const idle = minIdleDuration && naturalField('min_idle_duration', BigInt(durationMs(minIdleDuration)));
   if (idle?.ok === false) return idle;
   const named = parseTopicName(parent || 'topics/-', 'parent');
   if (!named.ok) return named;

@@ -1,7 +1,8 @@
+import { durationFromMs } from '@bufbuild/protobuf/wkt';
 import type { CoordinatedTransaction, PartitionProducer } from '@milena/cluster-protocol';
 import { AdminTransactionState as State } from '@milena/proto';
 import type { Access } from '@milena/security';
-import { brokerName, partitionName, transactionName } from '../requests/resource-name';
+import { partitionName, transactionName } from '../requests/resource-name';
 import { isTimestamp } from '../requests/timestamp-field';
 import { timestampMessage } from '../timestamp';
 
@@ -25,9 +26,9 @@ export function transactionMessage(transaction: CoordinatedTransaction & { coord
     state: STATES.get(transaction.status) ?? State.UNSPECIFIED,
     producerId: BigInt(transaction.producerId),
     producerEpoch,
-    timeoutMs,
+    timeout: durationFromMs(timeoutMs),
     ...(isTimestamp(startedMs) && { startTime: timestampMessage(startedMs) }),
-    coordinator: brokerName(transaction.coordinatorId),
+    coordinatorId: transaction.coordinatorId,
     partitions: transaction.partitions
       .filter(({ topic }) => access.may('DESCRIBE', 'TOPIC', topic))
       .flatMap(({ topic, partitions }) => partitions.map((partition) => partitionName({ topic, partition }))),
@@ -39,9 +40,9 @@ export function producerMessage(producer: PartitionProducer) {
   return {
     producerId: BigInt(producer.producerId),
     producerEpoch,
-    lastSequence,
+    ...(lastSequence >= 0 && { lastSequence }),
     ...(isTimestamp(lastTimestamp) && { lastTime: timestampMessage(lastTimestamp) }),
-    coordinatorEpoch,
+    ...(coordinatorEpoch >= 0 && { coordinatorEpoch }),
     ...(currentTxnStartOffset >= 0 && { transactionStartOffset: BigInt(currentTxnStartOffset) }),
   };
 }

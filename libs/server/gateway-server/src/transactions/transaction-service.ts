@@ -1,3 +1,4 @@
+import { durationMs } from '@bufbuild/protobuf/wkt';
 import { describeTransactionRpc, listProducersRpc } from '@milena/cluster-protocol';
 import { TRANSACTION_TOPIC } from '@milena/metadata';
 import { failure, groupPartition, NO_NODE, success } from '@milena/model';
@@ -48,8 +49,9 @@ async function listTransactions(
     if (!producerId.ok) return producerId;
     producerIds.push(producerId.value);
   }
-  const { minDurationMs } = request;
-  const duration = minDurationMs === undefined ? success(-1) : naturalField('min_duration_ms', minDurationMs);
+  const { minDuration } = request;
+  const duration =
+    minDuration === undefined ? success(-1) : naturalField('min_duration', BigInt(durationMs(minDuration)));
   if (!duration.ok) return duration;
   const filters = { statuses, producerIds, durationMs: duration.value };
   const page = requestedPage(request, `transactions?${JSON.stringify(filters)}`);

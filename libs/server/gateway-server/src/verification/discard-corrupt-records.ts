@@ -4,7 +4,7 @@ import type { TopicService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { TopicLeaders } from '../records/topic-leaders';
-import { invalidField } from '../requests/invalid-field';
+import { parsePartitionName, topicName } from '../requests/resource-name';
 
 /** A broker rewrites every corrupt segment of its replica before it responds. */
 const BROKER_TIMEOUT_MS = 600_000;
@@ -15,13 +15,15 @@ const BROKER_TIMEOUT_MS = 600_000;
  */
 export async function discardCorruptRecords(
   context: GatewayContext,
-  { parent, partitionIndex: partition, validateOnly }: AdminRequest<typeof TopicService, 'discardCorruptRecords'>,
+  { name, validateOnly }: AdminRequest<typeof TopicService, 'discardCorruptRecords'>,
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'discardCorruptRecords'> {
-  if (partition === undefined) return invalidField('partition_index', 'is required');
-  const leaders = await TopicLeaders.of(context, parent, call);
+  const parsed = parsePartitionName(name, 'name');
+  if (!parsed.ok) return parsed;
+  const { partition } = parsed.value;
+  const leaders = await TopicLeaders.of(context, topicName(parsed.value.topic), call);
   if (!leaders.ok) return leaders;
-  const selected = leaders.value.select([partition], 'partition_index');
+  const selected = leaders.value.select([partition], 'name');
   if (!selected.ok) return selected;
   const { topic } = leaders.value;
   const request = { topicId: topic.id, partition, validateOnly };

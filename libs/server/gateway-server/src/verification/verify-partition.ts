@@ -1,5 +1,5 @@
 import type { ReplicaChecksums } from '@milena/cluster-protocol';
-import { offset, type Offset, type Result } from '@milena/model';
+import { type Failure, offset, type Offset, type Result } from '@milena/model';
 import { compareReplicas, type ReplicaProblem } from './compare-replicas';
 
 const PROBLEMS_MAX = 100;
@@ -12,7 +12,7 @@ interface ReplicaProgress {
   /** The high watermark in the first response, so that the check ends although producers keep writing. */
   end: number;
   bytes: number;
-  error: string;
+  error?: Failure;
   /** The latest problem, which the next one extends if they are adjacent. */
   latest?: { -readonly [Field in keyof ReplicaProblem]: ReplicaProblem[Field] };
 }
@@ -25,7 +25,7 @@ export async function verifyPartition(
   brokerIds: readonly number[],
   read: (brokerId: number, from: Offset) => Promise<Result<ReplicaChecksums>>,
 ) {
-  const start = { from: 0, upTo: offset(0), end: Infinity, bytes: 0, error: '' };
+  const start = { from: 0, upTo: offset(0), end: Infinity, bytes: 0 };
   const replicas = brokerIds.map((brokerId): ReplicaProgress => ({ brokerId, ...start }));
   const found = { replicas, problems: [] as ReplicaProblem[], problemCount: 0 };
   const parts = new Map<number, ReplicaChecksums>();
@@ -43,9 +43,9 @@ export async function verifyPartition(
   async function advance(replica: ReplicaProgress): Promise<void> {
     const { brokerId } = replica;
     parts.delete(brokerId);
-    if (replica.upTo >= replica.end || replica.error !== '') return;
+    if (replica.upTo >= replica.end || replica.error !== undefined) return;
     const response = await read(brokerId, replica.upTo);
-    if (!response.ok) return void (replica.error = `${response.error.code}: ${response.error.message}`);
+    if (!response.ok) return void (replica.error = response.error);
     const part = response.value;
     if (replica.end === Infinity) [replica.from, replica.end] = [part.from, part.highWatermark];
     const { segmentBaseOffset } = part;

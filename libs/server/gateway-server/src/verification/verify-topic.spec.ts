@@ -113,21 +113,30 @@ describe('VerifyTopic', () => {
   it('retries a read of a segment that changed, and reports an unreachable replica', async () => {
     let calls = 0;
     const fixture = await cluster((from) => (++calls === 2 ? failure('OPERATION_NOT_ATTEMPTED', '') : read({}, from)));
-    const stream = fixture.stream('TopicService/VerifyTopic', { parent: 'topics/orders', partitionIndexes: [1] });
+    const stream = fixture.stream('TopicService/VerifyTopic', { name: 'topics/orders', partitionIndexes: [1] });
     await fixture.time.advance(60_000);
     const replicas = [
-      { brokerId: 1, endOffset: '100', checkedBytes: '10' },
-      { brokerId: 2, error: expect.stringContaining('broker 2') as string },
+      { brokerId: 1, startOffset: '0', endOffset: '100', checkedBytes: '10' },
+      {
+        brokerId: 2,
+        startOffset: '0',
+        endOffset: '0',
+        error: 'BROKER_NOT_AVAILABLE',
+        errorMessage: expect.stringContaining('broker 2') as string,
+      },
     ];
-    expect(stream.messages).toEqual([{ partition: { index: 1, replicas } }]);
+    expect(stream.messages).toEqual([{ partition: { partitionIndex: 1, replicas } }]);
     expect(stream.outcome).toEqual(success(null));
   });
 
   it('does not wait for a fenced broker', async () => {
     const fixture = await cluster((from) => read({}, from), { fenced: true });
-    const stream = fixture.stream('TopicService/VerifyTopic', { parent: 'topics/orders', partitionIndexes: [1] });
+    const stream = fixture.stream('TopicService/VerifyTopic', { name: 'topics/orders', partitionIndexes: [1] });
     await fixture.time.advance(1_000);
-    const replicas = [{ brokerId: 1 }, { brokerId: 2, error: 'BROKER_NOT_AVAILABLE: broker 2 is fenced' }];
+    const replicas = [
+      { brokerId: 1 },
+      { brokerId: 2, error: 'BROKER_NOT_AVAILABLE', errorMessage: 'broker 2 is fenced' },
+    ];
     expect(stream.messages).toMatchObject([{ partition: { replicas } }]);
   });
 
@@ -137,7 +146,7 @@ describe('VerifyTopic', () => {
       if (++calls === 2) stream.cancel();
       return read({}, from);
     });
-    const stream = fixture.stream('TopicService/VerifyTopic', { parent: 'topics/orders' });
+    const stream = fixture.stream('TopicService/VerifyTopic', { name: 'topics/orders' });
     await fixture.time.advance(60_000);
     expect(calls).toBe(2);
   });
@@ -162,7 +171,7 @@ describe('DiscardCorruptRecords', () => {
   it('reports the lost offsets of every replica', async () => {
     const fixture = await cluster('broker1', 'broker2');
     const lost = [{ startOffset: '4', endOffset: '6' }];
-    expect(await fixture.call(METHOD, { parent: 'topics/orders', partitionIndex: 0 })).toMatchObject({
+    expect(await fixture.call(METHOD, { name: 'topics/orders/partitions/0' })).toMatchObject({
       ranges: [
         { brokerId: 1, lost },
         { brokerId: 2, lost },
@@ -173,9 +182,8 @@ describe('DiscardCorruptRecords', () => {
   it('requires a partition, and names the brokers that were changed before a failure', async () => {
     const fixture = await cluster('broker1');
     fixture.network.join('broker2');
-    const errorOf = async (request: object) =>
-      JSON.stringify(await fixture.call(METHOD, { parent: 'topics/orders', ...request }));
-    expect(await errorOf({})).toContain('partition_index');
-    expect(await errorOf({ partitionIndex: 0 })).toContain('already discarded on brokers [1]');
+    const errorOf = async (name: string) => JSON.stringify(await fixture.call(METHOD, { name }));
+    expect(await errorOf('topics/orders')).toContain('must be topics/<topic>/partitions/<index>');
+    expect(await errorOf('topics/orders/partitions/0')).toContain('already discarded on brokers [1]');
   });
 });

@@ -17,7 +17,7 @@ export async function* verifyTopic(
   request: AdminRequest<typeof TopicService, 'verifyTopic'>,
   call: AdminStreamCall,
 ): AdminStream<typeof TopicService, 'verifyTopic'> {
-  const leaders = await TopicLeaders.of(context, request.parent, call);
+  const leaders = await TopicLeaders.of(context, request.name, call);
   if (!leaders.ok) return yield leaders;
   const indexes = leaders.value.select(request.partitionIndexes);
   if (!indexes.ok) return yield indexes;
@@ -33,13 +33,19 @@ export async function* verifyTopic(
       endOffset: BigInt(upTo),
     });
     const replicas = found.replicas.map(({ brokerId, bytes, error, ...range }) => {
-      return { brokerId, ...offsets(range), checkedBytes: BigInt(bytes), error };
+      return {
+        brokerId,
+        ...offsets(range),
+        checkedBytes: BigInt(bytes),
+        error: error?.code ?? '',
+        errorMessage: error?.message ?? '',
+      };
     });
     const problems = found.problems.map(({ kind, brokerId, segmentBaseOffset, reason, ...range }) => {
       const where = { brokerId, segmentBaseOffset: BigInt(segmentBaseOffset), ...offsets(range) };
       return { kind: kind === 'corrupt' ? Kind.CORRUPT : Kind.DIVERGED, ...where, reason };
     });
-    yield success({ partition: { index, replicas, problems, problemCount: found.problemCount } });
+    yield success({ partition: { partitionIndex: index, replicas, problems, problemCount: found.problemCount } });
   }
 }
 

@@ -1,6 +1,8 @@
+import { durationFromMs } from '@bufbuild/protobuf/wkt';
 import { listShimClientsRpc, listShimWatchesRpc, watchKey, type Rpc } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import type { ZnodeService } from '@milena/proto';
+import { ZnodeWatch_Kind as WatchKind } from '@milena/proto/admin/znode';
 import { clientSessionId, isPathVisible, isZnodePath, sessionIdText } from '@milena/zookeeper';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
@@ -13,6 +15,13 @@ const EPHEMERALS_MAX = 100;
 /** Characters of all paths on a page of sessions, which keep the response below 4 MiB. */
 const PATH_CHARACTERS_MAX = 1024 * 1024;
 
+const WATCH_KINDS: Readonly<Record<string, WatchKind>> = {
+  data: WatchKind.DATA,
+  child: WatchKind.CHILD,
+  persistent: WatchKind.PERSISTENT,
+  recursive: WatchKind.RECURSIVE,
+};
+
 /** Calls every running shim in parallel. A controller that does not respond may hide the shims attached to it. */
 async function callShims<Request, Response>(
   { nodes }: GatewayContext,
@@ -23,14 +32,14 @@ async function callShims<Request, Response>(
   const listing = await nodes.list(call);
   const shims = listing.nodes.filter(({ roles }) => roles.includes('zookeeper'));
   const results = await Promise.all(
-    shims.map(async ({ nodeId }) => ({ shim: nodeName(nodeId), result: await nodes.call(nodeId, rpc, request, call) })),
+    shims.map(async ({ nodeId }) => ({ shimId: nodeId, result: await nodes.call(nodeId, rpc, request, call) })),
   );
   const silent = listing.unreachable.filter(({ roles }) => roles.includes('zookeeper') || roles.includes('controller'));
   return {
-    responses: results.flatMap(({ shim, result }) => (result.ok ? [{ shim, value: result.value }] : [])),
+    responses: results.flatMap(({ shimId, result }) => (result.ok ? [{ shimId, value: result.value }] : [])),
     unreachable: [
       ...silent.map(({ nodeId }) => nodeName(nodeId)),
-      ...results.flatMap(({ shim, result }) => (result.ok ? [] : [shim])),
+      ...results.flatMap(({ shimId, result }) => (result.ok ? [] : [nodeName(shimId)])),
     ],
   };
 }
@@ -57,11 +66,11 @@ export async function listSessions(
     let budget = PATH_CHARACTERS_MAX / items.length;
     const paths = [...ephemerals.toSeq().take(EPHEMERALS_MAX)].filter((path) => isPathVisible(znodes, path, viewer));
     return {
-      id: sessionIdText(clientSessionId(id)),
-      timeoutMs,
+      sessionId: sessionIdText(clientSessionId(id)),
+      timeout: durationFromMs(timeoutMs),
       ephemeralCount: ephemerals.size,
       ephemeralPaths: paths.sort().filter((path) => (budget -= path.length) >= 0),
-      shim: connected?.shim ?? '',
+      ...(connected && { shimId: connected.shimId }),
       clientAddress: connected?.value[index] ?? '',
     };
   });
@@ -91,7 +100,12 @@ export async function listWatches(
     .flatMap(({ value }) => (value.hasMore ? value.watches.slice(-1).map(watchKey) : []))
     .sort();
   const merged = responses
-    .flatMap(({ shim, value }) => value.watches.map((watch) => ({ key: watchKey(watch), watch: { ...watch, shim } })))
+    .flatMap(({ shimId, value }) =>
+      value.watches.map((watch) => ({
+        key: watchKey(watch),
+        watch: { ...watch, kind: WATCH_KINDS[watch.kind] ?? WatchKind.UNSPECIFIED, shimId },
+      })),
+    )
     .filter(({ key }) => horizon === undefined || key <= horizon)
     .sort((left, right) => (left.key < right.key ? -1 : 1));
   const shown = merged.slice(0, size);

@@ -62,7 +62,7 @@ it('pages children whatever the length of their names, without the stat of a pro
 it('lists a session without the ephemeral znodes below a protected one', async () => {
   const { sessions } = await (await start()).call('ZnodeService/ListSessions');
   expect(sessions).toEqual([
-    { id: '0x100000000000000', timeoutMs: 6_000, ephemeralCount: 2, ephemeralPaths: ['/app/lock'] },
+    { sessionId: '0x100000000000000', timeout: '6s', ephemeralCount: 2, ephemeralPaths: ['/app/lock'] },
   ]);
 });
 

@@ -89,9 +89,11 @@ function indexAfter(names: readonly string[], key = ''): number {
 }
 
 function statMessage(znode: ClientZnode) {
-  const { czxid, mzxid, pzxid, ctimeMs, mtimeMs, ephemeralOwner, numChildren, ...counts } = znodeStat(znode);
+  const { czxid, mzxid, pzxid, ctimeMs, mtimeMs, ephemeralOwner, numChildren, dataLength, ...versions } =
+    znodeStat(znode);
   return {
-    ...counts,
+    ...versions,
+    sizeBytes: dataLength,
     czxid: BigInt(czxid),
     mzxid: BigInt(mzxid),
     pzxid: BigInt(pzxid),

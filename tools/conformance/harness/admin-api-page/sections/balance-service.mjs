@@ -22,8 +22,8 @@ export async function tearDown({ cluster, call }) {
   cluster.signal('broker', 4, 'SIGCONT');
   const name = 'topics/orders';
   const placements = [0, 1, 2].map((index) => ({
-    index,
-    brokerIds: [0, 1, 2].map((next) => ((index + next) % 3) + 1),
+    partitionIndex: index,
+    replicaIds: [0, 1, 2].map((next) => ((index + next) % 3) + 1),
   }));
   await call('TopicService/ReassignPartitions', { name, placements });
   await until('orders to be back on brokers 1 to 3, and broker 4 to be active', 90_000, async () => {

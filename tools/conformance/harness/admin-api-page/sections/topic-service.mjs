@@ -5,7 +5,7 @@ export const before = {
   // A reassignment of an empty partition is complete at once, unless its new replica cannot fetch.
   async ReassignPartitions({ cluster, call, defer }) {
     const name = 'topics/payments';
-    await call('TopicService/ReassignPartitions', { name, placements: [{ index: 0, brokerIds: [1, 2, 3] }] });
+    await call('TopicService/ReassignPartitions', { name, placements: [{ partitionIndex: 0, replicaIds: [1, 2, 3] }] });
     await until('partition 0 to be on brokers 1 to 3', 60_000, async () => {
       return (await call('TopicService/ListReassignments', { parent: name })).reassignments.length === 0;
     });

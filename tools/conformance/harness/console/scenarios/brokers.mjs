@@ -9,7 +9,7 @@ const THROTTLE = 'replica.reassignment.max.bytes.per.second';
 /** @param {Scenario} scenario */
 export async function run(scenario) {
   const { admin, cluster } = scenario;
-  const assignments = [0, 1, 2].map(() => ({ brokerIds: [1] }));
+  const assignments = [0, 1, 2].map(() => ({ replicaIds: [1] }));
   await admin('TopicService/CreateTopic', { topic: { name: `topics/${TOPIC}` }, assignments });
   // With this much data and this throttle, no move completes before the scenario removes the throttle.
   const options = { input: `${'x'.repeat(999)}\n`.repeat(5_000) };

@@ -8,8 +8,8 @@ const PREVIEW_BYTES = 48;
 export type RecordData = string | Uint8Array | undefined;
 
 /** Identifies a record in its topic, e.g. `2:1500`. */
-export function positionOf({ partition, offset }: Pick<KafkaRecord, 'partition' | 'offset'>): string {
-  return `${partition}:${offset}`;
+export function positionOf({ partitionIndex, offset }: Pick<KafkaRecord, 'partitionIndex' | 'offset'>): string {
+  return `${partitionIndex}:${offset}`;
 }
 
 /** The beginning of text, or of bytes in hex. */

@@ -62,10 +62,15 @@ function ReadRecord({ parent, position }: Pick<RecordDialogProps, 'parent' | 'po
 }
 
 function RecordDetail({ record }: { readonly record: KafkaRecord }): ReactNode {
-  const { partition, offset, time, sizeBytes, keyData, valueData, headers } = record;
+  const { partitionIndex, offset, time, sizeBytes, keyData, valueData, headers } = record;
   const facts = (
     <Facts
-      items={{ Partition: partition, Offset: `${offset}`, Time: formatTime(time, 'ms'), Size: formatBytes(sizeBytes) }}
+      items={{
+        Partition: partitionIndex,
+        Offset: `${offset}`,
+        Time: formatTime(time, 'ms'),
+        Size: formatBytes(sizeBytes),
+      }}
     />
   );
   if (record.contentOmitted) {

@@ -3,13 +3,13 @@ import { RecordSchema } from '@milena/proto/admin/record';
 import { toCsv, toJsonLines } from './record-export';
 
 const record = (fields: MessageInitShape<typeof RecordSchema>) =>
-  create(RecordSchema, { ...fields, partition: 0, offset: 2n ** 63n - 1n });
+  create(RecordSchema, { ...fields, partitionIndex: 0, offset: 2n ** 63n - 1n });
 const withValue = (value: string) => record({ valueData: { case: 'value', value } });
 
 describe('export of records', () => {
   it('writes one JSON line per record, with exact offsets', () => {
     expect(toJsonLines([withValue('a\nb')])).toEqual([
-      '{"partition":0,"offset":"9223372036854775807","value":"a\\nb"}\n',
+      '{"partition_index":0,"offset":"9223372036854775807","value":"a\\nb"}\n',
     ]);
   });
 

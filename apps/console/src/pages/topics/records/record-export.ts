@@ -7,7 +7,7 @@ import type { RecordData } from './record-data';
 /** What a spreadsheet may evaluate (OWASP, "CSV Injection"), including the full-width forms of the signs. */
 const FORMULA = /^(?:[\t\r\n]|\s*[=+\-@\uff1d\uff0b\uff0d\uff20])/;
 const JSON_OPTIONS = { useProtoFieldName: true };
-const CSV_HEADER = ['partition', 'offset', 'time', 'key', 'key_encoding', 'value', 'value_encoding', 'headers'];
+const CSV_HEADER = ['partition_index', 'offset', 'time', 'key', 'key_encoding', 'value', 'value_encoding', 'headers'];
 
 /** One line per record, in the JSON form of the admin API. It is lossless. */
 export function toJsonLines(records: readonly KafkaRecord[]): string[] {
@@ -16,8 +16,8 @@ export function toJsonLines(records: readonly KafkaRecord[]): string[] {
 
 /** The lines of a CSV file (RFC 4180). A field that looks like a formula gets a leading apostrophe. */
 export function toCsv(records: readonly KafkaRecord[]): string[] {
-  const rows = records.map(({ partition, offset, time, keyData, valueData, headers, contentOmitted }) => [
-    `${partition}`,
+  const rows = records.map(({ partitionIndex, offset, time, keyData, valueData, headers, contentOmitted }) => [
+    `${partitionIndex}`,
     `${offset}`,
     time === undefined ? '' : timestampDate(time).toISOString(),
     ...[keyData, valueData].flatMap(({ value }) => (contentOmitted ? ['', 'omitted'] : withEncoding(value))),

@@ -28,7 +28,7 @@ export function ProduceForm({ topic, onDone }: RecordFormProps): ReactNode {
   const [headers, setHeaders] = useState('');
   const [partition, setPartition] = useState('');
   const record = (): MessageInitShape<typeof RecordSchema> => ({
-    ...(partition !== '' && { partition: parseInt32('The partition', partition) }),
+    ...(partition !== '' && { partitionIndex: parseInt32('The partition', partition) }),
     ...(keyFormat === 'text' && key !== '' && { keyData: { case: 'key', value: key } }),
     ...(keyFormat === 'base64' && { keyData: { case: 'keyBytes', value: parseBase64('The key', key) } }),
     ...(valueFormat === 'text' && { valueData: { case: 'value', value } }),
@@ -45,7 +45,7 @@ export function ProduceForm({ topic, onDone }: RecordFormProps): ReactNode {
       submitLabel="Produce"
       onDone={onDone}
       renderResult={({ results: [result] }) => (
-        <Notice tone="success">{`The record is in partition ${result?.partition} at offset ${result?.offset}.`}</Notice>
+        <Notice tone="success">{`The record is in partition ${result?.partitionIndex} at offset ${result?.offset}.`}</Notice>
       )}
     >
       <TextField label="Key" placeholder={keyFormat === 'text' ? 'null' : ''} value={key} onChange={setKey} autoFocus />

@@ -91,14 +91,14 @@ function columns(open: (position: string) => void): readonly Column<KafkaRecord>
         </Button>
       ),
     },
-    { title: 'Partition', kind: 'number', cell: ({ partition }) => partition },
+    { title: 'Partition', kind: 'number', cell: ({ partitionIndex }) => partitionIndex },
     { title: 'Time', cell: ({ time }) => formatTime(time, 'ms') },
     { title: 'Key', cell: data('keyData') },
     { title: 'Value', cell: data('valueData') },
   ];
 }
 
-/** Warns of the `skipped_records` of a search. */
+/** Warns of the `skipped_record_count` of a search. */
 export function UntestedNotice({ count }: { readonly count: number }): ReactNode {
   return (
     count > 0 && (

@@ -41,7 +41,7 @@ export function ScannedRecords({
       {scan.error !== undefined && ConnectError.from(scan.error).code === Code.Unavailable && (
         <p className="muted">If only some partitions are unavailable, enter the others in the Partitions field.</p>
       )}
-      <UntestedNotice count={scan.skippedRecords} />
+      <UntestedNotice count={scan.skippedRecordCount} />
       <RecordTable
         key={scan.dropped}
         parent={query.parent}
@@ -65,7 +65,7 @@ function describeScan({ start, filter }: RecordQuery, scan: RecordScan): string 
   const found = dropped === 0 ? count : `${count} after the first ${dropped}`;
   const rest = { running: 'Reading…', paused: 'Not finished.', full: 'More may follow.', complete: '' }[state];
   if (filter !== undefined) {
-    const scanned = `${plural(scan.scannedRecords, 'record')} (${formatBytes(scan.scannedBytes)})`;
+    const scanned = `${plural(scan.scannedRecordCount, 'record')} (${formatBytes(scan.scannedBytes)})`;
     return `${found} in ${scanned}. ${rest || 'The search is complete.'}`;
   }
   if (start.position?.case !== 'newest') return `${found}, by partition and offset. ${rest}`;

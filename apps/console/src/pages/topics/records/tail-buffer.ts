@@ -52,14 +52,14 @@ export class TailBuffer {
   add(message: TailRecordsResponse, nowMs: number): boolean {
     const { records = [], received = 0, skippedOffsets = 0n, untested = 0 } = this.view ?? {};
     const fresh = message.records.filter(
-      ({ partition = 0, offset = 0n }) => offset >= (this.#openedAt.get(partition) ?? 0n),
+      ({ partitionIndex = 0, offset = 0n }) => offset >= (this.#openedAt.get(partitionIndex) ?? 0n),
     );
     this.view = {
       records: bounded([...fresh.toReversed(), ...records]),
       received: received + fresh.length,
       skippedOffsets: skippedOffsets + this.#advance(message.nextOffsets),
-      untested: untested + message.skippedRecords,
-      unavailablePartitions: message.unavailablePartitions,
+      untested: untested + message.skippedRecordCount,
+      unavailablePartitions: message.unavailablePartitionIndexes,
     };
     if (nowMs - this.#window.startMs >= WINDOW_MS) this.#window = { startMs: nowMs, records: 0, bytes: 0 };
     this.#window.records += fresh.length;

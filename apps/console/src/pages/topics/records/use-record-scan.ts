@@ -16,9 +16,9 @@ export interface RecordScan {
   readonly state: 'running' | 'paused' | 'full' | 'complete';
   readonly error?: unknown;
   /** The totals of a search, as in SearchRecordsResponse. */
-  readonly scannedRecords: number;
+  readonly scannedRecordCount: number;
   readonly scannedBytes: number;
-  readonly skippedRecords: number;
+  readonly skippedRecordCount: number;
   /** Number of earlier records that made way for those in `records`. */
   readonly dropped: number;
   readonly pageToken: string;
@@ -28,9 +28,9 @@ export interface RecordScan {
 const START: RecordScan = {
   records: [],
   state: 'running',
-  scannedRecords: 0,
+  scannedRecordCount: 0,
   scannedBytes: 0,
-  skippedRecords: 0,
+  skippedRecordCount: 0,
   dropped: 0,
   pageToken: '',
   calls: 0,
@@ -67,7 +67,12 @@ async function readPage(
   const request = { ...query, pageToken: scan.pageToken, pageSize: RECORDS_MAX - scan.records.length };
   const page =
     query.filter === undefined
-      ? { ...(await client.listRecords(request, { signal })), scannedRecords: 0, scannedBytes: 0, skippedRecords: 0 }
+      ? {
+          ...(await client.listRecords(request, { signal })),
+          scannedRecordCount: 0,
+          scannedBytes: 0,
+          skippedRecordCount: 0,
+        }
       : await client.searchRecords({ ...request, maxDuration: CALL_DURATION }, { signal });
   const records = [...scan.records, ...page.records];
   const isFull = records.length >= RECORDS_MAX || heldBytes(records) >= BYTES_MAX;
@@ -75,9 +80,9 @@ async function readPage(
   return {
     records,
     state: page.nextPageToken === '' ? 'complete' : isFull ? 'full' : unfinished,
-    scannedRecords: scan.scannedRecords + page.scannedRecords,
+    scannedRecordCount: scan.scannedRecordCount + page.scannedRecordCount,
     scannedBytes: scan.scannedBytes + page.scannedBytes,
-    skippedRecords: scan.skippedRecords + page.skippedRecords,
+    skippedRecordCount: scan.skippedRecordCount + page.skippedRecordCount,
     dropped: scan.dropped,
     pageToken: page.nextPageToken,
     calls: scan.calls + 1,

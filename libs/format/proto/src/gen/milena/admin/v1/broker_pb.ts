@@ -22,7 +22,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/broker.proto.
  */
 export const file_milena_admin_v1_broker: GenFile = /*@__PURE__*/
-  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvYnJva2VyLnByb3RvEg9taWxlbmEuYWRtaW4udjEimQEKEkxpc3RCcm9rZXJzUmVxdWVzdBIRCglwYWdlX3NpemUYASABKAUSEgoKcGFnZV90b2tlbhgCIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAMgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeRIOCgZmaWx0ZXIYBCABKAkSEAoIb3JkZXJfYnkYBSABKAkiWAoTTGlzdEJyb2tlcnNSZXNwb25zZRIoCgdicm9rZXJzGAEgAygLMhcubWlsZW5hLmFkbWluLnYxLkJyb2tlchIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkiXAoQR2V0QnJva2VyUmVxdWVzdBIMCgRuYW1lGAEgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYAiABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5IjwKEUdldEJyb2tlclJlc3BvbnNlEicKBmJyb2tlchgBIAEoCzIXLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXIiPgoXVW5yZWdpc3RlckJyb2tlclJlcXVlc3QSDAoEbmFtZRgBIAEoCRIVCg12YWxpZGF0ZV9vbmx5GAIgASgIIkwKGFVucmVnaXN0ZXJCcm9rZXJSZXNwb25zZRIcCg9tZXRhZGF0YV9vZmZzZXQYASABKANIAIgBAUISChBfbWV0YWRhdGFfb2Zmc2V0IsIGCgZCcm9rZXISDAoEbmFtZRgBIAEoCRIRCglicm9rZXJfaWQYAiABKAUSLAoFc3RhdGUYAyABKA4yHS5taWxlbmEuYWRtaW4udjEuQnJva2VyLlN0YXRlEhQKDGJyb2tlcl9lcG9jaBgEIAEoAxIWCg5pbmNhcm5hdGlvbl9pZBgFIAEoCRIMCgRyYWNrGAYgASgJEjIKCWxpc3RlbmVycxgHIAMoCzIfLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXJMaXN0ZW5lchIVCg1yZXBsaWNhX2NvdW50GAggASgFEhQKDGxlYWRlcl9jb3VudBgJIAEoBRJKChJzdXBwb3J0ZWRfZmVhdHVyZXMYCiADKAsyLi5taWxlbmEuYWRtaW4udjEuQnJva2VyLlN1cHBvcnRlZEZlYXR1cmVzRW50cnkSKgoEbW9kZRgLIAEoDjIcLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXIuTW9kZRIQCghjb3Jkb25lZBgMIAEoCBI7CgxkZWNvbW1pc3Npb24YDSABKAsyJS5taWxlbmEuYWRtaW4udjEuRGVjb21taXNzaW9uUHJvZ3Jlc3MSOQoLbWFpbnRlbmFuY2UYDiABKAsyJC5taWxlbmEuYWRtaW4udjEuTWFpbnRlbmFuY2VQcm9ncmVzcxpXChZTdXBwb3J0ZWRGZWF0dXJlc0VudHJ5EgsKA2tleRgBIAEoCRIsCgV2YWx1ZRgCIAEoCzIdLm1pbGVuYS5hZG1pbi52MS5GZWF0dXJlUmFuZ2U6AjgBInkKBVN0YXRlEhUKEVNUQVRFX1VOU1BFQ0lGSUVEEAASEAoMU1RBVEVfQUNUSVZFEAESEAoMU1RBVEVfRkVOQ0VEEAISHQoZU1RBVEVfQ09OVFJPTExFRF9TSFVURE9XThADEhYKElNUQVRFX1VOUkVHSVNURVJFRBAEInYKBE1vZGUSFAoQTU9ERV9VTlNQRUNJRklFRBAAEg8KC01PREVfTk9STUFMEAESFAoQTU9ERV9NQUlOVEVOQU5DRRACEhgKFE1PREVfREVDT01NSVNTSU9OSU5HEAMSFwoTTU9ERV9ERUNPTU1JU1NJT05FRBAEIsECCg5Ccm9rZXJMaXN0ZW5lchIMCgRuYW1lGAEgASgJEgwKBGhvc3QYAiABKAkSDAoEcG9ydBgDIAEoBRJLChFzZWN1cml0eV9wcm90b2NvbBgEIAEoDjIwLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXJMaXN0ZW5lci5TZWN1cml0eVByb3RvY29sIrcBChBTZWN1cml0eVByb3RvY29sEiEKHVNFQ1VSSVRZX1BST1RPQ09MX1VOU1BFQ0lGSUVEEAASHwobU0VDVVJJVFlfUFJPVE9DT0xfUExBSU5URVhUEAESGQoVU0VDVVJJVFlfUFJPVE9DT0xfU1NMEAISJAogU0VDVVJJVFlfUFJPVE9DT0xfU0FTTF9QTEFJTlRFWFQQAxIeChpTRUNVUklUWV9QUk9UT0NPTF9TQVNMX1NTTBAEInEKFkxpc3RSZXBsaWNhTG9nc1JlcXVlc3QSDgoGcGFyZW50GAEgASgJEhEKCXBhZ2Vfc2l6ZRgCIAEoBRISCgpwYWdlX3Rva2VuGAMgASgJEg4KBmZpbHRlchgEIAEoCRIQCghvcmRlcl9ieRgFIAEoCSJlChdMaXN0UmVwbGljYUxvZ3NSZXNwb25zZRIxCgxyZXBsaWNhX2xvZ3MYASADKAsyGy5taWxlbmEuYWRtaW4udjEuUmVwbGljYUxvZxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkinwEKClJlcGxpY2FMb2cSDQoFdG9waWMYASABKAkSEQoJcGFydGl0aW9uGAIgASgFEhgKEGxvZ19zdGFydF9vZmZzZXQYAyABKAMSFgoObG9nX2VuZF9vZmZzZXQYBCABKAMSFgoOaGlnaF93YXRlcm1hcmsYBSABKAMSEgoKc2l6ZV9ieXRlcxgGIAEoAxIRCglpc19sZWFkZXIYByABKAgytQsKDUJyb2tlclNlcnZpY2USXQoLTGlzdEJyb2tlcnMSIy5taWxlbmEuYWRtaW4udjEuTGlzdEJyb2tlcnNSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLkxpc3RCcm9rZXJzUmVzcG9uc2UiA5ACARJXCglHZXRCcm9rZXISIS5taWxlbmEuYWRtaW4udjEuR2V0QnJva2VyUmVxdWVzdBoiLm1pbGVuYS5hZG1pbi52MS5HZXRCcm9rZXJSZXNwb25zZSIDkAIBEm8KEUxpc3RCcm9rZXJDb25maWdzEikubWlsZW5hLmFkbWluLnYxLkxpc3RCcm9rZXJDb25maWdzUmVxdWVzdBoqLm1pbGVuYS5hZG1pbi52MS5MaXN0QnJva2VyQ29uZmlnc1Jlc3BvbnNlIgOQAgEScAoTVXBkYXRlQnJva2VyQ29uZmlncxIrLm1pbGVuYS5hZG1pbi52MS5VcGRhdGVCcm9rZXJDb25maWdzUmVxdWVzdBosLm1pbGVuYS5hZG1pbi52MS5VcGRhdGVCcm9rZXJDb25maWdzUmVzcG9uc2UScgoSTGlzdExvZ0RpcmVjdG9yaWVzEioubWlsZW5hLmFkbWluLnYxLkxpc3RMb2dEaXJlY3Rvcmllc1JlcXVlc3QaKy5taWxlbmEuYWRtaW4udjEuTGlzdExvZ0RpcmVjdG9yaWVzUmVzcG9uc2UiA5ACARJ4ChRMaXN0U3RyYXlEaXJlY3RvcmllcxIsLm1pbGVuYS5hZG1pbi52MS5MaXN0U3RyYXlEaXJlY3Rvcmllc1JlcXVlc3QaLS5taWxlbmEuYWRtaW4udjEuTGlzdFN0cmF5RGlyZWN0b3JpZXNSZXNwb25zZSIDkAIBEnkKFkRlbGV0ZVN0cmF5RGlyZWN0b3JpZXMSLi5taWxlbmEuYWRtaW4udjEuRGVsZXRlU3RyYXlEaXJlY3Rvcmllc1JlcXVlc3QaLy5taWxlbmEuYWRtaW4udjEuRGVsZXRlU3RyYXlEaXJlY3Rvcmllc1Jlc3BvbnNlEmkKD0xpc3RSZXBsaWNhTG9ncxInLm1pbGVuYS5hZG1pbi52MS5MaXN0UmVwbGljYUxvZ3NSZXF1ZXN0GigubWlsZW5hLmFkbWluLnYxLkxpc3RSZXBsaWNhTG9nc1Jlc3BvbnNlIgOQAgESZwoQVW5yZWdpc3RlckJyb2tlchIoLm1pbGVuYS5hZG1pbi52MS5VbnJlZ2lzdGVyQnJva2VyUmVxdWVzdBopLm1pbGVuYS5hZG1pbi52MS5VbnJlZ2lzdGVyQnJva2VyUmVzcG9uc2USbQoSRGVjb21taXNzaW9uQnJva2VyEioubWlsZW5hLmFkbWluLnYxLkRlY29tbWlzc2lvbkJyb2tlclJlcXVlc3QaKy5taWxlbmEuYWRtaW4udjEuRGVjb21taXNzaW9uQnJva2VyUmVzcG9uc2USbQoSUmVjb21taXNzaW9uQnJva2VyEioubWlsZW5hLmFkbWluLnYxLlJlY29tbWlzc2lvbkJyb2tlclJlcXVlc3QaKy5taWxlbmEuYWRtaW4udjEuUmVjb21taXNzaW9uQnJva2VyUmVzcG9uc2USeQoWU3RhcnRCcm9rZXJNYWludGVuYW5jZRIuLm1pbGVuYS5hZG1pbi52MS5TdGFydEJyb2tlck1haW50ZW5hbmNlUmVxdWVzdBovLm1pbGVuYS5hZG1pbi52MS5TdGFydEJyb2tlck1haW50ZW5hbmNlUmVzcG9uc2UScwoURW5kQnJva2VyTWFpbnRlbmFuY2USLC5taWxlbmEuYWRtaW4udjEuRW5kQnJva2VyTWFpbnRlbmFuY2VSZXF1ZXN0Gi0ubWlsZW5hLmFkbWluLnYxLkVuZEJyb2tlck1haW50ZW5hbmNlUmVzcG9uc2ViBnByb3RvMw", [file_milena_admin_v1_broker_mode, file_milena_admin_v1_cluster, file_milena_admin_v1_config, file_milena_admin_v1_consistency, file_milena_admin_v1_log_directory]);
+  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvYnJva2VyLnByb3RvEg9taWxlbmEuYWRtaW4udjEimQEKEkxpc3RCcm9rZXJzUmVxdWVzdBIRCglwYWdlX3NpemUYASABKAUSEgoKcGFnZV90b2tlbhgCIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAMgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeRIOCgZmaWx0ZXIYBCABKAkSEAoIb3JkZXJfYnkYBSABKAkiWAoTTGlzdEJyb2tlcnNSZXNwb25zZRIoCgdicm9rZXJzGAEgAygLMhcubWlsZW5hLmFkbWluLnYxLkJyb2tlchIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkiXAoQR2V0QnJva2VyUmVxdWVzdBIMCgRuYW1lGAEgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYAiABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5IjwKEUdldEJyb2tlclJlc3BvbnNlEicKBmJyb2tlchgBIAEoCzIXLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXIiPgoXVW5yZWdpc3RlckJyb2tlclJlcXVlc3QSDAoEbmFtZRgBIAEoCRIVCg12YWxpZGF0ZV9vbmx5GAIgASgIIkwKGFVucmVnaXN0ZXJCcm9rZXJSZXNwb25zZRIcCg9tZXRhZGF0YV9vZmZzZXQYASABKANIAIgBAUISChBfbWV0YWRhdGFfb2Zmc2V0IusGCgZCcm9rZXISDAoEbmFtZRgBIAEoCRIWCglicm9rZXJfaWQYAiABKAVIAIgBARIsCgVzdGF0ZRgDIAEoDjIdLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXIuU3RhdGUSGQoMYnJva2VyX2Vwb2NoGAQgASgDSAGIAQESFgoOaW5jYXJuYXRpb25faWQYBSABKAkSDAoEcmFjaxgGIAEoCRIyCglsaXN0ZW5lcnMYByADKAsyHy5taWxlbmEuYWRtaW4udjEuQnJva2VyTGlzdGVuZXISFQoNcmVwbGljYV9jb3VudBgIIAEoBRIUCgxsZWFkZXJfY291bnQYCSABKAUSSgoSc3VwcG9ydGVkX2ZlYXR1cmVzGAogAygLMi4ubWlsZW5hLmFkbWluLnYxLkJyb2tlci5TdXBwb3J0ZWRGZWF0dXJlc0VudHJ5EioKBG1vZGUYCyABKA4yHC5taWxlbmEuYWRtaW4udjEuQnJva2VyLk1vZGUSEAoIY29yZG9uZWQYDCABKAgSOwoMZGVjb21taXNzaW9uGA0gASgLMiUubWlsZW5hLmFkbWluLnYxLkRlY29tbWlzc2lvblByb2dyZXNzEjkKC21haW50ZW5hbmNlGA4gASgLMiQubWlsZW5hLmFkbWluLnYxLk1haW50ZW5hbmNlUHJvZ3Jlc3MaVwoWU3VwcG9ydGVkRmVhdHVyZXNFbnRyeRILCgNrZXkYASABKAkSLAoFdmFsdWUYAiABKAsyHS5taWxlbmEuYWRtaW4udjEuRmVhdHVyZVJhbmdlOgI4ASJ5CgVTdGF0ZRIVChFTVEFURV9VTlNQRUNJRklFRBAAEhAKDFNUQVRFX0FDVElWRRABEhAKDFNUQVRFX0ZFTkNFRBACEh0KGVNUQVRFX0NPTlRST0xMRURfU0hVVERPV04QAxIWChJTVEFURV9VTlJFR0lTVEVSRUQQBCJ2CgRNb2RlEhQKEE1PREVfVU5TUEVDSUZJRUQQABIPCgtNT0RFX05PUk1BTBABEhQKEE1PREVfTUFJTlRFTkFOQ0UQAhIYChRNT0RFX0RFQ09NTUlTU0lPTklORxADEhcKE01PREVfREVDT01NSVNTSU9ORUQQBEIMCgpfYnJva2VyX2lkQg8KDV9icm9rZXJfZXBvY2giygIKDkJyb2tlckxpc3RlbmVyEhUKDWxpc3RlbmVyX25hbWUYASABKAkSDAoEaG9zdBgCIAEoCRIMCgRwb3J0GAMgASgFEksKEXNlY3VyaXR5X3Byb3RvY29sGAQgASgOMjAubWlsZW5hLmFkbWluLnYxLkJyb2tlckxpc3RlbmVyLlNlY3VyaXR5UHJvdG9jb2witwEKEFNlY3VyaXR5UHJvdG9jb2wSIQodU0VDVVJJVFlfUFJPVE9DT0xfVU5TUEVDSUZJRUQQABIfChtTRUNVUklUWV9QUk9UT0NPTF9QTEFJTlRFWFQQARIZChVTRUNVUklUWV9QUk9UT0NPTF9TU0wQAhIkCiBTRUNVUklUWV9QUk9UT0NPTF9TQVNMX1BMQUlOVEVYVBADEh4KGlNFQ1VSSVRZX1BST1RPQ09MX1NBU0xfU1NMEAQicQoWTGlzdFJlcGxpY2FMb2dzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSEQoJcGFnZV9zaXplGAIgASgFEhIKCnBhZ2VfdG9rZW4YAyABKAkSDgoGZmlsdGVyGAQgASgJEhAKCG9yZGVyX2J5GAUgASgJImUKF0xpc3RSZXBsaWNhTG9nc1Jlc3BvbnNlEjEKDHJlcGxpY2FfbG9ncxgBIAMoCzIbLm1pbGVuYS5hZG1pbi52MS5SZXBsaWNhTG9nEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCSKFAgoKUmVwbGljYUxvZxINCgV0b3BpYxgBIAEoCRIcCg9wYXJ0aXRpb25faW5kZXgYAiABKAVIAIgBARIdChBsb2dfc3RhcnRfb2Zmc2V0GAMgASgDSAGIAQESGwoObG9nX2VuZF9vZmZzZXQYBCABKANIAogBARIbCg5oaWdoX3dhdGVybWFyaxgFIAEoA0gDiAEBEhIKCnNpemVfYnl0ZXMYBiABKAMSDgoGbGVhZGVyGAcgASgIQhIKEF9wYXJ0aXRpb25faW5kZXhCEwoRX2xvZ19zdGFydF9vZmZzZXRCEQoPX2xvZ19lbmRfb2Zmc2V0QhEKD19oaWdoX3dhdGVybWFyazK1CwoNQnJva2VyU2VydmljZRJdCgtMaXN0QnJva2VycxIjLm1pbGVuYS5hZG1pbi52MS5MaXN0QnJva2Vyc1JlcXVlc3QaJC5taWxlbmEuYWRtaW4udjEuTGlzdEJyb2tlcnNSZXNwb25zZSIDkAIBElcKCUdldEJyb2tlchIhLm1pbGVuYS5hZG1pbi52MS5HZXRCcm9rZXJSZXF1ZXN0GiIubWlsZW5hLmFkbWluLnYxLkdldEJyb2tlclJlc3BvbnNlIgOQAgESbwoRTGlzdEJyb2tlckNvbmZpZ3MSKS5taWxlbmEuYWRtaW4udjEuTGlzdEJyb2tlckNvbmZpZ3NSZXF1ZXN0GioubWlsZW5hLmFkbWluLnYxLkxpc3RCcm9rZXJDb25maWdzUmVzcG9uc2UiA5ACARJwChNVcGRhdGVCcm9rZXJDb25maWdzEisubWlsZW5hLmFkbWluLnYxLlVwZGF0ZUJyb2tlckNvbmZpZ3NSZXF1ZXN0GiwubWlsZW5hLmFkbWluLnYxLlVwZGF0ZUJyb2tlckNvbmZpZ3NSZXNwb25zZRJyChJMaXN0TG9nRGlyZWN0b3JpZXMSKi5taWxlbmEuYWRtaW4udjEuTGlzdExvZ0RpcmVjdG9yaWVzUmVxdWVzdBorLm1pbGVuYS5hZG1pbi52MS5MaXN0TG9nRGlyZWN0b3JpZXNSZXNwb25zZSIDkAIBEngKFExpc3RTdHJheURpcmVjdG9yaWVzEiwubWlsZW5hLmFkbWluLnYxLkxpc3RTdHJheURpcmVjdG9yaWVzUmVxdWVzdBotLm1pbGVuYS5hZG1pbi52MS5MaXN0U3RyYXlEaXJlY3Rvcmllc1Jlc3BvbnNlIgOQAgESeQoWRGVsZXRlU3RyYXlEaXJlY3RvcmllcxIuLm1pbGVuYS5hZG1pbi52MS5EZWxldGVTdHJheURpcmVjdG9yaWVzUmVxdWVzdBovLm1pbGVuYS5hZG1pbi52MS5EZWxldGVTdHJheURpcmVjdG9yaWVzUmVzcG9uc2USaQoPTGlzdFJlcGxpY2FMb2dzEicubWlsZW5hLmFkbWluLnYxLkxpc3RSZXBsaWNhTG9nc1JlcXVlc3QaKC5taWxlbmEuYWRtaW4udjEuTGlzdFJlcGxpY2FMb2dzUmVzcG9uc2UiA5ACARJnChBVbnJlZ2lzdGVyQnJva2VyEigubWlsZW5hLmFkbWluLnYxLlVucmVnaXN0ZXJCcm9rZXJSZXF1ZXN0GikubWlsZW5hLmFkbWluLnYxLlVucmVnaXN0ZXJCcm9rZXJSZXNwb25zZRJtChJEZWNvbW1pc3Npb25Ccm9rZXISKi5taWxlbmEuYWRtaW4udjEuRGVjb21taXNzaW9uQnJva2VyUmVxdWVzdBorLm1pbGVuYS5hZG1pbi52MS5EZWNvbW1pc3Npb25Ccm9rZXJSZXNwb25zZRJtChJSZWNvbW1pc3Npb25Ccm9rZXISKi5taWxlbmEuYWRtaW4udjEuUmVjb21taXNzaW9uQnJva2VyUmVxdWVzdBorLm1pbGVuYS5hZG1pbi52MS5SZWNvbW1pc3Npb25Ccm9rZXJSZXNwb25zZRJ5ChZTdGFydEJyb2tlck1haW50ZW5hbmNlEi4ubWlsZW5hLmFkbWluLnYxLlN0YXJ0QnJva2VyTWFpbnRlbmFuY2VSZXF1ZXN0Gi8ubWlsZW5hLmFkbWluLnYxLlN0YXJ0QnJva2VyTWFpbnRlbmFuY2VSZXNwb25zZRJzChRFbmRCcm9rZXJNYWludGVuYW5jZRIsLm1pbGVuYS5hZG1pbi52MS5FbmRCcm9rZXJNYWludGVuYW5jZVJlcXVlc3QaLS5taWxlbmEuYWRtaW4udjEuRW5kQnJva2VyTWFpbnRlbmFuY2VSZXNwb25zZWIGcHJvdG8z", [file_milena_admin_v1_broker_mode, file_milena_admin_v1_cluster, file_milena_admin_v1_config, file_milena_admin_v1_consistency, file_milena_admin_v1_log_directory]);
 
 /**
  * Request for one page of brokers.
@@ -216,9 +216,9 @@ export type Broker = Message<"milena.admin.v1.Broker"> & {
   /**
    * Broker id.
    *
-   * @generated from field: int32 broker_id = 2;
+   * @generated from field: optional int32 broker_id = 2;
    */
-  brokerId: number;
+  brokerId?: number | undefined;
 
   /**
    * Lifecycle state of the broker.
@@ -230,9 +230,9 @@ export type Broker = Message<"milena.admin.v1.Broker"> & {
   /**
    * Broker epoch: the metadata log offset of the broker's registration. Increases with each restart.
    *
-   * @generated from field: int64 broker_epoch = 4;
+   * @generated from field: optional int64 broker_epoch = 4;
    */
-  brokerEpoch: bigint;
+  brokerEpoch?: bigint | undefined;
 
   /**
    * Incarnation id: a random UUID that is generated at each start of the broker process.
@@ -419,9 +419,9 @@ export type BrokerListener = Message<"milena.admin.v1.BrokerListener"> & {
   /**
    * Name of the listener, e.g. `PLAINTEXT`.
    *
-   * @generated from field: string name = 1;
+   * @generated from field: string listener_name = 1;
    */
-  name: string;
+  listenerName: string;
 
   /**
    * Advertised host name or IP address.
@@ -528,15 +528,15 @@ export type ListReplicaLogsRequest = Message<"milena.admin.v1.ListReplicaLogsReq
   pageToken: string;
 
   /**
-   * Returns only the items that match (AIP-160), e.g. `topic = orders AND is_leader = true`. Fields: `topic`,
-   * `partition`, `size_bytes`, `is_leader`.
+   * Returns only the items that match (AIP-160), e.g. `topic = "topics/orders" AND leader = true`. Fields: `topic`,
+   * `partition_index`, `size_bytes`, `leader`.
    *
    * @generated from field: string filter = 4;
    */
   filter: string;
 
   /**
-   * Sort order (AIP-132) by the fields of `filter`, e.g. `size_bytes desc`. Default: `topic, partition`.
+   * Sort order (AIP-132) by the fields of `filter`, e.g. `size_bytes desc`. Default: `topic, partition_index`.
    *
    * @generated from field: string order_by = 5;
    */
@@ -585,7 +585,7 @@ export const ListReplicaLogsResponseSchema: GenMessage<ListReplicaLogsResponse> 
  */
 export type ReplicaLog = Message<"milena.admin.v1.ReplicaLog"> & {
   /**
-   * Topic name.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string topic = 1;
    */
@@ -594,30 +594,30 @@ export type ReplicaLog = Message<"milena.admin.v1.ReplicaLog"> & {
   /**
    * Partition index.
    *
-   * @generated from field: int32 partition = 2;
+   * @generated from field: optional int32 partition_index = 2;
    */
-  partition: number;
+  partitionIndex?: number | undefined;
 
   /**
    * Log start offset: the first offset that is still retained.
    *
-   * @generated from field: int64 log_start_offset = 3;
+   * @generated from field: optional int64 log_start_offset = 3;
    */
-  logStartOffset: bigint;
+  logStartOffset?: bigint | undefined;
 
   /**
    * Log end offset: the offset after the last record.
    *
-   * @generated from field: int64 log_end_offset = 4;
+   * @generated from field: optional int64 log_end_offset = 4;
    */
-  logEndOffset: bigint;
+  logEndOffset?: bigint | undefined;
 
   /**
    * High watermark known to this replica: all records below this offset are committed.
    *
-   * @generated from field: int64 high_watermark = 5;
+   * @generated from field: optional int64 high_watermark = 5;
    */
-  highWatermark: bigint;
+  highWatermark?: bigint | undefined;
 
   /**
    * Total size of the log's segments, in bytes.
@@ -629,9 +629,9 @@ export type ReplicaLog = Message<"milena.admin.v1.ReplicaLog"> & {
   /**
    * Whether this replica leads the partition.
    *
-   * @generated from field: bool is_leader = 7;
+   * @generated from field: bool leader = 7;
    */
-  isLeader: boolean;
+  leader: boolean;
 };
 
 /**

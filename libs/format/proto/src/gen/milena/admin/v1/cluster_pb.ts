@@ -6,6 +6,12 @@
 //
 // Conventions of this package:
 // - Resources are identified by resource names such as `topics/orders`, `brokers/1` and `groups/billing`.
+// - The fields `name`, `parent`, `topic`, `partition` and `unreachable` hold resource names, in requests and responses.
+//   Elsewhere a broker or node is its id, in a field that ends in `_id` or `_ids`, and a partition of a known topic is
+//   its `partition_index`.
+// - Ids, indexes, offsets, epochs and levels have explicit presence: 0 is shown, and unset means unknown or none. A
+//   count, size or rate without presence is omitted from JSON when it is 0.
+// - Times are google.protobuf.Timestamp and durations are google.protobuf.Duration. Other units end the field's name.
 // - Lists are paginated. A `page_size` of 0 means 100, a value above 1000 is treated as 1000, and a negative value is
 //   rejected. `next_page_token` is empty on the last page. A token is valid only for the request that returned it.
 // - A write returns once it is committed and visible to reads on the same gateway.
@@ -30,7 +36,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/cluster.proto.
  */
 export const file_milena_admin_v1_cluster: GenFile = /*@__PURE__*/
-  fileDesc("Ch1taWxlbmEvYWRtaW4vdjEvY2x1c3Rlci5wcm90bxIPbWlsZW5hLmFkbWluLnYxIk8KEUdldENsdXN0ZXJSZXF1ZXN0EjoKEHJlYWRfY29uc2lzdGVuY3kYASABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Ij8KEkdldENsdXN0ZXJSZXNwb25zZRIpCgdjbHVzdGVyGAEgASgLMhgubWlsZW5hLmFkbWluLnYxLkNsdXN0ZXIi7gIKB0NsdXN0ZXISEgoKY2x1c3Rlcl9pZBgBIAEoCRIhChRhY3RpdmVfY29udHJvbGxlcl9pZBgCIAEoBUgAiAEBEhgKEGNvbnRyb2xsZXJfZXBvY2gYAyABKAUSFAoMYnJva2VyX2NvdW50GAQgASgFEhMKC3RvcGljX2NvdW50GAUgASgFEhcKD3BhcnRpdGlvbl9jb3VudBgGIAEoBRIXCg9tZXRhZGF0YV9vZmZzZXQYByABKBISMQoNbWV0YWRhdGFfdGltZRgIIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASOAoIZmVhdHVyZXMYCSADKAsyJi5taWxlbmEuYWRtaW4udjEuQ2x1c3Rlci5GZWF0dXJlc0VudHJ5Gi8KDUZlYXR1cmVzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgFOgI4AUIXChVfYWN0aXZlX2NvbnRyb2xsZXJfaWQiGQoXR2V0Q2x1c3RlckhlYWx0aFJlcXVlc3QiSgoYR2V0Q2x1c3RlckhlYWx0aFJlc3BvbnNlEi4KBmhlYWx0aBgBIAEoCzIeLm1pbGVuYS5hZG1pbi52MS5DbHVzdGVySGVhbHRoIhsKGVdhdGNoQ2x1c3RlckhlYWx0aFJlcXVlc3QiTAoaV2F0Y2hDbHVzdGVySGVhbHRoUmVzcG9uc2USLgoGaGVhbHRoGAEgASgLMh4ubWlsZW5hLmFkbWluLnYxLkNsdXN0ZXJIZWFsdGgiigEKDUhlYWx0aEZpbmRpbmcSDAoEY29kZRgBIAEoCRI3CghzZXZlcml0eRgCIAEoDjIlLm1pbGVuYS5hZG1pbi52MS5DbHVzdGVySGVhbHRoLlN0YXR1cxIPCgdwcm9ibGVtGAMgASgJEg4KBmFjdGlvbhgEIAEoCRIRCglyZXNvdXJjZXMYBSADKAkimAMKDUNsdXN0ZXJIZWFsdGgSNQoGc3RhdHVzGAEgASgOMiUubWlsZW5hLmFkbWluLnYxLkNsdXN0ZXJIZWFsdGguU3RhdHVzEg8KB3JlYXNvbnMYAiADKAkSGAoQaW5hY3RpdmVfYnJva2VycxgDIAMoCRIiChpsZWFkZXJsZXNzX3BhcnRpdGlvbl9jb3VudBgEIAEoBRIoCiB1bmRlcl9yZXBsaWNhdGVkX3BhcnRpdGlvbl9jb3VudBgFIAEoBRIlCh11bmRlcl9taW5faXNyX3BhcnRpdGlvbl9jb3VudBgGIAEoBRIbChNhZmZlY3RlZF9wYXJ0aXRpb25zGAcgAygJEjAKCGZpbmRpbmdzGAggAygLMh4ubWlsZW5hLmFkbWluLnYxLkhlYWx0aEZpbmRpbmciYQoGU3RhdHVzEhYKElNUQVRVU19VTlNQRUNJRklFRBAAEhIKDlNUQVRVU19IRUFMVEhZEAESEwoPU1RBVFVTX0RFR1JBREVEEAISFgoSU1RBVFVTX1VOQVZBSUxBQkxFEAMieAoTTGlzdEZlYXR1cmVzUmVxdWVzdBIRCglwYWdlX3NpemUYASABKAUSEgoKcGFnZV90b2tlbhgCIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAMgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeSJbChRMaXN0RmVhdHVyZXNSZXNwb25zZRIqCghmZWF0dXJlcxgBIAMoCzIYLm1pbGVuYS5hZG1pbi52MS5GZWF0dXJlEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCSJdChFHZXRGZWF0dXJlUmVxdWVzdBIMCgRuYW1lGAEgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYAiABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Ij8KEkdldEZlYXR1cmVSZXNwb25zZRIpCgdmZWF0dXJlGAEgASgLMhgubWlsZW5hLmFkbWluLnYxLkZlYXR1cmUiiwIKFFVwZGF0ZUZlYXR1cmVSZXF1ZXN0EgwKBG5hbWUYASABKAkSDQoFbGV2ZWwYAiABKAUSQgoJZGlyZWN0aW9uGAMgASgOMi8ubWlsZW5hLmFkbWluLnYxLlVwZGF0ZUZlYXR1cmVSZXF1ZXN0LkRpcmVjdGlvbhIVCg12YWxpZGF0ZV9vbmx5GAQgASgIInsKCURpcmVjdGlvbhIZChVESVJFQ1RJT05fVU5TUEVDSUZJRUQQABIVChFESVJFQ1RJT05fVVBHUkFERRABEhwKGERJUkVDVElPTl9TQUZFX0RPV05HUkFERRACEh4KGkRJUkVDVElPTl9VTlNBRkVfRE9XTkdSQURFEAMidAoVVXBkYXRlRmVhdHVyZVJlc3BvbnNlEikKB2ZlYXR1cmUYASABKAsyGC5taWxlbmEuYWRtaW4udjEuRmVhdHVyZRIcCg9tZXRhZGF0YV9vZmZzZXQYAiABKANIAIgBAUISChBfbWV0YWRhdGFfb2Zmc2V0ImIKB0ZlYXR1cmUSDAoEbmFtZRgBIAEoCRIXCg9maW5hbGl6ZWRfbGV2ZWwYAiABKAUSMAoJc3VwcG9ydGVkGAMgASgLMh0ubWlsZW5hLmFkbWluLnYxLkZlYXR1cmVSYW5nZSI0CgxGZWF0dXJlUmFuZ2USEQoJbWluX2xldmVsGAEgASgFEhEKCW1heF9sZXZlbBgCIAEoBTK+BgoOQ2x1c3RlclNlcnZpY2USWgoKR2V0Q2x1c3RlchIiLm1pbGVuYS5hZG1pbi52MS5HZXRDbHVzdGVyUmVxdWVzdBojLm1pbGVuYS5hZG1pbi52MS5HZXRDbHVzdGVyUmVzcG9uc2UiA5ACARJsChBHZXRDbHVzdGVySGVhbHRoEigubWlsZW5hLmFkbWluLnYxLkdldENsdXN0ZXJIZWFsdGhSZXF1ZXN0GikubWlsZW5hLmFkbWluLnYxLkdldENsdXN0ZXJIZWFsdGhSZXNwb25zZSIDkAIBEnQKEldhdGNoQ2x1c3RlckhlYWx0aBIqLm1pbGVuYS5hZG1pbi52MS5XYXRjaENsdXN0ZXJIZWFsdGhSZXF1ZXN0GisubWlsZW5hLmFkbWluLnYxLldhdGNoQ2x1c3RlckhlYWx0aFJlc3BvbnNlIgOQAgEwARJpCg9HZXRSZXN0YXJ0Q2hlY2sSJy5taWxlbmEuYWRtaW4udjEuR2V0UmVzdGFydENoZWNrUmVxdWVzdBooLm1pbGVuYS5hZG1pbi52MS5HZXRSZXN0YXJ0Q2hlY2tSZXNwb25zZSIDkAIBEmMKDUdldFRocm91Z2hwdXQSJS5taWxlbmEuYWRtaW4udjEuR2V0VGhyb3VnaHB1dFJlcXVlc3QaJi5taWxlbmEuYWRtaW4udjEuR2V0VGhyb3VnaHB1dFJlc3BvbnNlIgOQAgESYAoMTGlzdEZlYXR1cmVzEiQubWlsZW5hLmFkbWluLnYxLkxpc3RGZWF0dXJlc1JlcXVlc3QaJS5taWxlbmEuYWRtaW4udjEuTGlzdEZlYXR1cmVzUmVzcG9uc2UiA5ACARJaCgpHZXRGZWF0dXJlEiIubWlsZW5hLmFkbWluLnYxLkdldEZlYXR1cmVSZXF1ZXN0GiMubWlsZW5hLmFkbWluLnYxLkdldEZlYXR1cmVSZXNwb25zZSIDkAIBEl4KDVVwZGF0ZUZlYXR1cmUSJS5taWxlbmEuYWRtaW4udjEuVXBkYXRlRmVhdHVyZVJlcXVlc3QaJi5taWxlbmEuYWRtaW4udjEuVXBkYXRlRmVhdHVyZVJlc3BvbnNlYgZwcm90bzM", [file_google_protobuf_timestamp, file_milena_admin_v1_consistency, file_milena_admin_v1_restart_check, file_milena_admin_v1_throughput]);
+  fileDesc("Ch1taWxlbmEvYWRtaW4vdjEvY2x1c3Rlci5wcm90bxIPbWlsZW5hLmFkbWluLnYxIk8KEUdldENsdXN0ZXJSZXF1ZXN0EjoKEHJlYWRfY29uc2lzdGVuY3kYASABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Ij8KEkdldENsdXN0ZXJSZXNwb25zZRIpCgdjbHVzdGVyGAEgASgLMhgubWlsZW5hLmFkbWluLnYxLkNsdXN0ZXIioQMKB0NsdXN0ZXISEgoKY2x1c3Rlcl9pZBgBIAEoCRIhChRhY3RpdmVfY29udHJvbGxlcl9pZBgCIAEoBUgAiAEBEh0KEGNvbnRyb2xsZXJfZXBvY2gYAyABKAVIAYgBARIUCgxicm9rZXJfY291bnQYBCABKAUSEwoLdG9waWNfY291bnQYBSABKAUSFwoPcGFydGl0aW9uX2NvdW50GAYgASgFEhwKD21ldGFkYXRhX29mZnNldBgHIAEoA0gCiAEBEjEKDW1ldGFkYXRhX3RpbWUYCCABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEjgKCGZlYXR1cmVzGAkgAygLMiYubWlsZW5hLmFkbWluLnYxLkNsdXN0ZXIuRmVhdHVyZXNFbnRyeRovCg1GZWF0dXJlc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoBToCOAFCFwoVX2FjdGl2ZV9jb250cm9sbGVyX2lkQhMKEV9jb250cm9sbGVyX2Vwb2NoQhIKEF9tZXRhZGF0YV9vZmZzZXQiGQoXR2V0Q2x1c3RlckhlYWx0aFJlcXVlc3QiSgoYR2V0Q2x1c3RlckhlYWx0aFJlc3BvbnNlEi4KBmhlYWx0aBgBIAEoCzIeLm1pbGVuYS5hZG1pbi52MS5DbHVzdGVySGVhbHRoIhsKGVdhdGNoQ2x1c3RlckhlYWx0aFJlcXVlc3QiTAoaV2F0Y2hDbHVzdGVySGVhbHRoUmVzcG9uc2USLgoGaGVhbHRoGAEgASgLMh4ubWlsZW5hLmFkbWluLnYxLkNsdXN0ZXJIZWFsdGgiigEKDUhlYWx0aEZpbmRpbmcSDAoEY29kZRgBIAEoCRI3CghzZXZlcml0eRgCIAEoDjIlLm1pbGVuYS5hZG1pbi52MS5DbHVzdGVySGVhbHRoLlN0YXR1cxIPCgdwcm9ibGVtGAMgASgJEg4KBmFjdGlvbhgEIAEoCRIRCglyZXNvdXJjZXMYBSADKAkimAMKDUNsdXN0ZXJIZWFsdGgSNQoGc3RhdHVzGAEgASgOMiUubWlsZW5hLmFkbWluLnYxLkNsdXN0ZXJIZWFsdGguU3RhdHVzEg8KB3JlYXNvbnMYAiADKAkSGwoTaW5hY3RpdmVfYnJva2VyX2lkcxgDIAMoBRIfChdvZmZsaW5lX3BhcnRpdGlvbl9jb3VudBgEIAEoBRIoCiB1bmRlcl9yZXBsaWNhdGVkX3BhcnRpdGlvbl9jb3VudBgFIAEoBRIlCh11bmRlcl9taW5faXNyX3BhcnRpdGlvbl9jb3VudBgGIAEoBRIbChNhZmZlY3RlZF9wYXJ0aXRpb25zGAcgAygJEjAKCGZpbmRpbmdzGAggAygLMh4ubWlsZW5hLmFkbWluLnYxLkhlYWx0aEZpbmRpbmciYQoGU3RhdHVzEhYKElNUQVRVU19VTlNQRUNJRklFRBAAEhIKDlNUQVRVU19IRUFMVEhZEAESEwoPU1RBVFVTX0RFR1JBREVEEAISFgoSU1RBVFVTX1VOQVZBSUxBQkxFEAMieAoTTGlzdEZlYXR1cmVzUmVxdWVzdBIRCglwYWdlX3NpemUYASABKAUSEgoKcGFnZV90b2tlbhgCIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAMgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeSJbChRMaXN0RmVhdHVyZXNSZXNwb25zZRIqCghmZWF0dXJlcxgBIAMoCzIYLm1pbGVuYS5hZG1pbi52MS5GZWF0dXJlEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCSJdChFHZXRGZWF0dXJlUmVxdWVzdBIMCgRuYW1lGAEgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYAiABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Ij8KEkdldEZlYXR1cmVSZXNwb25zZRIpCgdmZWF0dXJlGAEgASgLMhgubWlsZW5hLmFkbWluLnYxLkZlYXR1cmUimgIKFFVwZGF0ZUZlYXR1cmVSZXF1ZXN0EgwKBG5hbWUYASABKAkSEgoFbGV2ZWwYAiABKAVIAIgBARJCCglkaXJlY3Rpb24YAyABKA4yLy5taWxlbmEuYWRtaW4udjEuVXBkYXRlRmVhdHVyZVJlcXVlc3QuRGlyZWN0aW9uEhUKDXZhbGlkYXRlX29ubHkYBCABKAgiewoJRGlyZWN0aW9uEhkKFURJUkVDVElPTl9VTlNQRUNJRklFRBAAEhUKEURJUkVDVElPTl9VUEdSQURFEAESHAoYRElSRUNUSU9OX1NBRkVfRE9XTkdSQURFEAISHgoaRElSRUNUSU9OX1VOU0FGRV9ET1dOR1JBREUQA0IICgZfbGV2ZWwidAoVVXBkYXRlRmVhdHVyZVJlc3BvbnNlEikKB2ZlYXR1cmUYASABKAsyGC5taWxlbmEuYWRtaW4udjEuRmVhdHVyZRIcCg9tZXRhZGF0YV9vZmZzZXQYAiABKANIAIgBAUISChBfbWV0YWRhdGFfb2Zmc2V0InsKB0ZlYXR1cmUSDAoEbmFtZRgBIAEoCRIcCg9maW5hbGl6ZWRfbGV2ZWwYAiABKAVIAIgBARIwCglzdXBwb3J0ZWQYAyABKAsyHS5taWxlbmEuYWRtaW4udjEuRmVhdHVyZVJhbmdlQhIKEF9maW5hbGl6ZWRfbGV2ZWwiWgoMRmVhdHVyZVJhbmdlEhYKCW1pbl9sZXZlbBgBIAEoBUgAiAEBEhYKCW1heF9sZXZlbBgCIAEoBUgBiAEBQgwKCl9taW5fbGV2ZWxCDAoKX21heF9sZXZlbDK+BgoOQ2x1c3RlclNlcnZpY2USWgoKR2V0Q2x1c3RlchIiLm1pbGVuYS5hZG1pbi52MS5HZXRDbHVzdGVyUmVxdWVzdBojLm1pbGVuYS5hZG1pbi52MS5HZXRDbHVzdGVyUmVzcG9uc2UiA5ACARJsChBHZXRDbHVzdGVySGVhbHRoEigubWlsZW5hLmFkbWluLnYxLkdldENsdXN0ZXJIZWFsdGhSZXF1ZXN0GikubWlsZW5hLmFkbWluLnYxLkdldENsdXN0ZXJIZWFsdGhSZXNwb25zZSIDkAIBEnQKEldhdGNoQ2x1c3RlckhlYWx0aBIqLm1pbGVuYS5hZG1pbi52MS5XYXRjaENsdXN0ZXJIZWFsdGhSZXF1ZXN0GisubWlsZW5hLmFkbWluLnYxLldhdGNoQ2x1c3RlckhlYWx0aFJlc3BvbnNlIgOQAgEwARJpCg9HZXRSZXN0YXJ0Q2hlY2sSJy5taWxlbmEuYWRtaW4udjEuR2V0UmVzdGFydENoZWNrUmVxdWVzdBooLm1pbGVuYS5hZG1pbi52MS5HZXRSZXN0YXJ0Q2hlY2tSZXNwb25zZSIDkAIBEmMKDUdldFRocm91Z2hwdXQSJS5taWxlbmEuYWRtaW4udjEuR2V0VGhyb3VnaHB1dFJlcXVlc3QaJi5taWxlbmEuYWRtaW4udjEuR2V0VGhyb3VnaHB1dFJlc3BvbnNlIgOQAgESYAoMTGlzdEZlYXR1cmVzEiQubWlsZW5hLmFkbWluLnYxLkxpc3RGZWF0dXJlc1JlcXVlc3QaJS5taWxlbmEuYWRtaW4udjEuTGlzdEZlYXR1cmVzUmVzcG9uc2UiA5ACARJaCgpHZXRGZWF0dXJlEiIubWlsZW5hLmFkbWluLnYxLkdldEZlYXR1cmVSZXF1ZXN0GiMubWlsZW5hLmFkbWluLnYxLkdldEZlYXR1cmVSZXNwb25zZSIDkAIBEl4KDVVwZGF0ZUZlYXR1cmUSJS5taWxlbmEuYWRtaW4udjEuVXBkYXRlRmVhdHVyZVJlcXVlc3QaJi5taWxlbmEuYWRtaW4udjEuVXBkYXRlRmVhdHVyZVJlc3BvbnNlYgZwcm90bzM", [file_google_protobuf_timestamp, file_milena_admin_v1_consistency, file_milena_admin_v1_restart_check, file_milena_admin_v1_throughput]);
 
 /**
  * Request to describe the cluster.
@@ -97,9 +103,9 @@ export type Cluster = Message<"milena.admin.v1.Cluster"> & {
   /**
    * Leader epoch of the metadata log. Increases with every new active controller.
    *
-   * @generated from field: int32 controller_epoch = 3;
+   * @generated from field: optional int32 controller_epoch = 3;
    */
-  controllerEpoch: number;
+  controllerEpoch?: number | undefined;
 
   /**
    * Number of registered brokers, including fenced brokers.
@@ -123,11 +129,11 @@ export type Cluster = Message<"milena.admin.v1.Cluster"> & {
   partitionCount: number;
 
   /**
-   * Offset of the last metadata record that this response reflects; -1 if there is none yet.
+   * Offset of the last metadata record that this response reflects; unset if there is none yet.
    *
-   * @generated from field: sint64 metadata_offset = 7;
+   * @generated from field: optional int64 metadata_offset = 7;
    */
-  metadataOffset: bigint;
+  metadataOffset?: bigint | undefined;
 
   /**
    * Time at which the active controller wrote the record at `metadata_offset`; unset if there is none yet.
@@ -298,18 +304,18 @@ export type ClusterHealth = Message<"milena.admin.v1.ClusterHealth"> & {
   reasons: string[];
 
   /**
-   * Resource names of the brokers that are fenced or in controlled shutdown.
+   * Ids of the brokers that are fenced or in controlled shutdown.
    *
-   * @generated from field: repeated string inactive_brokers = 3;
+   * @generated from field: repeated int32 inactive_broker_ids = 3;
    */
-  inactiveBrokers: string[];
+  inactiveBrokerIds: number[];
 
   /**
    * Number of offline partitions, which have no leader.
    *
-   * @generated from field: int32 leaderless_partition_count = 4;
+   * @generated from field: int32 offline_partition_count = 4;
    */
-  leaderlessPartitionCount: number;
+  offlinePartitionCount: number;
 
   /**
    * Number of partitions whose ISR is smaller than their replica set, without the replicas that a reassignment is adding.
@@ -518,9 +524,9 @@ export type UpdateFeatureRequest = Message<"milena.admin.v1.UpdateFeatureRequest
   /**
    * New finalized level; 0 disables the feature.
    *
-   * @generated from field: int32 level = 2;
+   * @generated from field: optional int32 level = 2;
    */
-  level: number;
+  level?: number | undefined;
 
   /**
    * Whether the update is an upgrade or a downgrade (Kafka's upgrade type).
@@ -629,9 +635,9 @@ export type Feature = Message<"milena.admin.v1.Feature"> & {
   /**
    * Finalized level of the feature; 0 if it has never been set.
    *
-   * @generated from field: int32 finalized_level = 2;
+   * @generated from field: optional int32 finalized_level = 2;
    */
-  finalizedLevel: number;
+  finalizedLevel?: number | undefined;
 
   /**
    * Levels that every registered broker supports.
@@ -657,16 +663,16 @@ export type FeatureRange = Message<"milena.admin.v1.FeatureRange"> & {
   /**
    * Lowest level.
    *
-   * @generated from field: int32 min_level = 1;
+   * @generated from field: optional int32 min_level = 1;
    */
-  minLevel: number;
+  minLevel?: number | undefined;
 
   /**
    * Highest level.
    *
-   * @generated from field: int32 max_level = 2;
+   * @generated from field: optional int32 max_level = 2;
    */
-  maxLevel: number;
+  maxLevel?: number | undefined;
 };
 
 /**

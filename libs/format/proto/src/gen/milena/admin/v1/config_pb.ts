@@ -8,15 +8,13 @@ import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2"
 import { enumDesc, fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
 import type { ReadConsistency } from "./consistency_pb";
 import { file_milena_admin_v1_consistency } from "./consistency_pb";
-import type { ConfigAlteration } from "./topic_pb";
-import { file_milena_admin_v1_topic } from "./topic_pb";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file milena/admin/v1/config.proto.
  */
 export const file_milena_admin_v1_config: GenFile = /*@__PURE__*/
-  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvY29uZmlnLnByb3RvEg9taWxlbmEuYWRtaW4udjEi1gEKC0NvbmZpZ0VudHJ5EgsKA2tleRgBIAEoCRISCgV2YWx1ZRgCIAEoCUgAiAEBEi0KBnNvdXJjZRgDIAEoDjIdLm1pbGVuYS5hZG1pbi52MS5Db25maWdTb3VyY2USEQoJcmVhZF9vbmx5GAQgASgIEhEKCXNlbnNpdGl2ZRgFIAEoCBIwCghzeW5vbnltcxgGIAMoCzIeLm1pbGVuYS5hZG1pbi52MS5Db25maWdTeW5vbnltEhUKDWRvY3VtZW50YXRpb24YByABKAlCCAoGX3ZhbHVlImkKDUNvbmZpZ1N5bm9ueW0SCwoDa2V5GAEgASgJEhIKBXZhbHVlGAIgASgJSACIAQESLQoGc291cmNlGAMgASgOMh0ubWlsZW5hLmFkbWluLnYxLkNvbmZpZ1NvdXJjZUIICgZfdmFsdWUirwEKGExpc3RCcm9rZXJDb25maWdzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSEQoJcGFnZV9zaXplGAIgASgFEhIKCnBhZ2VfdG9rZW4YAyABKAkSOgoQcmVhZF9jb25zaXN0ZW5jeRgEIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5SZWFkQ29uc2lzdGVuY3kSDgoGZmlsdGVyGAUgASgJEhAKCG9yZGVyX2J5GAYgASgJImMKGUxpc3RCcm9rZXJDb25maWdzUmVzcG9uc2USLQoHY29uZmlncxgBIAMoCzIcLm1pbGVuYS5hZG1pbi52MS5Db25maWdFbnRyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAki+AEKGlVwZGF0ZUJyb2tlckNvbmZpZ3NSZXF1ZXN0EgwKBG5hbWUYASABKAkSQQoDc2V0GAIgAygLMjQubWlsZW5hLmFkbWluLnYxLlVwZGF0ZUJyb2tlckNvbmZpZ3NSZXF1ZXN0LlNldEVudHJ5Eg4KBmRlbGV0ZRgDIAMoCRI2CgthbHRlcmF0aW9ucxgEIAMoCzIhLm1pbGVuYS5hZG1pbi52MS5Db25maWdBbHRlcmF0aW9uEhUKDXZhbGlkYXRlX29ubHkYBSABKAgaKgoIU2V0RW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJPChtVcGRhdGVCcm9rZXJDb25maWdzUmVzcG9uc2USHAoPbWV0YWRhdGFfb2Zmc2V0GAEgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCKuAQoXTGlzdEdyb3VwQ29uZmlnc1JlcXVlc3QSDgoGcGFyZW50GAEgASgJEhEKCXBhZ2Vfc2l6ZRgCIAEoBRISCgpwYWdlX3Rva2VuGAMgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYBCABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Eg4KBmZpbHRlchgFIAEoCRIQCghvcmRlcl9ieRgGIAEoCSJiChhMaXN0R3JvdXBDb25maWdzUmVzcG9uc2USLQoHY29uZmlncxgBIAMoCzIcLm1pbGVuYS5hZG1pbi52MS5Db25maWdFbnRyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAki9gEKGVVwZGF0ZUdyb3VwQ29uZmlnc1JlcXVlc3QSDAoEbmFtZRgBIAEoCRJACgNzZXQYAiADKAsyMy5taWxlbmEuYWRtaW4udjEuVXBkYXRlR3JvdXBDb25maWdzUmVxdWVzdC5TZXRFbnRyeRIOCgZkZWxldGUYAyADKAkSNgoLYWx0ZXJhdGlvbnMYBCADKAsyIS5taWxlbmEuYWRtaW4udjEuQ29uZmlnQWx0ZXJhdGlvbhIVCg12YWxpZGF0ZV9vbmx5GAUgASgIGioKCFNldEVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEiTgoaVXBkYXRlR3JvdXBDb25maWdzUmVzcG9uc2USHAoPbWV0YWRhdGFfb2Zmc2V0GAEgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCqwAQoMQ29uZmlnU291cmNlEh0KGUNPTkZJR19TT1VSQ0VfVU5TUEVDSUZJRUQQABIXChNDT05GSUdfU09VUkNFX0dST1VQEAESGAoUQ09ORklHX1NPVVJDRV9CUk9LRVIQAhIZChVDT05GSUdfU09VUkNFX0NMVVNURVIQAxIYChRDT05GSUdfU09VUkNFX1NUQVRJQxAEEhkKFUNPTkZJR19TT1VSQ0VfREVGQVVMVBAFYgZwcm90bzM", [file_milena_admin_v1_consistency, file_milena_admin_v1_topic]);
+  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvY29uZmlnLnByb3RvEg9taWxlbmEuYWRtaW4udjEi1gEKC0NvbmZpZ0VudHJ5EgsKA2tleRgBIAEoCRISCgV2YWx1ZRgCIAEoCUgAiAEBEi0KBnNvdXJjZRgDIAEoDjIdLm1pbGVuYS5hZG1pbi52MS5Db25maWdTb3VyY2USEQoJcmVhZF9vbmx5GAQgASgIEhEKCXNlbnNpdGl2ZRgFIAEoCBIwCghzeW5vbnltcxgGIAMoCzIeLm1pbGVuYS5hZG1pbi52MS5Db25maWdTeW5vbnltEhUKDWRvY3VtZW50YXRpb24YByABKAlCCAoGX3ZhbHVlImkKDUNvbmZpZ1N5bm9ueW0SCwoDa2V5GAEgASgJEhIKBXZhbHVlGAIgASgJSACIAQESLQoGc291cmNlGAMgASgOMh0ubWlsZW5hLmFkbWluLnYxLkNvbmZpZ1NvdXJjZUIICgZfdmFsdWUi7QEKEENvbmZpZ0FsdGVyYXRpb24SCwoDa2V5GAEgASgJEj4KCW9wZXJhdGlvbhgCIAEoDjIrLm1pbGVuYS5hZG1pbi52MS5Db25maWdBbHRlcmF0aW9uLk9wZXJhdGlvbhINCgV2YWx1ZRgDIAEoCSJ9CglPcGVyYXRpb24SGQoVT1BFUkFUSU9OX1VOU1BFQ0lGSUVEEAASEQoNT1BFUkFUSU9OX1NFVBABEhQKEE9QRVJBVElPTl9ERUxFVEUQAhIUChBPUEVSQVRJT05fQVBQRU5EEAMSFgoST1BFUkFUSU9OX1NVQlRSQUNUEAQirwEKGExpc3RCcm9rZXJDb25maWdzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSEQoJcGFnZV9zaXplGAIgASgFEhIKCnBhZ2VfdG9rZW4YAyABKAkSOgoQcmVhZF9jb25zaXN0ZW5jeRgEIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5SZWFkQ29uc2lzdGVuY3kSDgoGZmlsdGVyGAUgASgJEhAKCG9yZGVyX2J5GAYgASgJImMKGUxpc3RCcm9rZXJDb25maWdzUmVzcG9uc2USLQoHY29uZmlncxgBIAMoCzIcLm1pbGVuYS5hZG1pbi52MS5Db25maWdFbnRyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAki+AEKGlVwZGF0ZUJyb2tlckNvbmZpZ3NSZXF1ZXN0EgwKBG5hbWUYASABKAkSQQoDc2V0GAIgAygLMjQubWlsZW5hLmFkbWluLnYxLlVwZGF0ZUJyb2tlckNvbmZpZ3NSZXF1ZXN0LlNldEVudHJ5Eg4KBmRlbGV0ZRgDIAMoCRI2CgthbHRlcmF0aW9ucxgEIAMoCzIhLm1pbGVuYS5hZG1pbi52MS5Db25maWdBbHRlcmF0aW9uEhUKDXZhbGlkYXRlX29ubHkYBSABKAgaKgoIU2V0RW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJPChtVcGRhdGVCcm9rZXJDb25maWdzUmVzcG9uc2USHAoPbWV0YWRhdGFfb2Zmc2V0GAEgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCKuAQoXTGlzdEdyb3VwQ29uZmlnc1JlcXVlc3QSDgoGcGFyZW50GAEgASgJEhEKCXBhZ2Vfc2l6ZRgCIAEoBRISCgpwYWdlX3Rva2VuGAMgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYBCABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Eg4KBmZpbHRlchgFIAEoCRIQCghvcmRlcl9ieRgGIAEoCSJiChhMaXN0R3JvdXBDb25maWdzUmVzcG9uc2USLQoHY29uZmlncxgBIAMoCzIcLm1pbGVuYS5hZG1pbi52MS5Db25maWdFbnRyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAki9gEKGVVwZGF0ZUdyb3VwQ29uZmlnc1JlcXVlc3QSDAoEbmFtZRgBIAEoCRJACgNzZXQYAiADKAsyMy5taWxlbmEuYWRtaW4udjEuVXBkYXRlR3JvdXBDb25maWdzUmVxdWVzdC5TZXRFbnRyeRIOCgZkZWxldGUYAyADKAkSNgoLYWx0ZXJhdGlvbnMYBCADKAsyIS5taWxlbmEuYWRtaW4udjEuQ29uZmlnQWx0ZXJhdGlvbhIVCg12YWxpZGF0ZV9vbmx5GAUgASgIGioKCFNldEVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEiTgoaVXBkYXRlR3JvdXBDb25maWdzUmVzcG9uc2USHAoPbWV0YWRhdGFfb2Zmc2V0GAEgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCrJAQoMQ29uZmlnU291cmNlEh0KGUNPTkZJR19TT1VSQ0VfVU5TUEVDSUZJRUQQABIXChNDT05GSUdfU09VUkNFX1RPUElDEAESFwoTQ09ORklHX1NPVVJDRV9HUk9VUBACEhgKFENPTkZJR19TT1VSQ0VfQlJPS0VSEAMSGQoVQ09ORklHX1NPVVJDRV9DTFVTVEVSEAQSGAoUQ09ORklHX1NPVVJDRV9TVEFUSUMQBRIZChVDT05GSUdfU09VUkNFX0RFRkFVTFQQBmIGcHJvdG8z", [file_milena_admin_v1_consistency]);
 
 /**
  * A broker or group config with its effective value.
@@ -117,6 +115,90 @@ export const ConfigSynonymSchema: GenMessage<ConfigSynonym> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_config, 1);
 
 /**
+ * A change of one config key.
+ *
+ * @generated from message milena.admin.v1.ConfigAlteration
+ */
+export type ConfigAlteration = Message<"milena.admin.v1.ConfigAlteration"> & {
+  /**
+   * Config name, e.g. `retention.ms`.
+   *
+   * @generated from field: string key = 1;
+   */
+  key: string;
+
+  /**
+   * Operation to apply to the config.
+   *
+   * @generated from field: milena.admin.v1.ConfigAlteration.Operation operation = 2;
+   */
+  operation: ConfigAlteration_Operation;
+
+  /**
+   * The value for OPERATION_SET, or comma-separated items for OPERATION_APPEND and OPERATION_SUBTRACT. Empty for
+   * OPERATION_DELETE.
+   *
+   * @generated from field: string value = 3;
+   */
+  value: string;
+};
+
+/**
+ * Describes the message milena.admin.v1.ConfigAlteration.
+ * Use `create(ConfigAlterationSchema)` to create a new message.
+ */
+export const ConfigAlterationSchema: GenMessage<ConfigAlteration> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_config, 2);
+
+/**
+ * Operation to apply to the config.
+ *
+ * @generated from enum milena.admin.v1.ConfigAlteration.Operation
+ */
+export enum ConfigAlteration_Operation {
+  /**
+   * Not a valid value: the request is rejected.
+   *
+   * @generated from enum value: OPERATION_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED = 0,
+
+  /**
+   * Sets the value.
+   *
+   * @generated from enum value: OPERATION_SET = 1;
+   */
+  SET = 1,
+
+  /**
+   * Removes the dynamic value, so that the inherited value applies again.
+   *
+   * @generated from enum value: OPERATION_DELETE = 2;
+   */
+  DELETE = 2,
+
+  /**
+   * Adds items to a list-valued config.
+   *
+   * @generated from enum value: OPERATION_APPEND = 3;
+   */
+  APPEND = 3,
+
+  /**
+   * Removes items from a list-valued config.
+   *
+   * @generated from enum value: OPERATION_SUBTRACT = 4;
+   */
+  SUBTRACT = 4,
+}
+
+/**
+ * Describes the enum milena.admin.v1.ConfigAlteration.Operation.
+ */
+export const ConfigAlteration_OperationSchema: GenEnum<ConfigAlteration_Operation> = /*@__PURE__*/
+  enumDesc(file_milena_admin_v1_config, 2, 0);
+
+/**
  * Request for one page of the configs of a broker.
  *
  * @generated from message milena.admin.v1.ListBrokerConfigsRequest
@@ -171,7 +253,7 @@ export type ListBrokerConfigsRequest = Message<"milena.admin.v1.ListBrokerConfig
  * Use `create(ListBrokerConfigsRequestSchema)` to create a new message.
  */
 export const ListBrokerConfigsRequestSchema: GenMessage<ListBrokerConfigsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_config, 2);
+  messageDesc(file_milena_admin_v1_config, 3);
 
 /**
  * One page of broker configs.
@@ -199,7 +281,7 @@ export type ListBrokerConfigsResponse = Message<"milena.admin.v1.ListBrokerConfi
  * Use `create(ListBrokerConfigsResponseSchema)` to create a new message.
  */
 export const ListBrokerConfigsResponseSchema: GenMessage<ListBrokerConfigsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_config, 3);
+  messageDesc(file_milena_admin_v1_config, 4);
 
 /**
  * Request to change the dynamic configs of a broker. Configs that the request does not name are not changed.
@@ -248,7 +330,7 @@ export type UpdateBrokerConfigsRequest = Message<"milena.admin.v1.UpdateBrokerCo
  * Use `create(UpdateBrokerConfigsRequestSchema)` to create a new message.
  */
 export const UpdateBrokerConfigsRequestSchema: GenMessage<UpdateBrokerConfigsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_config, 4);
+  messageDesc(file_milena_admin_v1_config, 5);
 
 /**
  * Confirms that the broker configs were changed or, with `validate_only`, that they could be.
@@ -269,7 +351,7 @@ export type UpdateBrokerConfigsResponse = Message<"milena.admin.v1.UpdateBrokerC
  * Use `create(UpdateBrokerConfigsResponseSchema)` to create a new message.
  */
 export const UpdateBrokerConfigsResponseSchema: GenMessage<UpdateBrokerConfigsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_config, 5);
+  messageDesc(file_milena_admin_v1_config, 6);
 
 /**
  * Request for one page of the configs of a group.
@@ -326,7 +408,7 @@ export type ListGroupConfigsRequest = Message<"milena.admin.v1.ListGroupConfigsR
  * Use `create(ListGroupConfigsRequestSchema)` to create a new message.
  */
 export const ListGroupConfigsRequestSchema: GenMessage<ListGroupConfigsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_config, 6);
+  messageDesc(file_milena_admin_v1_config, 7);
 
 /**
  * One page of group configs.
@@ -354,7 +436,7 @@ export type ListGroupConfigsResponse = Message<"milena.admin.v1.ListGroupConfigs
  * Use `create(ListGroupConfigsResponseSchema)` to create a new message.
  */
 export const ListGroupConfigsResponseSchema: GenMessage<ListGroupConfigsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_config, 7);
+  messageDesc(file_milena_admin_v1_config, 8);
 
 /**
  * Request to change the dynamic configs of a group. Configs that the request does not name are not changed.
@@ -403,7 +485,7 @@ export type UpdateGroupConfigsRequest = Message<"milena.admin.v1.UpdateGroupConf
  * Use `create(UpdateGroupConfigsRequestSchema)` to create a new message.
  */
 export const UpdateGroupConfigsRequestSchema: GenMessage<UpdateGroupConfigsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_config, 8);
+  messageDesc(file_milena_admin_v1_config, 9);
 
 /**
  * Confirms that the group configs were changed or, with `validate_only`, that they could be.
@@ -424,10 +506,10 @@ export type UpdateGroupConfigsResponse = Message<"milena.admin.v1.UpdateGroupCon
  * Use `create(UpdateGroupConfigsResponseSchema)` to create a new message.
  */
 export const UpdateGroupConfigsResponseSchema: GenMessage<UpdateGroupConfigsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_config, 9);
+  messageDesc(file_milena_admin_v1_config, 10);
 
 /**
- * Where the value of a broker or group config was set. The values are in order of precedence (KIP-226).
+ * Where the value of a config was set. The values are in order of precedence (KIP-226).
  *
  * @generated from enum milena.admin.v1.ConfigSource
  */
@@ -440,39 +522,46 @@ export enum ConfigSource {
   UNSPECIFIED = 0,
 
   /**
+   * The value is a topic-level override.
+   *
+   * @generated from enum value: CONFIG_SOURCE_TOPIC = 1;
+   */
+  TOPIC = 1,
+
+  /**
    * The value is a dynamic config of the group.
    *
-   * @generated from enum value: CONFIG_SOURCE_GROUP = 1;
+   * @generated from enum value: CONFIG_SOURCE_GROUP = 2;
    */
-  GROUP = 1,
+  GROUP = 2,
 
   /**
    * The value is a dynamic config of this broker.
    *
-   * @generated from enum value: CONFIG_SOURCE_BROKER = 2;
+   * @generated from enum value: CONFIG_SOURCE_BROKER = 3;
    */
-  BROKER = 2,
+  BROKER = 3,
 
   /**
    * The value is the dynamic default of all brokers (`brokers/default`).
    *
-   * @generated from enum value: CONFIG_SOURCE_CLUSTER = 3;
+   * @generated from enum value: CONFIG_SOURCE_CLUSTER = 4;
    */
-  CLUSTER = 3,
+  CLUSTER = 4,
 
   /**
    * The value is from the broker's properties file, environment or command line.
    *
-   * @generated from enum value: CONFIG_SOURCE_STATIC = 4;
+   * @generated from enum value: CONFIG_SOURCE_STATIC = 5;
    */
-  STATIC = 4,
+  STATIC = 5,
 
   /**
    * The value is the built-in default.
    *
-   * @generated from enum value: CONFIG_SOURCE_DEFAULT = 5;
+   * @generated from enum value: CONFIG_SOURCE_DEFAULT = 6;
    */
-  DEFAULT = 5,
+  DEFAULT = 6,
 }
 
 /**

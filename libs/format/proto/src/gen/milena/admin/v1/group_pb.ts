@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/group.proto.
  */
 export const file_milena_admin_v1_group: GenFile = /*@__PURE__*/
-  fileDesc("ChttaWxlbmEvYWRtaW4vdjEvZ3JvdXAucHJvdG8SD21pbGVuYS5hZG1pbi52MSKtAQoRTGlzdEdyb3Vwc1JlcXVlc3QSEQoJcGFnZV9zaXplGAEgASgFEhIKCnBhZ2VfdG9rZW4YAiABKAkSKwoGc3RhdGVzGAMgAygOMhsubWlsZW5hLmFkbWluLnYxLkdyb3VwU3RhdGUSDgoGZmlsdGVyGAQgASgJEhAKCG9yZGVyX2J5GAUgASgJEhMKC2luY2x1ZGVfbGFnGAYgASgIEg0KBXRvcGljGAcgASgJImoKEkxpc3RHcm91cHNSZXNwb25zZRImCgZncm91cHMYASADKAsyFi5taWxlbmEuYWRtaW4udjEuR3JvdXASFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJIh8KD0dldEdyb3VwUmVxdWVzdBIMCgRuYW1lGAEgASgJIjkKEEdldEdyb3VwUmVzcG9uc2USJQoFZ3JvdXAYASABKAsyFi5taWxlbmEuYWRtaW4udjEuR3JvdXAimQIKBUdyb3VwEgwKBG5hbWUYASABKAkSEAoIZ3JvdXBfaWQYAiABKAkSKgoFc3RhdGUYAyABKA4yGy5taWxlbmEuYWRtaW4udjEuR3JvdXBTdGF0ZRIVCg1wcm90b2NvbF90eXBlGAQgASgJEhUKDXByb3RvY29sX25hbWUYBSABKAkSEwoLY29vcmRpbmF0b3IYBiABKAkSLQoHbWVtYmVycxgHIAMoCzIcLm1pbGVuYS5hZG1pbi52MS5Hcm91cE1lbWJlchIMCgR0eXBlGAggASgJEhAKA2xhZxgJIAEoA0gAiAEBEhkKDG1lbWJlcl9jb3VudBgKIAEoBUgBiAEBQgYKBF9sYWdCDwoNX21lbWJlcl9jb3VudCLWAQoLR3JvdXBNZW1iZXISEQoJbWVtYmVyX2lkGAEgASgJEh4KEWdyb3VwX2luc3RhbmNlX2lkGAIgASgJSACIAQESEQoJY2xpZW50X2lkGAMgASgJEhMKC2NsaWVudF9ob3N0GAQgASgJEhkKEXN1YnNjcmliZWRfdG9waWNzGAUgAygJEjsKC2Fzc2lnbm1lbnRzGAYgAygLMiYubWlsZW5hLmFkbWluLnYxLkdyb3VwTWVtYmVyQXNzaWdubWVudEIUChJfZ3JvdXBfaW5zdGFuY2VfaWQiOgoVR3JvdXBNZW1iZXJBc3NpZ25tZW50Eg0KBXRvcGljGAEgASgJEhIKCnBhcnRpdGlvbnMYAiADKAUiOQoSRGVsZXRlR3JvdXBSZXF1ZXN0EgwKBG5hbWUYASABKAkSFQoNdmFsaWRhdGVfb25seRgCIAEoCCIVChNEZWxldGVHcm91cFJlc3BvbnNlInIKF0xpc3RHcm91cE9mZnNldHNSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRIRCglwYWdlX3NpemUYAiABKAUSEgoKcGFnZV90b2tlbhgDIAEoCRIOCgZmaWx0ZXIYBCABKAkSEAoIb3JkZXJfYnkYBSABKAkidwoYTGlzdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEi0KB29mZnNldHMYASADKAsyHC5taWxlbmEuYWRtaW4udjEuR3JvdXBPZmZzZXQSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJItEBCgtHcm91cE9mZnNldBINCgV0b3BpYxgBIAEoCRIRCglwYXJ0aXRpb24YAiABKAUSGAoQY29tbWl0dGVkX29mZnNldBgDIAEoAxIZCgxsZWFkZXJfZXBvY2gYBCABKAVIAIgBARIQCghtZXRhZGF0YRgFIAEoCRIbCg5oaWdoX3dhdGVybWFyaxgGIAEoA0gBiAEBEhAKA2xhZxgHIAEoA0gCiAEBQg8KDV9sZWFkZXJfZXBvY2hCEQoPX2hpZ2hfd2F0ZXJtYXJrQgYKBF9sYWciiAIKGFJlc2V0R3JvdXBPZmZzZXRzUmVxdWVzdBIMCgRuYW1lGAEgASgJEg0KBXRvcGljGAIgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAMgAygFEjAKCHBvc2l0aW9uGAQgASgOMhwubWlsZW5hLmFkbWluLnYxLkxvZ1Bvc2l0aW9uSAASEAoGb2Zmc2V0GAUgASgDSAASKgoEdGltZRgGIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXBIABIPCgVzaGlmdBgIIAEoA0gAEhUKDXZhbGlkYXRlX29ubHkYByABKAgSEgoKYWxsX3RvcGljcxgJIAEoCEIICgZ0YXJnZXQiSgoZUmVzZXRHcm91cE9mZnNldHNSZXNwb25zZRItCgdvZmZzZXRzGAEgAygLMhwubWlsZW5hLmFkbWluLnYxLkdyb3VwT2Zmc2V0IlMKGURlbGV0ZUdyb3VwT2Zmc2V0c1JlcXVlc3QSDAoEbmFtZRgBIAEoCRINCgV0b3BpYxgCIAEoCRIZChFwYXJ0aXRpb25faW5kZXhlcxgDIAMoBSIcChpEZWxldGVHcm91cE9mZnNldHNSZXNwb25zZSqMAgoKR3JvdXBTdGF0ZRIbChdHUk9VUF9TVEFURV9VTlNQRUNJRklFRBAAEhUKEUdST1VQX1NUQVRFX0VNUFRZEAESIwofR1JPVVBfU1RBVEVfUFJFUEFSSU5HX1JFQkFMQU5DRRACEiQKIEdST1VQX1NUQVRFX0NPTVBMRVRJTkdfUkVCQUxBTkNFEAMSFgoSR1JPVVBfU1RBVEVfU1RBQkxFEAQSFAoQR1JPVVBfU1RBVEVfREVBRBAFEhkKFUdST1VQX1NUQVRFX0FTU0lHTklORxAGEhsKF0dST1VQX1NUQVRFX1JFQ09OQ0lMSU5HEAcSGQoVR1JPVVBfU1RBVEVfTk9UX1JFQURZEAgqWQoLTG9nUG9zaXRpb24SHAoYTE9HX1BPU0lUSU9OX1VOU1BFQ0lGSUVEEAASFgoSTE9HX1BPU0lUSU9OX1NUQVJUEAESFAoQTE9HX1BPU0lUSU9OX0VORBACMsAGCgxHcm91cFNlcnZpY2USWgoKTGlzdEdyb3VwcxIiLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBzUmVxdWVzdBojLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBzUmVzcG9uc2UiA5ACARJUCghHZXRHcm91cBIgLm1pbGVuYS5hZG1pbi52MS5HZXRHcm91cFJlcXVlc3QaIS5taWxlbmEuYWRtaW4udjEuR2V0R3JvdXBSZXNwb25zZSIDkAIBElgKC0RlbGV0ZUdyb3VwEiMubWlsZW5hLmFkbWluLnYxLkRlbGV0ZUdyb3VwUmVxdWVzdBokLm1pbGVuYS5hZG1pbi52MS5EZWxldGVHcm91cFJlc3BvbnNlEmwKEExpc3RHcm91cE9mZnNldHMSKC5taWxlbmEuYWRtaW4udjEuTGlzdEdyb3VwT2Zmc2V0c1JlcXVlc3QaKS5taWxlbmEuYWRtaW4udjEuTGlzdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlIgOQAgESagoRUmVzZXRHcm91cE9mZnNldHMSKS5taWxlbmEuYWRtaW4udjEuUmVzZXRHcm91cE9mZnNldHNSZXF1ZXN0GioubWlsZW5hLmFkbWluLnYxLlJlc2V0R3JvdXBPZmZzZXRzUmVzcG9uc2USbQoSRGVsZXRlR3JvdXBPZmZzZXRzEioubWlsZW5hLmFkbWluLnYxLkRlbGV0ZUdyb3VwT2Zmc2V0c1JlcXVlc3QaKy5taWxlbmEuYWRtaW4udjEuRGVsZXRlR3JvdXBPZmZzZXRzUmVzcG9uc2USbAoQTGlzdEdyb3VwQ29uZmlncxIoLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBDb25maWdzUmVxdWVzdBopLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBDb25maWdzUmVzcG9uc2UiA5ACARJtChJVcGRhdGVHcm91cENvbmZpZ3MSKi5taWxlbmEuYWRtaW4udjEuVXBkYXRlR3JvdXBDb25maWdzUmVxdWVzdBorLm1pbGVuYS5hZG1pbi52MS5VcGRhdGVHcm91cENvbmZpZ3NSZXNwb25zZWIGcHJvdG8z", [file_google_protobuf_timestamp, file_milena_admin_v1_config]);
+  fileDesc("ChttaWxlbmEvYWRtaW4vdjEvZ3JvdXAucHJvdG8SD21pbGVuYS5hZG1pbi52MSKtAQoRTGlzdEdyb3Vwc1JlcXVlc3QSEQoJcGFnZV9zaXplGAEgASgFEhIKCnBhZ2VfdG9rZW4YAiABKAkSKwoGc3RhdGVzGAMgAygOMhsubWlsZW5hLmFkbWluLnYxLkdyb3VwU3RhdGUSDgoGZmlsdGVyGAQgASgJEhAKCG9yZGVyX2J5GAUgASgJEhMKC2luY2x1ZGVfbGFnGAYgASgIEg0KBXRvcGljGAcgASgJImoKEkxpc3RHcm91cHNSZXNwb25zZRImCgZncm91cHMYASADKAsyFi5taWxlbmEuYWRtaW4udjEuR3JvdXASFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJIh8KD0dldEdyb3VwUmVxdWVzdBIMCgRuYW1lGAEgASgJIjkKEEdldEdyb3VwUmVzcG9uc2USJQoFZ3JvdXAYASABKAsyFi5taWxlbmEuYWRtaW4udjEuR3JvdXAi0AIKBUdyb3VwEgwKBG5hbWUYASABKAkSEAoIZ3JvdXBfaWQYAiABKAkSKgoFc3RhdGUYAyABKA4yGy5taWxlbmEuYWRtaW4udjEuR3JvdXBTdGF0ZRIVCg1wcm90b2NvbF90eXBlGAQgASgJEhUKDXByb3RvY29sX25hbWUYBSABKAkSGwoOY29vcmRpbmF0b3JfaWQYBiABKAVIAIgBARItCgdtZW1iZXJzGAcgAygLMhwubWlsZW5hLmFkbWluLnYxLkdyb3VwTWVtYmVyEigKBHR5cGUYCCABKA4yGi5taWxlbmEuYWRtaW4udjEuR3JvdXBUeXBlEhAKA2xhZxgJIAEoA0gBiAEBEhkKDG1lbWJlcl9jb3VudBgKIAEoBUgCiAEBQhEKD19jb29yZGluYXRvcl9pZEIGCgRfbGFnQg8KDV9tZW1iZXJfY291bnQi1gEKC0dyb3VwTWVtYmVyEhEKCW1lbWJlcl9pZBgBIAEoCRIeChFncm91cF9pbnN0YW5jZV9pZBgCIAEoCUgAiAEBEhEKCWNsaWVudF9pZBgDIAEoCRITCgtjbGllbnRfaG9zdBgEIAEoCRIZChFzdWJzY3JpYmVkX3RvcGljcxgFIAMoCRI7Cgthc3NpZ25tZW50cxgGIAMoCzImLm1pbGVuYS5hZG1pbi52MS5Hcm91cE1lbWJlckFzc2lnbm1lbnRCFAoSX2dyb3VwX2luc3RhbmNlX2lkIkEKFUdyb3VwTWVtYmVyQXNzaWdubWVudBINCgV0b3BpYxgBIAEoCRIZChFwYXJ0aXRpb25faW5kZXhlcxgCIAMoBSI5ChJEZWxldGVHcm91cFJlcXVlc3QSDAoEbmFtZRgBIAEoCRIVCg12YWxpZGF0ZV9vbmx5GAIgASgIIhUKE0RlbGV0ZUdyb3VwUmVzcG9uc2UicgoXTGlzdEdyb3VwT2Zmc2V0c1JlcXVlc3QSDgoGcGFyZW50GAEgASgJEhEKCXBhZ2Vfc2l6ZRgCIAEoBRISCgpwYWdlX3Rva2VuGAMgASgJEg4KBmZpbHRlchgEIAEoCRIQCghvcmRlcl9ieRgFIAEoCSJ3ChhMaXN0R3JvdXBPZmZzZXRzUmVzcG9uc2USLQoHb2Zmc2V0cxgBIAMoCzIcLm1pbGVuYS5hZG1pbi52MS5Hcm91cE9mZnNldBIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSEwoLdW5yZWFjaGFibGUYAyADKAkiigIKC0dyb3VwT2Zmc2V0Eg0KBXRvcGljGAEgASgJEhwKD3BhcnRpdGlvbl9pbmRleBgCIAEoBUgAiAEBEh0KEGNvbW1pdHRlZF9vZmZzZXQYAyABKANIAYgBARIZCgxsZWFkZXJfZXBvY2gYBCABKAVIAogBARIQCghtZXRhZGF0YRgFIAEoCRIbCg5oaWdoX3dhdGVybWFyaxgGIAEoA0gDiAEBEhAKA2xhZxgHIAEoA0gEiAEBQhIKEF9wYXJ0aXRpb25faW5kZXhCEwoRX2NvbW1pdHRlZF9vZmZzZXRCDwoNX2xlYWRlcl9lcG9jaEIRCg9faGlnaF93YXRlcm1hcmtCBgoEX2xhZyKIAgoYUmVzZXRHcm91cE9mZnNldHNSZXF1ZXN0EgwKBG5hbWUYASABKAkSDQoFdG9waWMYAiABKAkSGQoRcGFydGl0aW9uX2luZGV4ZXMYAyADKAUSMAoIcG9zaXRpb24YBCABKA4yHC5taWxlbmEuYWRtaW4udjEuTG9nUG9zaXRpb25IABIQCgZvZmZzZXQYBSABKANIABIqCgR0aW1lGAYgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcEgAEg8KBXNoaWZ0GAggASgDSAASFQoNdmFsaWRhdGVfb25seRgHIAEoCBISCgphbGxfdG9waWNzGAkgASgIQggKBnRhcmdldCJKChlSZXNldEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEi0KB29mZnNldHMYASADKAsyHC5taWxlbmEuYWRtaW4udjEuR3JvdXBPZmZzZXQiUwoZRGVsZXRlR3JvdXBPZmZzZXRzUmVxdWVzdBIMCgRuYW1lGAEgASgJEg0KBXRvcGljGAIgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAMgAygFIhwKGkRlbGV0ZUdyb3VwT2Zmc2V0c1Jlc3BvbnNlKowCCgpHcm91cFN0YXRlEhsKF0dST1VQX1NUQVRFX1VOU1BFQ0lGSUVEEAASFQoRR1JPVVBfU1RBVEVfRU1QVFkQARIjCh9HUk9VUF9TVEFURV9QUkVQQVJJTkdfUkVCQUxBTkNFEAISJAogR1JPVVBfU1RBVEVfQ09NUExFVElOR19SRUJBTEFOQ0UQAxIWChJHUk9VUF9TVEFURV9TVEFCTEUQBBIUChBHUk9VUF9TVEFURV9ERUFEEAUSGQoVR1JPVVBfU1RBVEVfQVNTSUdOSU5HEAYSGwoXR1JPVVBfU1RBVEVfUkVDT05DSUxJTkcQBxIZChVHUk9VUF9TVEFURV9OT1RfUkVBRFkQCCqGAQoJR3JvdXBUeXBlEhoKFkdST1VQX1RZUEVfVU5TUEVDSUZJRUQQABIWChJHUk9VUF9UWVBFX0NMQVNTSUMQARIXChNHUk9VUF9UWVBFX0NPTlNVTUVSEAISFAoQR1JPVVBfVFlQRV9TSEFSRRADEhYKEkdST1VQX1RZUEVfU1RSRUFNUxAEKlkKC0xvZ1Bvc2l0aW9uEhwKGExPR19QT1NJVElPTl9VTlNQRUNJRklFRBAAEhYKEkxPR19QT1NJVElPTl9TVEFSVBABEhQKEExPR19QT1NJVElPTl9FTkQQAjLABgoMR3JvdXBTZXJ2aWNlEloKCkxpc3RHcm91cHMSIi5taWxlbmEuYWRtaW4udjEuTGlzdEdyb3Vwc1JlcXVlc3QaIy5taWxlbmEuYWRtaW4udjEuTGlzdEdyb3Vwc1Jlc3BvbnNlIgOQAgESVAoIR2V0R3JvdXASIC5taWxlbmEuYWRtaW4udjEuR2V0R3JvdXBSZXF1ZXN0GiEubWlsZW5hLmFkbWluLnYxLkdldEdyb3VwUmVzcG9uc2UiA5ACARJYCgtEZWxldGVHcm91cBIjLm1pbGVuYS5hZG1pbi52MS5EZWxldGVHcm91cFJlcXVlc3QaJC5taWxlbmEuYWRtaW4udjEuRGVsZXRlR3JvdXBSZXNwb25zZRJsChBMaXN0R3JvdXBPZmZzZXRzEigubWlsZW5hLmFkbWluLnYxLkxpc3RHcm91cE9mZnNldHNSZXF1ZXN0GikubWlsZW5hLmFkbWluLnYxLkxpc3RHcm91cE9mZnNldHNSZXNwb25zZSIDkAIBEmoKEVJlc2V0R3JvdXBPZmZzZXRzEikubWlsZW5hLmFkbWluLnYxLlJlc2V0R3JvdXBPZmZzZXRzUmVxdWVzdBoqLm1pbGVuYS5hZG1pbi52MS5SZXNldEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEm0KEkRlbGV0ZUdyb3VwT2Zmc2V0cxIqLm1pbGVuYS5hZG1pbi52MS5EZWxldGVHcm91cE9mZnNldHNSZXF1ZXN0GisubWlsZW5hLmFkbWluLnYxLkRlbGV0ZUdyb3VwT2Zmc2V0c1Jlc3BvbnNlEmwKEExpc3RHcm91cENvbmZpZ3MSKC5taWxlbmEuYWRtaW4udjEuTGlzdEdyb3VwQ29uZmlnc1JlcXVlc3QaKS5taWxlbmEuYWRtaW4udjEuTGlzdEdyb3VwQ29uZmlnc1Jlc3BvbnNlIgOQAgESbQoSVXBkYXRlR3JvdXBDb25maWdzEioubWlsZW5hLmFkbWluLnYxLlVwZGF0ZUdyb3VwQ29uZmlnc1JlcXVlc3QaKy5taWxlbmEuYWRtaW4udjEuVXBkYXRlR3JvdXBDb25maWdzUmVzcG9uc2ViBnByb3RvMw", [file_google_protobuf_timestamp, file_milena_admin_v1_config]);
 
 /**
  * Request for one page of groups.
@@ -46,8 +46,8 @@ export type ListGroupsRequest = Message<"milena.admin.v1.ListGroupsRequest"> & {
   states: GroupState[];
 
   /**
-   * Returns only the items that match (AIP-160), e.g. `type = share AND lag > 1000`. Fields: `group_id`, `type`,
-   * `state`, `protocol_type`, `coordinator`, `lag`.
+   * Returns only the items that match (AIP-160), e.g. `type = GROUP_TYPE_SHARE AND lag > 1000`. Fields: `group_id`,
+   * `type`, `state`, `protocol_type`, `coordinator_id`, `lag`.
    *
    * @generated from field: string filter = 4;
    */
@@ -205,11 +205,11 @@ export type Group = Message<"milena.admin.v1.Group"> & {
   protocolName: string;
 
   /**
-   * Resource name of the group coordinator, e.g. `brokers/1`.
+   * Broker id of the group coordinator.
    *
-   * @generated from field: string coordinator = 6;
+   * @generated from field: optional int32 coordinator_id = 6;
    */
-  coordinator: string;
+  coordinatorId?: number | undefined;
 
   /**
    * The group's members, sorted by member id. Set only by GetGroup.
@@ -219,12 +219,11 @@ export type Group = Message<"milena.admin.v1.Group"> & {
   members: GroupMember[];
 
   /**
-   * Group type as Kafka names it: `classic`, `consumer` (KIP-848), `share` or `streams`. Empty if the coordinator is too
-   * old to report it.
+   * Type of the group.
    *
-   * @generated from field: string type = 8;
+   * @generated from field: milena.admin.v1.GroupType type = 8;
    */
-  type: string;
+  type: GroupType;
 
   /**
    * Sum of the group's lag in the topics that the caller may describe. Set only by ListGroups with `include_lag`, and
@@ -284,7 +283,8 @@ export type GroupMember = Message<"milena.admin.v1.GroupMember"> & {
   clientHost: string;
 
   /**
-   * Topics that the member subscribes to; empty if its metadata is not in the consumer protocol format.
+   * Resource names of the topics that the member subscribes to; empty if its metadata is not in the consumer protocol
+   * format.
    *
    * @generated from field: repeated string subscribed_topics = 5;
    */
@@ -312,7 +312,7 @@ export const GroupMemberSchema: GenMessage<GroupMember> = /*@__PURE__*/
  */
 export type GroupMemberAssignment = Message<"milena.admin.v1.GroupMemberAssignment"> & {
   /**
-   * Topic name.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string topic = 1;
    */
@@ -321,9 +321,9 @@ export type GroupMemberAssignment = Message<"milena.admin.v1.GroupMemberAssignme
   /**
    * Partition indexes.
    *
-   * @generated from field: repeated int32 partitions = 2;
+   * @generated from field: repeated int32 partition_indexes = 2;
    */
-  partitions: number[];
+  partitionIndexes: number[];
 };
 
 /**
@@ -404,15 +404,15 @@ export type ListGroupOffsetsRequest = Message<"milena.admin.v1.ListGroupOffsetsR
   pageToken: string;
 
   /**
-   * Returns only the items that match (AIP-160), e.g. `topic = orders AND lag > 0`. Fields: `topic`, `partition`,
-   * `lag`.
+   * Returns only the items that match (AIP-160), e.g. `topic = "topics/orders" AND lag > 0`. Fields: `topic`,
+   * `partition_index`, `lag`.
    *
    * @generated from field: string filter = 4;
    */
   filter: string;
 
   /**
-   * Sort order (AIP-132) by the fields of `filter`, e.g. `lag desc`. Default: `topic, partition`.
+   * Sort order (AIP-132) by the fields of `filter`, e.g. `lag desc`. Default: `topic, partition_index`.
    *
    * @generated from field: string order_by = 5;
    */
@@ -468,7 +468,7 @@ export const ListGroupOffsetsResponseSchema: GenMessage<ListGroupOffsetsResponse
  */
 export type GroupOffset = Message<"milena.admin.v1.GroupOffset"> & {
   /**
-   * Topic name.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string topic = 1;
    */
@@ -477,16 +477,16 @@ export type GroupOffset = Message<"milena.admin.v1.GroupOffset"> & {
   /**
    * Partition index.
    *
-   * @generated from field: int32 partition = 2;
+   * @generated from field: optional int32 partition_index = 2;
    */
-  partition: number;
+  partitionIndex?: number | undefined;
 
   /**
    * Offset of the next record the group will read.
    *
-   * @generated from field: int64 committed_offset = 3;
+   * @generated from field: optional int64 committed_offset = 3;
    */
-  committedOffset: bigint;
+  committedOffset?: bigint | undefined;
 
   /**
    * Leader epoch of the last consumed record; unset if the client did not commit one.
@@ -695,7 +695,7 @@ export const DeleteGroupOffsetsResponseSchema: GenMessage<DeleteGroupOffsetsResp
  */
 export enum GroupState {
   /**
-   * In a filter, matches any state.
+   * Default value; a request must not contain it.
    *
    * @generated from enum value: GROUP_STATE_UNSPECIFIED = 0;
    */
@@ -766,6 +766,54 @@ export const GroupStateSchema: GenEnum<GroupState> = /*@__PURE__*/
   enumDesc(file_milena_admin_v1_group, 0);
 
 /**
+ * Type of a group: the protocol by which its members are coordinated.
+ *
+ * @generated from enum milena.admin.v1.GroupType
+ */
+export enum GroupType {
+  /**
+   * Default value; the server never returns it.
+   *
+   * @generated from enum value: GROUP_TYPE_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED = 0,
+
+  /**
+   * A group of the classic rebalance protocol (JoinGroup and SyncGroup), or one that only stores offsets.
+   *
+   * @generated from enum value: GROUP_TYPE_CLASSIC = 1;
+   */
+  CLASSIC = 1,
+
+  /**
+   * A consumer group of the KIP-848 protocol.
+   *
+   * @generated from enum value: GROUP_TYPE_CONSUMER = 2;
+   */
+  CONSUMER = 2,
+
+  /**
+   * A share group (KIP-932).
+   *
+   * @generated from enum value: GROUP_TYPE_SHARE = 3;
+   */
+  SHARE = 3,
+
+  /**
+   * A Kafka Streams group (KIP-1071).
+   *
+   * @generated from enum value: GROUP_TYPE_STREAMS = 4;
+   */
+  STREAMS = 4,
+}
+
+/**
+ * Describes the enum milena.admin.v1.GroupType.
+ */
+export const GroupTypeSchema: GenEnum<GroupType> = /*@__PURE__*/
+  enumDesc(file_milena_admin_v1_group, 1);
+
+/**
  * The start or the end of a partition's log.
  *
  * @generated from enum milena.admin.v1.LogPosition
@@ -797,7 +845,7 @@ export enum LogPosition {
  * Describes the enum milena.admin.v1.LogPosition.
  */
 export const LogPositionSchema: GenEnum<LogPosition> = /*@__PURE__*/
-  enumDesc(file_milena_admin_v1_group, 1);
+  enumDesc(file_milena_admin_v1_group, 2);
 
 /**
  * Manages consumer groups, share groups (KIP-932) and streams groups (KIP-1071), with their offsets and configs. The

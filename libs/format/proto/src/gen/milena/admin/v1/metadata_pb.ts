@@ -14,7 +14,7 @@ import type { JsonObject, Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/metadata.proto.
  */
 export const file_milena_admin_v1_metadata: GenFile = /*@__PURE__*/
-  fileDesc("Ch5taWxlbmEvYWRtaW4vdjEvbWV0YWRhdGEucHJvdG8SD21pbGVuYS5hZG1pbi52MSLcAQoRTWV0YWRhdGFMb2dSZWNvcmQSDgoGb2Zmc2V0GAEgASgDEg0KBWVwb2NoGAIgASgFEigKBHRpbWUYAyABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEgwKBHR5cGUYBCABKAkSDwoHc3VtbWFyeRgFIAEoCRInCgZmaWVsZHMYBiABKAsyFy5nb29nbGUucHJvdG9idWYuU3RydWN0Eg0KBXRvcGljGAcgASgJEhAKCHRyYWNlX2lkGAggASgJEhUKDWZyb21fc25hcHNob3QYCSABKAgimgIKGkxpc3RNZXRhZGF0YVJlY29yZHNSZXF1ZXN0EhYKDHN0YXJ0X29mZnNldBgBIAEoA0gAEjAKCnN0YXJ0X3RpbWUYAiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wSAASFAoKZW5kX29mZnNldBgDIAEoA0gBEi4KCGVuZF90aW1lGAQgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcEgBEg0KBXR5cGVzGAUgAygJEhAKCHJlc291cmNlGAYgASgJEhQKDG5ld2VzdF9maXJzdBgHIAEoCBIRCglwYWdlX3NpemUYCCABKAUSEgoKcGFnZV90b2tlbhgJIAEoCUIHCgVzdGFydEIFCgNlbmQiogEKG0xpc3RNZXRhZGF0YVJlY29yZHNSZXNwb25zZRIzCgdyZWNvcmRzGAEgAygLMiIubWlsZW5hLmFkbWluLnYxLk1ldGFkYXRhTG9nUmVjb3JkEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRIdChVmaXJzdF9yZXRhaW5lZF9vZmZzZXQYAyABKAMSFgoOaGlnaF93YXRlcm1hcmsYBCABKAMikQEKG1dhdGNoTWV0YWRhdGFSZWNvcmRzUmVxdWVzdBIWCgxzdGFydF9vZmZzZXQYASABKANIABIwCgpzdGFydF90aW1lGAIgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcEgAEg0KBXR5cGVzGAMgAygJEhAKCHJlc291cmNlGAQgASgJQgcKBXN0YXJ0ImgKHFdhdGNoTWV0YWRhdGFSZWNvcmRzUmVzcG9uc2USMwoHcmVjb3JkcxgBIAMoCzIiLm1pbGVuYS5hZG1pbi52MS5NZXRhZGF0YUxvZ1JlY29yZBITCgtuZXh0X29mZnNldBgCIAEoAyIpChVHZXRFeHBsYW5hdGlvblJlcXVlc3QSEAoIcmVzb3VyY2UYASABKAkiVwoPRXhwbGFuYXRpb25TdGVwEjIKBnJlY29yZBgBIAEoCzIiLm1pbGVuYS5hZG1pbi52MS5NZXRhZGF0YUxvZ1JlY29yZBIQCghpc19jYXVzZRgCIAEoCCJyChZHZXRFeHBsYW5hdGlvblJlc3BvbnNlEi8KBXN0ZXBzGAEgAygLMiAubWlsZW5hLmFkbWluLnYxLkV4cGxhbmF0aW9uU3RlcBIRCgl0cnVuY2F0ZWQYAiABKAgSFAoMc3RhcnRfb2Zmc2V0GAMgASgDIqkBChhMaXN0TWV0YWRhdGFTdGF0ZVJlcXVlc3QSEAoGb2Zmc2V0GAEgASgDSAASKgoEdGltZRgCIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXBIABINCgV0eXBlcxgDIAMoCRIQCghyZXNvdXJjZRgEIAEoCRIRCglwYWdlX3NpemUYBSABKAUSEgoKcGFnZV90b2tlbhgGIAEoCUIHCgVwb2ludCKyAQoZTGlzdE1ldGFkYXRhU3RhdGVSZXNwb25zZRIzCgdyZWNvcmRzGAEgAygLMiIubWlsZW5hLmFkbWluLnYxLk1ldGFkYXRhTG9nUmVjb3JkEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRIOCgZvZmZzZXQYAyABKAMSDQoFZXBvY2gYBCABKAUSKAoEdGltZRgFIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXAy3QMKD01ldGFkYXRhU2VydmljZRJ1ChNMaXN0TWV0YWRhdGFSZWNvcmRzEisubWlsZW5hLmFkbWluLnYxLkxpc3RNZXRhZGF0YVJlY29yZHNSZXF1ZXN0GiwubWlsZW5hLmFkbWluLnYxLkxpc3RNZXRhZGF0YVJlY29yZHNSZXNwb25zZSIDkAIBEnoKFFdhdGNoTWV0YWRhdGFSZWNvcmRzEiwubWlsZW5hLmFkbWluLnYxLldhdGNoTWV0YWRhdGFSZWNvcmRzUmVxdWVzdBotLm1pbGVuYS5hZG1pbi52MS5XYXRjaE1ldGFkYXRhUmVjb3Jkc1Jlc3BvbnNlIgOQAgEwARJmCg5HZXRFeHBsYW5hdGlvbhImLm1pbGVuYS5hZG1pbi52MS5HZXRFeHBsYW5hdGlvblJlcXVlc3QaJy5taWxlbmEuYWRtaW4udjEuR2V0RXhwbGFuYXRpb25SZXNwb25zZSIDkAIBEm8KEUxpc3RNZXRhZGF0YVN0YXRlEikubWlsZW5hLmFkbWluLnYxLkxpc3RNZXRhZGF0YVN0YXRlUmVxdWVzdBoqLm1pbGVuYS5hZG1pbi52MS5MaXN0TWV0YWRhdGFTdGF0ZVJlc3BvbnNlIgOQAgFiBnByb3RvMw", [file_google_protobuf_struct, file_google_protobuf_timestamp]);
+  fileDesc("Ch5taWxlbmEvYWRtaW4vdjEvbWV0YWRhdGEucHJvdG8SD21pbGVuYS5hZG1pbi52MSL7AQoRTWV0YWRhdGFMb2dSZWNvcmQSEwoGb2Zmc2V0GAEgASgDSACIAQESEgoFZXBvY2gYAiABKAVIAYgBARIoCgR0aW1lGAMgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIMCgR0eXBlGAQgASgJEg8KB3N1bW1hcnkYBSABKAkSJwoGZmllbGRzGAYgASgLMhcuZ29vZ2xlLnByb3RvYnVmLlN0cnVjdBINCgV0b3BpYxgHIAEoCRIQCgh0cmFjZV9pZBgIIAEoCRIVCg1mcm9tX3NuYXBzaG90GAkgASgIQgkKB19vZmZzZXRCCAoGX2Vwb2NoIpoCChpMaXN0TWV0YWRhdGFSZWNvcmRzUmVxdWVzdBIWCgxzdGFydF9vZmZzZXQYASABKANIABIwCgpzdGFydF90aW1lGAIgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcEgAEhQKCmVuZF9vZmZzZXQYAyABKANIARIuCghlbmRfdGltZRgEIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXBIARINCgV0eXBlcxgFIAMoCRIQCghyZXNvdXJjZRgGIAEoCRIUCgxuZXdlc3RfZmlyc3QYByABKAgSEQoJcGFnZV9zaXplGAggASgFEhIKCnBhZ2VfdG9rZW4YCSABKAlCBwoFc3RhcnRCBQoDZW5kItkBChtMaXN0TWV0YWRhdGFSZWNvcmRzUmVzcG9uc2USMwoHcmVjb3JkcxgBIAMoCzIiLm1pbGVuYS5hZG1pbi52MS5NZXRhZGF0YUxvZ1JlY29yZBIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSIgoVZmlyc3RfcmV0YWluZWRfb2Zmc2V0GAMgASgDSACIAQESGwoOaGlnaF93YXRlcm1hcmsYBCABKANIAYgBAUIYChZfZmlyc3RfcmV0YWluZWRfb2Zmc2V0QhEKD19oaWdoX3dhdGVybWFyayKRAQobV2F0Y2hNZXRhZGF0YVJlY29yZHNSZXF1ZXN0EhYKDHN0YXJ0X29mZnNldBgBIAEoA0gAEjAKCnN0YXJ0X3RpbWUYAiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wSAASDQoFdHlwZXMYAyADKAkSEAoIcmVzb3VyY2UYBCABKAlCBwoFc3RhcnQifQocV2F0Y2hNZXRhZGF0YVJlY29yZHNSZXNwb25zZRIzCgdyZWNvcmRzGAEgAygLMiIubWlsZW5hLmFkbWluLnYxLk1ldGFkYXRhTG9nUmVjb3JkEhgKC25leHRfb2Zmc2V0GAIgASgDSACIAQFCDgoMX25leHRfb2Zmc2V0IikKFUdldEV4cGxhbmF0aW9uUmVxdWVzdBIQCghyZXNvdXJjZRgBIAEoCSJUCg9FeHBsYW5hdGlvblN0ZXASMgoGcmVjb3JkGAEgASgLMiIubWlsZW5hLmFkbWluLnYxLk1ldGFkYXRhTG9nUmVjb3JkEg0KBWNhdXNlGAIgASgIIogBChZHZXRFeHBsYW5hdGlvblJlc3BvbnNlEi8KBXN0ZXBzGAEgAygLMiAubWlsZW5hLmFkbWluLnYxLkV4cGxhbmF0aW9uU3RlcBIRCgl0cnVuY2F0ZWQYAiABKAgSGQoMc3RhcnRfb2Zmc2V0GAMgASgDSACIAQFCDwoNX3N0YXJ0X29mZnNldCKpAQoYTGlzdE1ldGFkYXRhU3RhdGVSZXF1ZXN0EhAKBm9mZnNldBgBIAEoA0gAEioKBHRpbWUYAiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wSAASDQoFdHlwZXMYAyADKAkSEAoIcmVzb3VyY2UYBCABKAkSEQoJcGFnZV9zaXplGAUgASgFEhIKCnBhZ2VfdG9rZW4YBiABKAlCBwoFcG9pbnQi0QEKGUxpc3RNZXRhZGF0YVN0YXRlUmVzcG9uc2USMwoHcmVjb3JkcxgBIAMoCzIiLm1pbGVuYS5hZG1pbi52MS5NZXRhZGF0YUxvZ1JlY29yZBIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSEwoGb2Zmc2V0GAMgASgDSACIAQESEgoFZXBvY2gYBCABKAVIAYgBARIoCgR0aW1lGAUgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcEIJCgdfb2Zmc2V0QggKBl9lcG9jaDLdAwoPTWV0YWRhdGFTZXJ2aWNlEnUKE0xpc3RNZXRhZGF0YVJlY29yZHMSKy5taWxlbmEuYWRtaW4udjEuTGlzdE1ldGFkYXRhUmVjb3Jkc1JlcXVlc3QaLC5taWxlbmEuYWRtaW4udjEuTGlzdE1ldGFkYXRhUmVjb3Jkc1Jlc3BvbnNlIgOQAgESegoUV2F0Y2hNZXRhZGF0YVJlY29yZHMSLC5taWxlbmEuYWRtaW4udjEuV2F0Y2hNZXRhZGF0YVJlY29yZHNSZXF1ZXN0Gi0ubWlsZW5hLmFkbWluLnYxLldhdGNoTWV0YWRhdGFSZWNvcmRzUmVzcG9uc2UiA5ACATABEmYKDkdldEV4cGxhbmF0aW9uEiYubWlsZW5hLmFkbWluLnYxLkdldEV4cGxhbmF0aW9uUmVxdWVzdBonLm1pbGVuYS5hZG1pbi52MS5HZXRFeHBsYW5hdGlvblJlc3BvbnNlIgOQAgESbwoRTGlzdE1ldGFkYXRhU3RhdGUSKS5taWxlbmEuYWRtaW4udjEuTGlzdE1ldGFkYXRhU3RhdGVSZXF1ZXN0GioubWlsZW5hLmFkbWluLnYxLkxpc3RNZXRhZGF0YVN0YXRlUmVzcG9uc2UiA5ACAWIGcHJvdG8z", [file_google_protobuf_struct, file_google_protobuf_timestamp]);
 
 /**
  * A record of the metadata log or of a snapshot.
@@ -25,16 +25,16 @@ export type MetadataLogRecord = Message<"milena.admin.v1.MetadataLogRecord"> & {
   /**
    * Offset of the record. For a record of a snapshot, the last offset that the snapshot includes.
    *
-   * @generated from field: int64 offset = 1;
+   * @generated from field: optional int64 offset = 1;
    */
-  offset: bigint;
+  offset?: bigint | undefined;
 
   /**
    * Epoch of the controller that wrote the record.
    *
-   * @generated from field: int32 epoch = 2;
+   * @generated from field: optional int32 epoch = 2;
    */
-  epoch: number;
+  epoch?: number | undefined;
 
   /**
    * When the record was written. For a record of a snapshot, when the snapshot's last offset was written.
@@ -66,7 +66,7 @@ export type MetadataLogRecord = Message<"milena.admin.v1.MetadataLogRecord"> & {
   fields?: JsonObject | undefined;
 
   /**
-   * Name of the topic that the record is about; empty if there is none or the name is no longer known.
+   * Resource name of the topic that the record is about; empty if there is none or its name is no longer known.
    *
    * @generated from field: string topic = 7;
    */
@@ -212,16 +212,16 @@ export type ListMetadataRecordsResponse = Message<"milena.admin.v1.ListMetadataR
   /**
    * Offset of the oldest record that the controller retains.
    *
-   * @generated from field: int64 first_retained_offset = 3;
+   * @generated from field: optional int64 first_retained_offset = 3;
    */
-  firstRetainedOffset: bigint;
+  firstRetainedOffset?: bigint | undefined;
 
   /**
    * Offset after the last committed record. Pass it as `start_offset` of WatchMetadataRecords to get what follows.
    *
-   * @generated from field: int64 high_watermark = 4;
+   * @generated from field: optional int64 high_watermark = 4;
    */
-  highWatermark: bigint;
+  highWatermark?: bigint | undefined;
 };
 
 /**
@@ -298,9 +298,9 @@ export type WatchMetadataRecordsResponse = Message<"milena.admin.v1.WatchMetadat
   /**
    * The `start_offset` with which a new stream continues after this message.
    *
-   * @generated from field: int64 next_offset = 2;
+   * @generated from field: optional int64 next_offset = 2;
    */
-  nextOffset: bigint;
+  nextOffset?: bigint | undefined;
 };
 
 /**
@@ -348,9 +348,9 @@ export type ExplanationStep = Message<"milena.admin.v1.ExplanationStep"> & {
    * False if the record changed the resource. True if it was written together with such a change and caused it, as the
    * fencing of a broker causes a leader change.
    *
-   * @generated from field: bool is_cause = 2;
+   * @generated from field: bool cause = 2;
    */
-  isCause: boolean;
+  cause: boolean;
 };
 
 /**
@@ -384,9 +384,9 @@ export type GetExplanationResponse = Message<"milena.admin.v1.GetExplanationResp
    * First offset that was searched; the state before it comes from a snapshot. The search starts at the oldest snapshot
    * that is followed by at most about 128 MiB of log.
    *
-   * @generated from field: int64 start_offset = 3;
+   * @generated from field: optional int64 start_offset = 3;
    */
-  startOffset: bigint;
+  startOffset?: bigint | undefined;
 };
 
 /**
@@ -482,18 +482,18 @@ export type ListMetadataStateResponse = Message<"milena.admin.v1.ListMetadataSta
   nextPageToken: string;
 
   /**
-   * Offset of the last metadata record that the state includes; -1 before the first record.
+   * Offset of the last metadata record that the state includes; unset before the first record.
    *
-   * @generated from field: int64 offset = 3;
+   * @generated from field: optional int64 offset = 3;
    */
-  offset: bigint;
+  offset?: bigint | undefined;
 
   /**
-   * Epoch of the record at `offset`; -1 before the first record.
+   * Epoch of the record at `offset`; unset before the first record.
    *
-   * @generated from field: int32 epoch = 4;
+   * @generated from field: optional int32 epoch = 4;
    */
-  epoch: number;
+  epoch?: number | undefined;
 
   /**
    * When the last included record was written; unset before the first record.

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/migration.proto.
  */
 export const file_milena_admin_v1_migration: GenFile = /*@__PURE__*/
-  fileDesc("Ch9taWxlbmEvYWRtaW4vdjEvbWlncmF0aW9uLnByb3RvEg9taWxlbmEuYWRtaW4udjEiggQKCU1pZ3JhdGlvbhIvCgVwaGFzZRgBIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5NaWdyYXRpb24uUGhhc2USFAoMbWlncmF0aW9uX2lkGAIgASgJEhIKCnprX2Jyb2tlcnMYAyADKAUSFQoNa3JhZnRfYnJva2VycxgEIAMoBRI1Cgt3YWl0aW5nX2ZvchgFIAMoCzIgLm1pbGVuYS5hZG1pbi52MS5NaWdyYXRpb25Ib2xkdXASMwoIZmluZGluZ3MYBiADKAsyIS5taWxlbmEuYWRtaW4udjEuTWlncmF0aW9uUHJvYmxlbRIYChB3cml0ZV9iZWhpbmRfbGFnGAcgASgDEhAKCGNvbXBsZXRlGAggASgIEhEKCW5leHRfc3RlcBgJIAEoCSLXAQoFUGhhc2USFQoRUEhBU0VfVU5TUEVDSUZJRUQQABIOCgpQSEFTRV9OT05FEAESIQodUEhBU0VfV0FJVElOR19GT1JfQ09OVFJPTExFUlMQAhIdChlQSEFTRV9XQUlUSU5HX0ZPUl9CUk9LRVJTEAMSEQoNUEhBU0VfTE9BRElORxAEEhAKDFBIQVNFX0hZQlJJRBAFEhQKEFBIQVNFX0RVQUxfV1JJVEUQBhITCg9QSEFTRV9GSU5BTElaRUQQBxIVChFQSEFTRV9ST0xMRURfQkFDSxAIIjIKD01pZ3JhdGlvbkhvbGR1cBIPCgdub2RlX2lkGAEgASgFEg4KBnJlYXNvbhgCIAEoCSJCChBNaWdyYXRpb25Qcm9ibGVtEg8KB2Jsb2NrZXIYASABKAgSDAoEY29kZRgCIAEoCRIPCgdtZXNzYWdlGAMgASgJIhUKE0dldE1pZ3JhdGlvblJlcXVlc3QiRQoUR2V0TWlncmF0aW9uUmVzcG9uc2USLQoJbWlncmF0aW9uGAEgASgLMhoubWlsZW5hLmFkbWluLnYxLk1pZ3JhdGlvbiIXChVDaGVja01pZ3JhdGlvblJlcXVlc3QiTQoWQ2hlY2tNaWdyYXRpb25SZXNwb25zZRIzCghmaW5kaW5ncxgBIAMoCzIhLm1pbGVuYS5hZG1pbi52MS5NaWdyYXRpb25Qcm9ibGVtIjEKGFJvbGxiYWNrTWlncmF0aW9uUmVxdWVzdBIVCg12YWxpZGF0ZV9vbmx5GAEgASgIIkoKGVJvbGxiYWNrTWlncmF0aW9uUmVzcG9uc2USLQoJbWlncmF0aW9uGAEgASgLMhoubWlsZW5hLmFkbWluLnYxLk1pZ3JhdGlvbiIxChhGaW5hbGl6ZU1pZ3JhdGlvblJlcXVlc3QSFQoNdmFsaWRhdGVfb25seRgBIAEoCCJKChlGaW5hbGl6ZU1pZ3JhdGlvblJlc3BvbnNlEi0KCW1pZ3JhdGlvbhgBIAEoCzIaLm1pbGVuYS5hZG1pbi52MS5NaWdyYXRpb24ytAMKEE1pZ3JhdGlvblNlcnZpY2USYAoMR2V0TWlncmF0aW9uEiQubWlsZW5hLmFkbWluLnYxLkdldE1pZ3JhdGlvblJlcXVlc3QaJS5taWxlbmEuYWRtaW4udjEuR2V0TWlncmF0aW9uUmVzcG9uc2UiA5ACARJmCg5DaGVja01pZ3JhdGlvbhImLm1pbGVuYS5hZG1pbi52MS5DaGVja01pZ3JhdGlvblJlcXVlc3QaJy5taWxlbmEuYWRtaW4udjEuQ2hlY2tNaWdyYXRpb25SZXNwb25zZSIDkAIBEmoKEVJvbGxiYWNrTWlncmF0aW9uEikubWlsZW5hLmFkbWluLnYxLlJvbGxiYWNrTWlncmF0aW9uUmVxdWVzdBoqLm1pbGVuYS5hZG1pbi52MS5Sb2xsYmFja01pZ3JhdGlvblJlc3BvbnNlEmoKEUZpbmFsaXplTWlncmF0aW9uEikubWlsZW5hLmFkbWluLnYxLkZpbmFsaXplTWlncmF0aW9uUmVxdWVzdBoqLm1pbGVuYS5hZG1pbi52MS5GaW5hbGl6ZU1pZ3JhdGlvblJlc3BvbnNlYgZwcm90bzM");
+  fileDesc("Ch9taWxlbmEvYWRtaW4vdjEvbWlncmF0aW9uLnByb3RvEg9taWxlbmEuYWRtaW4udjEiogQKCU1pZ3JhdGlvbhIvCgVwaGFzZRgBIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5NaWdyYXRpb24uUGhhc2USFAoMbWlncmF0aW9uX2lkGAIgASgJEhUKDXprX2Jyb2tlcl9pZHMYAyADKAUSGAoQa3JhZnRfYnJva2VyX2lkcxgEIAMoBRI1Cgt3YWl0aW5nX2ZvchgFIAMoCzIgLm1pbGVuYS5hZG1pbi52MS5NaWdyYXRpb25Ib2xkdXASMwoIZmluZGluZ3MYBiADKAsyIS5taWxlbmEuYWRtaW4udjEuTWlncmF0aW9uUHJvYmxlbRIdChB3cml0ZV9iZWhpbmRfbGFnGAcgASgDSACIAQESEAoIY29tcGxldGUYCCABKAgSEQoJbmV4dF9zdGVwGAkgASgJItcBCgVQaGFzZRIVChFQSEFTRV9VTlNQRUNJRklFRBAAEg4KClBIQVNFX05PTkUQARIhCh1QSEFTRV9XQUlUSU5HX0ZPUl9DT05UUk9MTEVSUxACEh0KGVBIQVNFX1dBSVRJTkdfRk9SX0JST0tFUlMQAxIRCg1QSEFTRV9MT0FESU5HEAQSEAoMUEhBU0VfSFlCUklEEAUSFAoQUEhBU0VfRFVBTF9XUklURRAGEhMKD1BIQVNFX0ZJTkFMSVpFRBAHEhUKEVBIQVNFX1JPTExFRF9CQUNLEAhCEwoRX3dyaXRlX2JlaGluZF9sYWciQwoPTWlncmF0aW9uSG9sZHVwEhQKB25vZGVfaWQYASABKAVIAIgBARIOCgZyZWFzb24YAiABKAlCCgoIX25vZGVfaWQiQgoQTWlncmF0aW9uUHJvYmxlbRIPCgdibG9ja2VyGAEgASgIEgwKBGNvZGUYAiABKAkSDwoHbWVzc2FnZRgDIAEoCSIVChNHZXRNaWdyYXRpb25SZXF1ZXN0IkUKFEdldE1pZ3JhdGlvblJlc3BvbnNlEi0KCW1pZ3JhdGlvbhgBIAEoCzIaLm1pbGVuYS5hZG1pbi52MS5NaWdyYXRpb24iFwoVQ2hlY2tNaWdyYXRpb25SZXF1ZXN0Ik0KFkNoZWNrTWlncmF0aW9uUmVzcG9uc2USMwoIZmluZGluZ3MYASADKAsyIS5taWxlbmEuYWRtaW4udjEuTWlncmF0aW9uUHJvYmxlbSIxChhSb2xsYmFja01pZ3JhdGlvblJlcXVlc3QSFQoNdmFsaWRhdGVfb25seRgBIAEoCCJKChlSb2xsYmFja01pZ3JhdGlvblJlc3BvbnNlEi0KCW1pZ3JhdGlvbhgBIAEoCzIaLm1pbGVuYS5hZG1pbi52MS5NaWdyYXRpb24iMQoYRmluYWxpemVNaWdyYXRpb25SZXF1ZXN0EhUKDXZhbGlkYXRlX29ubHkYASABKAgiSgoZRmluYWxpemVNaWdyYXRpb25SZXNwb25zZRItCgltaWdyYXRpb24YASABKAsyGi5taWxlbmEuYWRtaW4udjEuTWlncmF0aW9uMrQDChBNaWdyYXRpb25TZXJ2aWNlEmAKDEdldE1pZ3JhdGlvbhIkLm1pbGVuYS5hZG1pbi52MS5HZXRNaWdyYXRpb25SZXF1ZXN0GiUubWlsZW5hLmFkbWluLnYxLkdldE1pZ3JhdGlvblJlc3BvbnNlIgOQAgESZgoOQ2hlY2tNaWdyYXRpb24SJi5taWxlbmEuYWRtaW4udjEuQ2hlY2tNaWdyYXRpb25SZXF1ZXN0GicubWlsZW5hLmFkbWluLnYxLkNoZWNrTWlncmF0aW9uUmVzcG9uc2UiA5ACARJqChFSb2xsYmFja01pZ3JhdGlvbhIpLm1pbGVuYS5hZG1pbi52MS5Sb2xsYmFja01pZ3JhdGlvblJlcXVlc3QaKi5taWxlbmEuYWRtaW4udjEuUm9sbGJhY2tNaWdyYXRpb25SZXNwb25zZRJqChFGaW5hbGl6ZU1pZ3JhdGlvbhIpLm1pbGVuYS5hZG1pbi52MS5GaW5hbGl6ZU1pZ3JhdGlvblJlcXVlc3QaKi5taWxlbmEuYWRtaW4udjEuRmluYWxpemVNaWdyYXRpb25SZXNwb25zZWIGcHJvdG8z");
 
 /**
  * State of the migration, as the active controller sees it.
@@ -37,16 +37,16 @@ export type Migration = Message<"milena.admin.v1.Migration"> & {
   /**
    * Ids of the brokers in ZooKeeper mode.
    *
-   * @generated from field: repeated int32 zk_brokers = 3;
+   * @generated from field: repeated int32 zk_broker_ids = 3;
    */
-  zkBrokers: number[];
+  zkBrokerIds: number[];
 
   /**
    * Ids of the brokers in KRaft mode.
    *
-   * @generated from field: repeated int32 kraft_brokers = 4;
+   * @generated from field: repeated int32 kraft_broker_ids = 4;
    */
-  kraftBrokers: number[];
+  kraftBrokerIds: number[];
 
   /**
    * The nodes that hold up the next phase.
@@ -65,9 +65,9 @@ export type Migration = Message<"milena.admin.v1.Migration"> & {
   /**
    * Number of committed metadata records that ZooKeeper does not have yet.
    *
-   * @generated from field: int64 write_behind_lag = 7;
+   * @generated from field: optional int64 write_behind_lag = 7;
    */
-  writeBehindLag: bigint;
+  writeBehindLag?: bigint | undefined;
 
   /**
    * True if the migration was finalized or rolled back, and the controllers have nothing left to write to ZooKeeper.
@@ -176,9 +176,9 @@ export type MigrationHoldup = Message<"milena.admin.v1.MigrationHoldup"> & {
   /**
    * Node id of the broker or controller.
    *
-   * @generated from field: int32 node_id = 1;
+   * @generated from field: optional int32 node_id = 1;
    */
-  nodeId: number;
+  nodeId?: number | undefined;
 
   /**
    * What the migration needs from the node, in English.

@@ -6,15 +6,15 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
-import type { Timestamp } from "@bufbuild/protobuf/wkt";
-import { file_google_protobuf_timestamp } from "@bufbuild/protobuf/wkt";
+import type { Duration, Timestamp } from "@bufbuild/protobuf/wkt";
+import { file_google_protobuf_duration, file_google_protobuf_timestamp } from "@bufbuild/protobuf/wkt";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file milena/admin/v1/quorum.proto.
  */
 export const file_milena_admin_v1_quorum: GenFile = /*@__PURE__*/
-  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvcXVvcnVtLnByb3RvEg9taWxlbmEuYWRtaW4udjEiEgoQR2V0UXVvcnVtUmVxdWVzdCI8ChFHZXRRdW9ydW1SZXNwb25zZRInCgZxdW9ydW0YASABKAsyFy5taWxlbmEuYWRtaW4udjEuUXVvcnVtIsQBCgZRdW9ydW0SEQoJbGVhZGVyX2lkGAEgASgFEhQKDGxlYWRlcl9lcG9jaBgCIAEoBRIbCg5oaWdoX3dhdGVybWFyaxgDIAEoA0gAiAEBEi4KBnZvdGVycxgEIAMoCzIeLm1pbGVuYS5hZG1pbi52MS5RdW9ydW1SZXBsaWNhEjEKCW9ic2VydmVycxgFIAMoCzIeLm1pbGVuYS5hZG1pbi52MS5RdW9ydW1SZXBsaWNhQhEKD19oaWdoX3dhdGVybWFyayKIAgoNUXVvcnVtUmVwbGljYRIPCgdub2RlX2lkGAEgASgFEhQKDGRpcmVjdG9yeV9pZBgCIAEoCRIbCg5sb2dfZW5kX29mZnNldBgDIAEoA0gAiAEBEhAKA2xhZxgEIAEoA0gBiAEBEjMKD2xhc3RfZmV0Y2hfdGltZRgFIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASNwoTbGFzdF9jYXVnaHRfdXBfdGltZRgGIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASGAoQc29mdHdhcmVfdmVyc2lvbhgHIAEoCUIRCg9fbG9nX2VuZF9vZmZzZXRCBgoEX2xhZyJoCg9BZGRWb3RlclJlcXVlc3QSDwoHbm9kZV9pZBgBIAEoBRIUCgxkaXJlY3RvcnlfaWQYAiABKAkSDAoEaG9zdBgDIAEoCRIMCgRwb3J0GAQgASgFEhIKCnRpbWVvdXRfbXMYBSABKAUiEgoQQWRkVm90ZXJSZXNwb25zZSI7ChJSZW1vdmVWb3RlclJlcXVlc3QSDwoHbm9kZV9pZBgBIAEoBRIUCgxkaXJlY3RvcnlfaWQYAiABKAkiFQoTUmVtb3ZlVm90ZXJSZXNwb25zZTKTAgoNUXVvcnVtU2VydmljZRJXCglHZXRRdW9ydW0SIS5taWxlbmEuYWRtaW4udjEuR2V0UXVvcnVtUmVxdWVzdBoiLm1pbGVuYS5hZG1pbi52MS5HZXRRdW9ydW1SZXNwb25zZSIDkAIBEk8KCEFkZFZvdGVyEiAubWlsZW5hLmFkbWluLnYxLkFkZFZvdGVyUmVxdWVzdBohLm1pbGVuYS5hZG1pbi52MS5BZGRWb3RlclJlc3BvbnNlElgKC1JlbW92ZVZvdGVyEiMubWlsZW5hLmFkbWluLnYxLlJlbW92ZVZvdGVyUmVxdWVzdBokLm1pbGVuYS5hZG1pbi52MS5SZW1vdmVWb3RlclJlc3BvbnNlYgZwcm90bzM", [file_google_protobuf_timestamp]);
+  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvcXVvcnVtLnByb3RvEg9taWxlbmEuYWRtaW4udjEiEgoQR2V0UXVvcnVtUmVxdWVzdCI8ChFHZXRRdW9ydW1SZXNwb25zZRInCgZxdW9ydW0YASABKAsyFy5taWxlbmEuYWRtaW4udjEuUXVvcnVtIu0BCgZRdW9ydW0SFgoJbGVhZGVyX2lkGAEgASgFSACIAQESGQoMbGVhZGVyX2Vwb2NoGAIgASgFSAGIAQESGwoOaGlnaF93YXRlcm1hcmsYAyABKANIAogBARIuCgZ2b3RlcnMYBCADKAsyHi5taWxlbmEuYWRtaW4udjEuUXVvcnVtUmVwbGljYRIxCglvYnNlcnZlcnMYBSADKAsyHi5taWxlbmEuYWRtaW4udjEuUXVvcnVtUmVwbGljYUIMCgpfbGVhZGVyX2lkQg8KDV9sZWFkZXJfZXBvY2hCEQoPX2hpZ2hfd2F0ZXJtYXJrIpACCg1RdW9ydW1SZXBsaWNhEhQKB25vZGVfaWQYASABKAVIAIgBARIUCgxkaXJlY3RvcnlfaWQYAiABKAkSGwoObG9nX2VuZF9vZmZzZXQYAyABKANIAYgBARIQCgNsYWcYBCABKANIAogBARIzCg9sYXN0X2ZldGNoX3RpbWUYBSABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEjcKE2xhc3RfY2F1Z2h0X3VwX3RpbWUYBiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEg8KB3ZlcnNpb24YByABKAlCCgoIX25vZGVfaWRCEQoPX2xvZ19lbmRfb2Zmc2V0QgYKBF9sYWcikQEKD0FkZFZvdGVyUmVxdWVzdBIUCgdub2RlX2lkGAEgASgFSACIAQESFAoMZGlyZWN0b3J5X2lkGAIgASgJEgwKBGhvc3QYAyABKAkSDAoEcG9ydBgEIAEoBRIqCgd0aW1lb3V0GAUgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uQgoKCF9ub2RlX2lkIhIKEEFkZFZvdGVyUmVzcG9uc2UiTAoSUmVtb3ZlVm90ZXJSZXF1ZXN0EhQKB25vZGVfaWQYASABKAVIAIgBARIUCgxkaXJlY3RvcnlfaWQYAiABKAlCCgoIX25vZGVfaWQiFQoTUmVtb3ZlVm90ZXJSZXNwb25zZTKTAgoNUXVvcnVtU2VydmljZRJXCglHZXRRdW9ydW0SIS5taWxlbmEuYWRtaW4udjEuR2V0UXVvcnVtUmVxdWVzdBoiLm1pbGVuYS5hZG1pbi52MS5HZXRRdW9ydW1SZXNwb25zZSIDkAIBEk8KCEFkZFZvdGVyEiAubWlsZW5hLmFkbWluLnYxLkFkZFZvdGVyUmVxdWVzdBohLm1pbGVuYS5hZG1pbi52MS5BZGRWb3RlclJlc3BvbnNlElgKC1JlbW92ZVZvdGVyEiMubWlsZW5hLmFkbWluLnYxLlJlbW92ZVZvdGVyUmVxdWVzdBokLm1pbGVuYS5hZG1pbi52MS5SZW1vdmVWb3RlclJlc3BvbnNlYgZwcm90bzM", [file_google_protobuf_duration, file_google_protobuf_timestamp]);
 
 /**
  * Request to describe the quorum.
@@ -61,16 +61,16 @@ export type Quorum = Message<"milena.admin.v1.Quorum"> & {
   /**
    * Node id of the leader, the active controller.
    *
-   * @generated from field: int32 leader_id = 1;
+   * @generated from field: optional int32 leader_id = 1;
    */
-  leaderId: number;
+  leaderId?: number | undefined;
 
   /**
    * Current leader epoch.
    *
-   * @generated from field: int32 leader_epoch = 2;
+   * @generated from field: optional int32 leader_epoch = 2;
    */
-  leaderEpoch: number;
+  leaderEpoch?: number | undefined;
 
   /**
    * High watermark of the metadata log: all records below it are committed. Unset until the leader knows it.
@@ -110,9 +110,9 @@ export type QuorumReplica = Message<"milena.admin.v1.QuorumReplica"> & {
   /**
    * Node id.
    *
-   * @generated from field: int32 node_id = 1;
+   * @generated from field: optional int32 node_id = 1;
    */
-  nodeId: number;
+  nodeId?: number | undefined;
 
   /**
    * Directory id (UUID) of the replica's metadata log directory; empty if unknown.
@@ -153,9 +153,9 @@ export type QuorumReplica = Message<"milena.admin.v1.QuorumReplica"> & {
    * Milena version that the node ran at its last fetch, e.g. `0.1.0`. Empty before its first fetch from this leader, and when
    * the node or the leader is too old to report versions.
    *
-   * @generated from field: string software_version = 7;
+   * @generated from field: string version = 7;
    */
-  softwareVersion: string;
+  version: string;
 };
 
 /**
@@ -174,9 +174,9 @@ export type AddVoterRequest = Message<"milena.admin.v1.AddVoterRequest"> & {
   /**
    * Node id of the controller.
    *
-   * @generated from field: int32 node_id = 1;
+   * @generated from field: optional int32 node_id = 1;
    */
-  nodeId: number;
+  nodeId?: number | undefined;
 
   /**
    * Directory id of the controller's metadata log directory, as shown by `milena storage info`.
@@ -200,11 +200,11 @@ export type AddVoterRequest = Message<"milena.admin.v1.AddVoterRequest"> & {
   port: number;
 
   /**
-   * Timeout for adding the voter, in milliseconds. At most 60000; 0 means 30000.
+   * Timeout for adding the voter, such as `10s`. Default 30 s, at most 60 s.
    *
-   * @generated from field: int32 timeout_ms = 5;
+   * @generated from field: google.protobuf.Duration timeout = 5;
    */
-  timeoutMs: number;
+  timeout?: Duration | undefined;
 };
 
 /**
@@ -238,9 +238,9 @@ export type RemoveVoterRequest = Message<"milena.admin.v1.RemoveVoterRequest"> &
   /**
    * Node id of the voter.
    *
-   * @generated from field: int32 node_id = 1;
+   * @generated from field: optional int32 node_id = 1;
    */
-  nodeId: number;
+  nodeId?: number | undefined;
 
   /**
    * Directory id of the voter, as returned by GetQuorum.

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/record.proto.
  */
 export const file_milena_admin_v1_record: GenFile = /*@__PURE__*/
-  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvcmVjb3JkLnByb3RvEg9taWxlbmEuYWRtaW4udjEiuwIKBlJlY29yZBIWCglwYXJ0aXRpb24YASABKAVIAogBARITCgZvZmZzZXQYAiABKANIA4gBARIoCgR0aW1lGAMgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBINCgNrZXkYBCABKAlIABITCglrZXlfYnl0ZXMYBSABKAxIABIPCgV2YWx1ZRgGIAEoCUgBEhUKC3ZhbHVlX2J5dGVzGAcgASgMSAESLgoHaGVhZGVycxgIIAMoCzIdLm1pbGVuYS5hZG1pbi52MS5SZWNvcmRIZWFkZXISEgoKc2l6ZV9ieXRlcxgJIAEoBRIXCg9jb250ZW50X29taXR0ZWQYCiABKAhCCgoIa2V5X2RhdGFCDAoKdmFsdWVfZGF0YUIMCgpfcGFydGl0aW9uQgkKB19vZmZzZXQiUQoMUmVjb3JkSGVhZGVyEgsKA2tleRgBIAEoCRIPCgV2YWx1ZRgCIAEoCUgAEhUKC3ZhbHVlX2J5dGVzGAMgASgMSABCDAoKdmFsdWVfZGF0YSJsCg5SZWNvcmRQb3NpdGlvbhIQCgZvZmZzZXQYASABKANIABIqCgR0aW1lGAIgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcEgAEhAKBm5ld2VzdBgDIAEoA0gAQgoKCHBvc2l0aW9uIlcKDFJlY29yZEZpbHRlchIMCgR0ZXh0GAEgASgJEgsKA2tleRgCIAEoCRINCgV2YWx1ZRgDIAEoCRIOCgZoZWFkZXIYBCABKAkSDQoFcmVnZXgYBSABKAgiUQoVUHJvZHVjZVJlY29yZHNSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRIoCgdyZWNvcmRzGAIgAygLMhcubWlsZW5hLmFkbWluLnYxLlJlY29yZCJKChZQcm9kdWNlUmVjb3Jkc1Jlc3BvbnNlEjAKB3Jlc3VsdHMYASADKAsyHy5taWxlbmEuYWRtaW4udjEuUHJvZHVjZWRSZWNvcmQifAoOUHJvZHVjZWRSZWNvcmQSFgoJcGFydGl0aW9uGAEgASgFSACIAQESEwoGb2Zmc2V0GAIgASgDSAGIAQESDQoFZXJyb3IYAyABKAkSFQoNZXJyb3JfbWVzc2FnZRgEIAEoCUIMCgpfcGFydGl0aW9uQgkKB19vZmZzZXQi0AEKEkxpc3RSZWNvcmRzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSGQoRcGFydGl0aW9uX2luZGV4ZXMYAiADKAUSLgoFc3RhcnQYAyABKAsyHy5taWxlbmEuYWRtaW4udjEuUmVjb3JkUG9zaXRpb24SOAoPaXNvbGF0aW9uX2xldmVsGAQgASgOMh8ubWlsZW5hLmFkbWluLnYxLklzb2xhdGlvbkxldmVsEhEKCXBhZ2Vfc2l6ZRgFIAEoBRISCgpwYWdlX3Rva2VuGAYgASgJIlgKE0xpc3RSZWNvcmRzUmVzcG9uc2USKAoHcmVjb3JkcxgBIAMoCzIXLm1pbGVuYS5hZG1pbi52MS5SZWNvcmQSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJIuoCChRTZWFyY2hSZWNvcmRzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSGQoRcGFydGl0aW9uX2luZGV4ZXMYAiADKAUSLgoFc3RhcnQYAyABKAsyHy5taWxlbmEuYWRtaW4udjEuUmVjb3JkUG9zaXRpb24SOAoPaXNvbGF0aW9uX2xldmVsGAQgASgOMh8ubWlsZW5hLmFkbWluLnYxLklzb2xhdGlvbkxldmVsEhEKCXBhZ2Vfc2l6ZRgFIAEoBRISCgpwYWdlX3Rva2VuGAYgASgJEi0KBmZpbHRlchgHIAEoCzIdLm1pbGVuYS5hZG1pbi52MS5SZWNvcmRGaWx0ZXISGwoTbWF4X3NjYW5uZWRfcmVjb3JkcxgIIAEoBRIZChFtYXhfc2Nhbm5lZF9ieXRlcxgJIAEoBRIvCgxtYXhfZHVyYXRpb24YCiABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24iowEKFVNlYXJjaFJlY29yZHNSZXNwb25zZRIoCgdyZWNvcmRzGAEgAygLMhcubWlsZW5hLmFkbWluLnYxLlJlY29yZBIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSFwoPc2Nhbm5lZF9yZWNvcmRzGAMgASgFEhUKDXNjYW5uZWRfYnl0ZXMYBCABKAUSFwoPc2tpcHBlZF9yZWNvcmRzGAUgASgFItsCChJUYWlsUmVjb3Jkc1JlcXVlc3QSDgoGcGFyZW50GAEgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAIgAygFEi4KBXN0YXJ0GAMgASgLMh8ubWlsZW5hLmFkbWluLnYxLlJlY29yZFBvc2l0aW9uEjgKD2lzb2xhdGlvbl9sZXZlbBgEIAEoDjIfLm1pbGVuYS5hZG1pbi52MS5Jc29sYXRpb25MZXZlbBItCgZmaWx0ZXIYBSABKAsyHS5taWxlbmEuYWRtaW4udjEuUmVjb3JkRmlsdGVyEkwKDXN0YXJ0X29mZnNldHMYBiADKAsyNS5taWxlbmEuYWRtaW4udjEuVGFpbFJlY29yZHNSZXF1ZXN0LlN0YXJ0T2Zmc2V0c0VudHJ5GjMKEVN0YXJ0T2Zmc2V0c0VudHJ5EgsKA2tleRgBIAEoBRINCgV2YWx1ZRgCIAEoAzoCOAEi+QEKE1RhaWxSZWNvcmRzUmVzcG9uc2USKAoHcmVjb3JkcxgBIAMoCzIXLm1pbGVuYS5hZG1pbi52MS5SZWNvcmQSSwoMbmV4dF9vZmZzZXRzGAIgAygLMjUubWlsZW5hLmFkbWluLnYxLlRhaWxSZWNvcmRzUmVzcG9uc2UuTmV4dE9mZnNldHNFbnRyeRIeChZ1bmF2YWlsYWJsZV9wYXJ0aXRpb25zGAMgAygFEhcKD3NraXBwZWRfcmVjb3JkcxgEIAEoBRoyChBOZXh0T2Zmc2V0c0VudHJ5EgsKA2tleRgBIAEoBRINCgV2YWx1ZRgCIAEoAzoCOAEivAEKFERlbGV0ZVJlY29yZHNSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRIZChFwYXJ0aXRpb25faW5kZXhlcxgCIAMoBRIXCg1iZWZvcmVfb2Zmc2V0GAMgASgDSAASMQoLYmVmb3JlX3RpbWUYBCABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wSAASDQoDYWxsGAUgASgISAASFQoNdmFsaWRhdGVfb25seRgGIAEoCEIHCgVyYW5nZSJQChVEZWxldGVSZWNvcmRzUmVzcG9uc2USNwoKcGFydGl0aW9ucxgBIAMoCzIjLm1pbGVuYS5hZG1pbi52MS5UcnVuY2F0ZWRQYXJ0aXRpb24itAEKElRydW5jYXRlZFBhcnRpdGlvbhIWCglwYXJ0aXRpb24YASABKAVIAIgBARImChlwcmV2aW91c19sb2dfc3RhcnRfb2Zmc2V0GAIgASgDSAGIAQESHQoQbG9nX3N0YXJ0X29mZnNldBgDIAEoA0gCiAEBQgwKCl9wYXJ0aXRpb25CHAoaX3ByZXZpb3VzX2xvZ19zdGFydF9vZmZzZXRCEwoRX2xvZ19zdGFydF9vZmZzZXQqewoOSXNvbGF0aW9uTGV2ZWwSHwobSVNPTEFUSU9OX0xFVkVMX1VOU1BFQ0lGSUVEEAASIgoeSVNPTEFUSU9OX0xFVkVMX1JFQURfQ09NTUlUVEVEEAESJAogSVNPTEFUSU9OX0xFVkVMX1JFQURfVU5DT01NSVRURUQQAjL3AwoNUmVjb3JkU2VydmljZRJhCg5Qcm9kdWNlUmVjb3JkcxImLm1pbGVuYS5hZG1pbi52MS5Qcm9kdWNlUmVjb3Jkc1JlcXVlc3QaJy5taWxlbmEuYWRtaW4udjEuUHJvZHVjZVJlY29yZHNSZXNwb25zZRJdCgtMaXN0UmVjb3JkcxIjLm1pbGVuYS5hZG1pbi52MS5MaXN0UmVjb3Jkc1JlcXVlc3QaJC5taWxlbmEuYWRtaW4udjEuTGlzdFJlY29yZHNSZXNwb25zZSIDkAIBEmMKDVNlYXJjaFJlY29yZHMSJS5taWxlbmEuYWRtaW4udjEuU2VhcmNoUmVjb3Jkc1JlcXVlc3QaJi5taWxlbmEuYWRtaW4udjEuU2VhcmNoUmVjb3Jkc1Jlc3BvbnNlIgOQAgESXwoLVGFpbFJlY29yZHMSIy5taWxlbmEuYWRtaW4udjEuVGFpbFJlY29yZHNSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLlRhaWxSZWNvcmRzUmVzcG9uc2UiA5ACATABEl4KDURlbGV0ZVJlY29yZHMSJS5taWxlbmEuYWRtaW4udjEuRGVsZXRlUmVjb3Jkc1JlcXVlc3QaJi5taWxlbmEuYWRtaW4udjEuRGVsZXRlUmVjb3Jkc1Jlc3BvbnNlYgZwcm90bzM", [file_google_protobuf_duration, file_google_protobuf_timestamp]);
+  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvcmVjb3JkLnByb3RvEg9taWxlbmEuYWRtaW4udjEixwIKBlJlY29yZBIcCg9wYXJ0aXRpb25faW5kZXgYASABKAVIAogBARITCgZvZmZzZXQYAiABKANIA4gBARIoCgR0aW1lGAMgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBINCgNrZXkYBCABKAlIABITCglrZXlfYnl0ZXMYBSABKAxIABIPCgV2YWx1ZRgGIAEoCUgBEhUKC3ZhbHVlX2J5dGVzGAcgASgMSAESLgoHaGVhZGVycxgIIAMoCzIdLm1pbGVuYS5hZG1pbi52MS5SZWNvcmRIZWFkZXISEgoKc2l6ZV9ieXRlcxgJIAEoBRIXCg9jb250ZW50X29taXR0ZWQYCiABKAhCCgoIa2V5X2RhdGFCDAoKdmFsdWVfZGF0YUISChBfcGFydGl0aW9uX2luZGV4QgkKB19vZmZzZXQiUQoMUmVjb3JkSGVhZGVyEgsKA2tleRgBIAEoCRIPCgV2YWx1ZRgCIAEoCUgAEhUKC3ZhbHVlX2J5dGVzGAMgASgMSABCDAoKdmFsdWVfZGF0YSJsCg5SZWNvcmRQb3NpdGlvbhIQCgZvZmZzZXQYASABKANIABIqCgR0aW1lGAIgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcEgAEhAKBm5ld2VzdBgDIAEoA0gAQgoKCHBvc2l0aW9uIlcKDFJlY29yZEZpbHRlchIMCgR0ZXh0GAEgASgJEgsKA2tleRgCIAEoCRINCgV2YWx1ZRgDIAEoCRIOCgZoZWFkZXIYBCABKAkSDQoFcmVnZXgYBSABKAgiUQoVUHJvZHVjZVJlY29yZHNSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRIoCgdyZWNvcmRzGAIgAygLMhcubWlsZW5hLmFkbWluLnYxLlJlY29yZCJKChZQcm9kdWNlUmVjb3Jkc1Jlc3BvbnNlEjAKB3Jlc3VsdHMYASADKAsyHy5taWxlbmEuYWRtaW4udjEuUHJvZHVjZWRSZWNvcmQiiAEKDlByb2R1Y2VkUmVjb3JkEhwKD3BhcnRpdGlvbl9pbmRleBgBIAEoBUgAiAEBEhMKBm9mZnNldBgCIAEoA0gBiAEBEg0KBWVycm9yGAMgASgJEhUKDWVycm9yX21lc3NhZ2UYBCABKAlCEgoQX3BhcnRpdGlvbl9pbmRleEIJCgdfb2Zmc2V0ItABChJMaXN0UmVjb3Jkc1JlcXVlc3QSDgoGcGFyZW50GAEgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAIgAygFEi4KBXN0YXJ0GAMgASgLMh8ubWlsZW5hLmFkbWluLnYxLlJlY29yZFBvc2l0aW9uEjgKD2lzb2xhdGlvbl9sZXZlbBgEIAEoDjIfLm1pbGVuYS5hZG1pbi52MS5Jc29sYXRpb25MZXZlbBIRCglwYWdlX3NpemUYBSABKAUSEgoKcGFnZV90b2tlbhgGIAEoCSJYChNMaXN0UmVjb3Jkc1Jlc3BvbnNlEigKB3JlY29yZHMYASADKAsyFy5taWxlbmEuYWRtaW4udjEuUmVjb3JkEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCSLqAgoUU2VhcmNoUmVjb3Jkc1JlcXVlc3QSDgoGcGFyZW50GAEgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAIgAygFEi4KBXN0YXJ0GAMgASgLMh8ubWlsZW5hLmFkbWluLnYxLlJlY29yZFBvc2l0aW9uEjgKD2lzb2xhdGlvbl9sZXZlbBgEIAEoDjIfLm1pbGVuYS5hZG1pbi52MS5Jc29sYXRpb25MZXZlbBIRCglwYWdlX3NpemUYBSABKAUSEgoKcGFnZV90b2tlbhgGIAEoCRItCgZmaWx0ZXIYByABKAsyHS5taWxlbmEuYWRtaW4udjEuUmVjb3JkRmlsdGVyEhsKE21heF9zY2FubmVkX3JlY29yZHMYCCABKAUSGQoRbWF4X3NjYW5uZWRfYnl0ZXMYCSABKAUSLwoMbWF4X2R1cmF0aW9uGAogASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uIq0BChVTZWFyY2hSZWNvcmRzUmVzcG9uc2USKAoHcmVjb3JkcxgBIAMoCzIXLm1pbGVuYS5hZG1pbi52MS5SZWNvcmQSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhwKFHNjYW5uZWRfcmVjb3JkX2NvdW50GAMgASgFEhUKDXNjYW5uZWRfYnl0ZXMYBCABKAUSHAoUc2tpcHBlZF9yZWNvcmRfY291bnQYBSABKAUi2wIKElRhaWxSZWNvcmRzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSGQoRcGFydGl0aW9uX2luZGV4ZXMYAiADKAUSLgoFc3RhcnQYAyABKAsyHy5taWxlbmEuYWRtaW4udjEuUmVjb3JkUG9zaXRpb24SOAoPaXNvbGF0aW9uX2xldmVsGAQgASgOMh8ubWlsZW5hLmFkbWluLnYxLklzb2xhdGlvbkxldmVsEi0KBmZpbHRlchgFIAEoCzIdLm1pbGVuYS5hZG1pbi52MS5SZWNvcmRGaWx0ZXISTAoNc3RhcnRfb2Zmc2V0cxgGIAMoCzI1Lm1pbGVuYS5hZG1pbi52MS5UYWlsUmVjb3Jkc1JlcXVlc3QuU3RhcnRPZmZzZXRzRW50cnkaMwoRU3RhcnRPZmZzZXRzRW50cnkSCwoDa2V5GAEgASgFEg0KBXZhbHVlGAIgASgDOgI4ASKFAgoTVGFpbFJlY29yZHNSZXNwb25zZRIoCgdyZWNvcmRzGAEgAygLMhcubWlsZW5hLmFkbWluLnYxLlJlY29yZBJLCgxuZXh0X29mZnNldHMYAiADKAsyNS5taWxlbmEuYWRtaW4udjEuVGFpbFJlY29yZHNSZXNwb25zZS5OZXh0T2Zmc2V0c0VudHJ5EiUKHXVuYXZhaWxhYmxlX3BhcnRpdGlvbl9pbmRleGVzGAMgAygFEhwKFHNraXBwZWRfcmVjb3JkX2NvdW50GAQgASgFGjIKEE5leHRPZmZzZXRzRW50cnkSCwoDa2V5GAEgASgFEg0KBXZhbHVlGAIgASgDOgI4ASK8AQoURGVsZXRlUmVjb3Jkc1JlcXVlc3QSDgoGcGFyZW50GAEgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAIgAygFEhcKDWJlZm9yZV9vZmZzZXQYAyABKANIABIxCgtiZWZvcmVfdGltZRgEIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXBIABINCgNhbGwYBSABKAhIABIVCg12YWxpZGF0ZV9vbmx5GAYgASgIQgcKBXJhbmdlIlAKFURlbGV0ZVJlY29yZHNSZXNwb25zZRI3CgpwYXJ0aXRpb25zGAEgAygLMiMubWlsZW5hLmFkbWluLnYxLlRydW5jYXRlZFBhcnRpdGlvbiLAAQoSVHJ1bmNhdGVkUGFydGl0aW9uEhwKD3BhcnRpdGlvbl9pbmRleBgBIAEoBUgAiAEBEiYKGXByZXZpb3VzX2xvZ19zdGFydF9vZmZzZXQYAiABKANIAYgBARIdChBsb2dfc3RhcnRfb2Zmc2V0GAMgASgDSAKIAQFCEgoQX3BhcnRpdGlvbl9pbmRleEIcChpfcHJldmlvdXNfbG9nX3N0YXJ0X29mZnNldEITChFfbG9nX3N0YXJ0X29mZnNldCp7Cg5Jc29sYXRpb25MZXZlbBIfChtJU09MQVRJT05fTEVWRUxfVU5TUEVDSUZJRUQQABIiCh5JU09MQVRJT05fTEVWRUxfUkVBRF9DT01NSVRURUQQARIkCiBJU09MQVRJT05fTEVWRUxfUkVBRF9VTkNPTU1JVFRFRBACMvcDCg1SZWNvcmRTZXJ2aWNlEmEKDlByb2R1Y2VSZWNvcmRzEiYubWlsZW5hLmFkbWluLnYxLlByb2R1Y2VSZWNvcmRzUmVxdWVzdBonLm1pbGVuYS5hZG1pbi52MS5Qcm9kdWNlUmVjb3Jkc1Jlc3BvbnNlEl0KC0xpc3RSZWNvcmRzEiMubWlsZW5hLmFkbWluLnYxLkxpc3RSZWNvcmRzUmVxdWVzdBokLm1pbGVuYS5hZG1pbi52MS5MaXN0UmVjb3Jkc1Jlc3BvbnNlIgOQAgESYwoNU2VhcmNoUmVjb3JkcxIlLm1pbGVuYS5hZG1pbi52MS5TZWFyY2hSZWNvcmRzUmVxdWVzdBomLm1pbGVuYS5hZG1pbi52MS5TZWFyY2hSZWNvcmRzUmVzcG9uc2UiA5ACARJfCgtUYWlsUmVjb3JkcxIjLm1pbGVuYS5hZG1pbi52MS5UYWlsUmVjb3Jkc1JlcXVlc3QaJC5taWxlbmEuYWRtaW4udjEuVGFpbFJlY29yZHNSZXNwb25zZSIDkAIBMAESXgoNRGVsZXRlUmVjb3JkcxIlLm1pbGVuYS5hZG1pbi52MS5EZWxldGVSZWNvcmRzUmVxdWVzdBomLm1pbGVuYS5hZG1pbi52MS5EZWxldGVSZWNvcmRzUmVzcG9uc2ViBnByb3RvMw", [file_google_protobuf_duration, file_google_protobuf_timestamp]);
 
 /**
  * A Kafka record. A response has a key or value as text if it is UTF-8 without a byte order mark and without control
@@ -27,9 +27,9 @@ export type Record = Message<"milena.admin.v1.Record"> & {
    * Partition index. If a produced record has none, the murmur2 hash of its key selects the partition, as in Kafka's
    * Java producer. The records of one request that have neither all go to the same partition.
    *
-   * @generated from field: optional int32 partition = 1;
+   * @generated from field: optional int32 partition_index = 1;
    */
-  partition?: number | undefined;
+  partitionIndex?: number | undefined;
 
   /**
    * Offset of the record. Output only.
@@ -269,7 +269,7 @@ export const RecordFilterSchema: GenMessage<RecordFilter> = /*@__PURE__*/
  */
 export type ProduceRecordsRequest = Message<"milena.admin.v1.ProduceRecordsRequest"> & {
   /**
-   * The topic: `topics/{topic}`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string parent = 1;
    */
@@ -320,9 +320,9 @@ export type ProducedRecord = Message<"milena.admin.v1.ProducedRecord"> & {
   /**
    * Index of the partition that the record was sent to.
    *
-   * @generated from field: optional int32 partition = 1;
+   * @generated from field: optional int32 partition_index = 1;
    */
-  partition?: number | undefined;
+  partitionIndex?: number | undefined;
 
   /**
    * Offset of the record; unset if it was not acknowledged.
@@ -360,7 +360,7 @@ export const ProducedRecordSchema: GenMessage<ProducedRecord> = /*@__PURE__*/
  */
 export type ListRecordsRequest = Message<"milena.admin.v1.ListRecordsRequest"> & {
   /**
-   * The topic: `topics/{topic}`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string parent = 1;
    */
@@ -444,7 +444,7 @@ export const ListRecordsResponseSchema: GenMessage<ListRecordsResponse> = /*@__P
  */
 export type SearchRecordsRequest = Message<"milena.admin.v1.SearchRecordsRequest"> & {
   /**
-   * The topic: `topics/{topic}`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string parent = 1;
    */
@@ -544,9 +544,9 @@ export type SearchRecordsResponse = Message<"milena.admin.v1.SearchRecordsRespon
   /**
    * Number of records that this call has scanned.
    *
-   * @generated from field: int32 scanned_records = 3;
+   * @generated from field: int32 scanned_record_count = 3;
    */
-  scannedRecords: number;
+  scannedRecordCount: number;
 
   /**
    * Uncompressed size of the records that this call has scanned, in bytes.
@@ -559,9 +559,9 @@ export type SearchRecordsResponse = Message<"milena.admin.v1.SearchRecordsRespon
    * Number of scanned records that were too large to test, and may match. A short regular expression can test about
    * 100 KB per record and a long one less. Plain text has no size limit. Headers are tested up to 1,000 per record.
    *
-   * @generated from field: int32 skipped_records = 5;
+   * @generated from field: int32 skipped_record_count = 5;
    */
-  skippedRecords: number;
+  skippedRecordCount: number;
 };
 
 /**
@@ -578,7 +578,7 @@ export const SearchRecordsResponseSchema: GenMessage<SearchRecordsResponse> = /*
  */
 export type TailRecordsRequest = Message<"milena.admin.v1.TailRecordsRequest"> & {
   /**
-   * The topic: `topics/{topic}`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string parent = 1;
    */
@@ -650,16 +650,16 @@ export type TailRecordsResponse = Message<"milena.admin.v1.TailRecordsResponse">
   /**
    * Indexes of the partitions whose leader is not available at present. The stream keeps trying to read them.
    *
-   * @generated from field: repeated int32 unavailable_partitions = 3;
+   * @generated from field: repeated int32 unavailable_partition_indexes = 3;
    */
-  unavailablePartitions: number[];
+  unavailablePartitionIndexes: number[];
 
   /**
    * Number of records since the previous message that were too large to test with the filter, and may match.
    *
-   * @generated from field: int32 skipped_records = 4;
+   * @generated from field: int32 skipped_record_count = 4;
    */
-  skippedRecords: number;
+  skippedRecordCount: number;
 };
 
 /**
@@ -676,7 +676,7 @@ export const TailRecordsResponseSchema: GenMessage<TailRecordsResponse> = /*@__P
  */
 export type DeleteRecordsRequest = Message<"milena.admin.v1.DeleteRecordsRequest"> & {
   /**
-   * The topic: `topics/{topic}`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string parent = 1;
    */
@@ -765,9 +765,9 @@ export type TruncatedPartition = Message<"milena.admin.v1.TruncatedPartition"> &
   /**
    * Partition index.
    *
-   * @generated from field: optional int32 partition = 1;
+   * @generated from field: optional int32 partition_index = 1;
    */
-  partition?: number | undefined;
+  partitionIndex?: number | undefined;
 
   /**
    * Log start offset before the deletion.

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/restart_check.proto.
  */
 export const file_milena_admin_v1_restart_check: GenFile = /*@__PURE__*/
-  fileDesc("CiNtaWxlbmEvYWRtaW4vdjEvcmVzdGFydF9jaGVjay5wcm90bxIPbWlsZW5hLmFkbWluLnYxIjoKFkdldFJlc3RhcnRDaGVja1JlcXVlc3QSFAoHbm9kZV9pZBgBIAEoBUgAiAEBQgoKCF9ub2RlX2lkIk8KF0dldFJlc3RhcnRDaGVja1Jlc3BvbnNlEjQKDXJlc3RhcnRfY2hlY2sYASABKAsyHS5taWxlbmEuYWRtaW4udjEuUmVzdGFydENoZWNrIrACCgxSZXN0YXJ0Q2hlY2sSDwoHbm9kZV9pZBgBIAEoBRIRCgRzYWZlGAIgASgISACIAQESDwoHcmVhc29ucxgDIAMoCRIQCgh3YXJuaW5ncxgEIAMoCRIyCgdvZmZsaW5lGAUgASgLMiEubWlsZW5hLmFkbWluLnYxLlBhcnRpdGlvbnNBdFJpc2sSOAoNdW5kZXJfbWluX2lzchgGIAEoCzIhLm1pbGVuYS5hZG1pbi52MS5QYXJ0aXRpb25zQXRSaXNrEjUKCm5ldmVyX3NhZmUYByABKAsyIS5taWxlbmEuYWRtaW4udjEuUGFydGl0aW9uc0F0UmlzaxIrCgZxdW9ydW0YCCABKAsyGy5taWxlbmEuYWRtaW4udjEuUXVvcnVtUmlza0IHCgVfc2FmZSJXChBQYXJ0aXRpb25zQXRSaXNrEg0KBWNvdW50GAEgASgFEjQKCnBhcnRpdGlvbnMYAiADKAsyIC5taWxlbmEuYWRtaW4udjEuUGFydGl0aW9uQXRSaXNrImUKD1BhcnRpdGlvbkF0UmlzaxIMCgRuYW1lGAEgASgJEhAKCHJlcGxpY2FzGAIgAygFEhUKDXJlbWFpbmluZ19pc3IYAyADKAUSGwoTbWluX2luc3luY19yZXBsaWNhcxgEIAEoBSJcCgpRdW9ydW1SaXNrEg4KBnZvdGVycxgBIAMoBRIYChByZW1haW5pbmdfdm90ZXJzGAIgAygFEhAKCG1ham9yaXR5GAMgASgFEhIKCm5ldmVyX3NhZmUYBCABKAhiBnByb3RvMw");
+  fileDesc("CiNtaWxlbmEvYWRtaW4vdjEvcmVzdGFydF9jaGVjay5wcm90bxIPbWlsZW5hLmFkbWluLnYxIjoKFkdldFJlc3RhcnRDaGVja1JlcXVlc3QSFAoHbm9kZV9pZBgBIAEoBUgAiAEBQgoKCF9ub2RlX2lkIk8KF0dldFJlc3RhcnRDaGVja1Jlc3BvbnNlEjQKDXJlc3RhcnRfY2hlY2sYASABKAsyHS5taWxlbmEuYWRtaW4udjEuUmVzdGFydENoZWNrIsECCgxSZXN0YXJ0Q2hlY2sSFAoHbm9kZV9pZBgBIAEoBUgAiAEBEhEKBHNhZmUYAiABKAhIAYgBARIPCgdyZWFzb25zGAMgAygJEhAKCHdhcm5pbmdzGAQgAygJEjIKB29mZmxpbmUYBSABKAsyIS5taWxlbmEuYWRtaW4udjEuUGFydGl0aW9uc0F0UmlzaxI4Cg11bmRlcl9taW5faXNyGAYgASgLMiEubWlsZW5hLmFkbWluLnYxLlBhcnRpdGlvbnNBdFJpc2sSNQoKbmV2ZXJfc2FmZRgHIAEoCzIhLm1pbGVuYS5hZG1pbi52MS5QYXJ0aXRpb25zQXRSaXNrEisKBnF1b3J1bRgIIAEoCzIbLm1pbGVuYS5hZG1pbi52MS5RdW9ydW1SaXNrQgoKCF9ub2RlX2lkQgcKBV9zYWZlImEKEFBhcnRpdGlvbnNBdFJpc2sSFwoPcGFydGl0aW9uX2NvdW50GAEgASgFEjQKCnBhcnRpdGlvbnMYAiADKAsyIC5taWxlbmEuYWRtaW4udjEuUGFydGl0aW9uQXRSaXNrInEKD1BhcnRpdGlvbkF0UmlzaxIRCglwYXJ0aXRpb24YASABKAkSEwoLcmVwbGljYV9pZHMYAiADKAUSGQoRcmVtYWluaW5nX2lzcl9pZHMYAyADKAUSGwoTbWluX2luc3luY19yZXBsaWNhcxgEIAEoBSJiCgpRdW9ydW1SaXNrEhEKCXZvdGVyX2lkcxgBIAMoBRIbChNyZW1haW5pbmdfdm90ZXJfaWRzGAIgAygFEhAKCG1ham9yaXR5GAMgASgFEhIKCm5ldmVyX3NhZmUYBCABKAhiBnByb3RvMw");
 
 /**
  * Request to check whether a node may stop now.
@@ -66,9 +66,9 @@ export type RestartCheck = Message<"milena.admin.v1.RestartCheck"> & {
   /**
    * Node id of the node that was checked.
    *
-   * @generated from field: int32 node_id = 1;
+   * @generated from field: optional int32 node_id = 1;
    */
-  nodeId: number;
+  nodeId?: number | undefined;
 
   /**
    * Whether the node may stop now. Always set, so that JSON also shows false.
@@ -137,9 +137,9 @@ export type PartitionsAtRisk = Message<"milena.admin.v1.PartitionsAtRisk"> & {
   /**
    * Number of affected partitions.
    *
-   * @generated from field: int32 count = 1;
+   * @generated from field: int32 partition_count = 1;
    */
-  count: number;
+  partitionCount: number;
 
   /**
    * The first 100 affected partitions.
@@ -165,23 +165,23 @@ export type PartitionAtRisk = Message<"milena.admin.v1.PartitionAtRisk"> & {
   /**
    * Resource name of the partition, e.g. `topics/orders/partitions/0`.
    *
-   * @generated from field: string name = 1;
+   * @generated from field: string partition = 1;
    */
-  name: string;
+  partition: string;
 
   /**
    * Ids of the brokers that have a replica of the partition.
    *
-   * @generated from field: repeated int32 replicas = 2;
+   * @generated from field: repeated int32 replica_ids = 2;
    */
-  replicas: number[];
+  replicaIds: number[];
 
   /**
    * Ids of the ISR members that are ready, without the broker that would stop.
    *
-   * @generated from field: repeated int32 remaining_isr = 3;
+   * @generated from field: repeated int32 remaining_isr_ids = 3;
    */
-  remainingIsr: number[];
+  remainingIsrIds: number[];
 
   /**
    * The `min.insync.replicas` that the brokers apply to the partition, at most its number of replicas.
@@ -207,16 +207,16 @@ export type QuorumRisk = Message<"milena.admin.v1.QuorumRisk"> & {
   /**
    * Node ids of all voters.
    *
-   * @generated from field: repeated int32 voters = 1;
+   * @generated from field: repeated int32 voter_ids = 1;
    */
-  voters: number[];
+  voterIds: number[];
 
   /**
    * Node ids of the voters that are caught up, without the one that would stop.
    *
-   * @generated from field: repeated int32 remaining_voters = 2;
+   * @generated from field: repeated int32 remaining_voter_ids = 2;
    */
-  remainingVoters: number[];
+  remainingVoterIds: number[];
 
   /**
    * Number of voters that the quorum needs.

@@ -6,13 +6,15 @@
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
+import type { Duration } from "@bufbuild/protobuf/wkt";
+import { file_google_protobuf_duration } from "@bufbuild/protobuf/wkt";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file milena/admin/v1/throughput.proto.
  */
 export const file_milena_admin_v1_throughput: GenFile = /*@__PURE__*/
-  fileDesc("CiBtaWxlbmEvYWRtaW4vdjEvdGhyb3VnaHB1dC5wcm90bxIPbWlsZW5hLmFkbWluLnYxImYKClRocm91Z2hwdXQSGwoTYnl0ZXNfaW5fcGVyX3NlY29uZBgBIAEoARIcChRieXRlc19vdXRfcGVyX3NlY29uZBgCIAEoARIdChVyZWNvcmRzX2luX3Blcl9zZWNvbmQYAyABKAEiPwoUR2V0VGhyb3VnaHB1dFJlcXVlc3QSDgoGYnJva2VyGAEgASgJEhcKD2luY2x1ZGVfaGlzdG9yeRgCIAEoCCLSAQoVR2V0VGhyb3VnaHB1dFJlc3BvbnNlEioKBXRvdGFsGAEgASgLMhsubWlsZW5hLmFkbWluLnYxLlRocm91Z2hwdXQSMgoHYnJva2VycxgCIAMoCzIhLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXJUaHJvdWdocHV0EiwKB2hpc3RvcnkYAyADKAsyGy5taWxlbmEuYWRtaW4udjEuVGhyb3VnaHB1dBIWCg5zYW1wbGVfc2Vjb25kcxgEIAEoBRITCgt1bnJlYWNoYWJsZRgFIAMoCSJWChBCcm9rZXJUaHJvdWdocHV0EhEKCWJyb2tlcl9pZBgBIAEoBRIvCgp0aHJvdWdocHV0GAIgASgLMhsubWlsZW5hLmFkbWluLnYxLlRocm91Z2hwdXRiBnByb3RvMw");
+  fileDesc("CiBtaWxlbmEvYWRtaW4vdjEvdGhyb3VnaHB1dC5wcm90bxIPbWlsZW5hLmFkbWluLnYxImYKClRocm91Z2hwdXQSGwoTYnl0ZXNfaW5fcGVyX3NlY29uZBgBIAEoARIcChRieXRlc19vdXRfcGVyX3NlY29uZBgCIAEoARIdChVyZWNvcmRzX2luX3Blcl9zZWNvbmQYAyABKAEiVQoUR2V0VGhyb3VnaHB1dFJlcXVlc3QSFgoJYnJva2VyX2lkGAEgASgFSACIAQESFwoPaW5jbHVkZV9oaXN0b3J5GAIgASgIQgwKCl9icm9rZXJfaWQi7gEKFUdldFRocm91Z2hwdXRSZXNwb25zZRIqCgV0b3RhbBgBIAEoCzIbLm1pbGVuYS5hZG1pbi52MS5UaHJvdWdocHV0EjIKB2Jyb2tlcnMYAiADKAsyIS5taWxlbmEuYWRtaW4udjEuQnJva2VyVGhyb3VnaHB1dBIsCgdoaXN0b3J5GAMgAygLMhsubWlsZW5hLmFkbWluLnYxLlRocm91Z2hwdXQSMgoPc2FtcGxlX2ludGVydmFsGAQgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uEhMKC3VucmVhY2hhYmxlGAUgAygJImkKEEJyb2tlclRocm91Z2hwdXQSFgoJYnJva2VyX2lkGAEgASgFSACIAQESLwoKdGhyb3VnaHB1dBgCIAEoCzIbLm1pbGVuYS5hZG1pbi52MS5UaHJvdWdocHV0QgwKCl9icm9rZXJfaWRiBnByb3RvMw", [file_google_protobuf_duration]);
 
 /**
  * The rates of client traffic, averaged over one sample of 5 seconds. Replication between brokers is not included.
@@ -56,11 +58,11 @@ export const ThroughputSchema: GenMessage<Throughput> = /*@__PURE__*/
  */
 export type GetThroughputRequest = Message<"milena.admin.v1.GetThroughputRequest"> & {
   /**
-   * Resource name of a broker, e.g. `brokers/1`; empty for all brokers.
+   * Id of one broker; unset for all brokers.
    *
-   * @generated from field: string broker = 1;
+   * @generated from field: optional int32 broker_id = 1;
    */
-  broker: string;
+  brokerId?: number | undefined;
 
   /**
    * If true, also returns the samples of the last 5 minutes.
@@ -106,11 +108,11 @@ export type GetThroughputResponse = Message<"milena.admin.v1.GetThroughputRespon
   history: Throughput[];
 
   /**
-   * Time between two samples, in seconds.
+   * Time between two samples.
    *
-   * @generated from field: int32 sample_seconds = 4;
+   * @generated from field: google.protobuf.Duration sample_interval = 4;
    */
-  sampleSeconds: number;
+  sampleInterval?: Duration | undefined;
 
   /**
    * Resource names of the brokers that are fenced or did not respond (AIP-217).
@@ -136,9 +138,9 @@ export type BrokerThroughput = Message<"milena.admin.v1.BrokerThroughput"> & {
   /**
    * Broker id.
    *
-   * @generated from field: int32 broker_id = 1;
+   * @generated from field: optional int32 broker_id = 1;
    */
-  brokerId: number;
+  brokerId?: number | undefined;
 
   /**
    * The broker's latest sample.

@@ -4,8 +4,10 @@
 
 // The public admin API. For its conventions, see cluster.proto.
 
-import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
-import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
+import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
+import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
+import type { ConfigAlteration, ConfigSource } from "./config_pb";
+import { file_milena_admin_v1_config } from "./config_pb";
 import type { ReadConsistency } from "./consistency_pb";
 import { file_milena_admin_v1_consistency } from "./consistency_pb";
 import type { CancelReassignmentsRequestSchema, CancelReassignmentsResponseSchema, ElectLeadersRequestSchema, ElectLeadersResponseSchema, ListReassignmentsRequestSchema, ListReassignmentsResponseSchema, ReassignPartitionsRequestSchema, ReassignPartitionsResponseSchema, SetReplicationFactorRequestSchema, SetReplicationFactorResponseSchema } from "./placement_pb";
@@ -20,7 +22,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/topic.proto.
  */
 export const file_milena_admin_v1_topic: GenFile = /*@__PURE__*/
-  fileDesc("ChttaWxlbmEvYWRtaW4vdjEvdG9waWMucHJvdG8SD21pbGVuYS5hZG1pbi52MSLqAgoFVG9waWMSDAoEbmFtZRgBIAEoCRILCgN1aWQYAiABKAkSFwoPcGFydGl0aW9uX2NvdW50GAMgASgFEhoKEnJlcGxpY2F0aW9uX2ZhY3RvchgEIAEoBRI0Cgdjb25maWdzGAUgAygLMiMubWlsZW5hLmFkbWluLnYxLlRvcGljLkNvbmZpZ3NFbnRyeRIQCghpbnRlcm5hbBgGIAEoCBIXCgpzaXplX2J5dGVzGAcgASgDSACIAQESFwoKZGlza19ieXRlcxgIIAEoA0gBiAEBEi8KCnRocm91Z2hwdXQYCSABKAsyGy5taWxlbmEuYWRtaW4udjEuVGhyb3VnaHB1dBIQCgNsYWcYCiABKANIAogBARouCgxDb25maWdzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4AUINCgtfc2l6ZV9ieXRlc0INCgtfZGlza19ieXRlc0IGCgRfbGFnIicKEVJlcGxpY2FBc3NpZ25tZW50EhIKCmJyb2tlcl9pZHMYASADKAUiiwEKEkNyZWF0ZVRvcGljUmVxdWVzdBIlCgV0b3BpYxgBIAEoCzIWLm1pbGVuYS5hZG1pbi52MS5Ub3BpYxI3Cgthc3NpZ25tZW50cxgCIAMoCzIiLm1pbGVuYS5hZG1pbi52MS5SZXBsaWNhQXNzaWdubWVudBIVCg12YWxpZGF0ZV9vbmx5GAMgASgIIm4KE0NyZWF0ZVRvcGljUmVzcG9uc2USJQoFdG9waWMYASABKAsyFi5taWxlbmEuYWRtaW4udjEuVG9waWMSHAoPbWV0YWRhdGFfb2Zmc2V0GAIgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCJbCg9HZXRUb3BpY1JlcXVlc3QSDAoEbmFtZRgBIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAIgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeSI5ChBHZXRUb3BpY1Jlc3BvbnNlEiUKBXRvcGljGAEgASgLMhYubWlsZW5hLmFkbWluLnYxLlRvcGljIvoBChFMaXN0VG9waWNzUmVxdWVzdBIRCglwYWdlX3NpemUYASABKAUSEgoKcGFnZV90b2tlbhgCIAEoCRIYChBpbmNsdWRlX2ludGVybmFsGAMgASgIEjoKEHJlYWRfY29uc2lzdGVuY3kYBCABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Eg4KBmZpbHRlchgFIAEoCRIQCghvcmRlcl9ieRgGIAEoCRIVCg1pbmNsdWRlX3NpemVzGAcgASgIEhoKEmluY2x1ZGVfdGhyb3VnaHB1dBgIIAEoCBITCgtpbmNsdWRlX2xhZxgJIAEoCCJqChJMaXN0VG9waWNzUmVzcG9uc2USJgoGdG9waWNzGAEgAygLMhYubWlsZW5hLmFkbWluLnYxLlRvcGljEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRITCgt1bnJlYWNoYWJsZRgDIAMoCSI5ChJEZWxldGVUb3BpY1JlcXVlc3QSDAoEbmFtZRgBIAEoCRIVCg12YWxpZGF0ZV9vbmx5GAIgASgIIkcKE0RlbGV0ZVRvcGljUmVzcG9uc2USHAoPbWV0YWRhdGFfb2Zmc2V0GAEgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCKNAQoUQWRkUGFydGl0aW9uc1JlcXVlc3QSDAoEbmFtZRgBIAEoCRIXCg9wYXJ0aXRpb25fY291bnQYAiABKAUSNwoLYXNzaWdubWVudHMYAyADKAsyIi5taWxlbmEuYWRtaW4udjEuUmVwbGljYUFzc2lnbm1lbnQSFQoNdmFsaWRhdGVfb25seRgEIAEoCCJwChVBZGRQYXJ0aXRpb25zUmVzcG9uc2USJQoFdG9waWMYASABKAsyFi5taWxlbmEuYWRtaW4udjEuVG9waWMSHAoPbWV0YWRhdGFfb2Zmc2V0GAIgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCLCAQoVTGlzdFBhcnRpdGlvbnNSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRIRCglwYWdlX3NpemUYAiABKAUSEgoKcGFnZV90b2tlbhgDIAEoCRIUCgxpbmNsdWRlX2xvZ3MYBCABKAgSOgoQcmVhZF9jb25zaXN0ZW5jeRgFIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5SZWFkQ29uc2lzdGVuY3kSDgoGZmlsdGVyGAYgASgJEhAKCG9yZGVyX2J5GAcgASgJInYKFkxpc3RQYXJ0aXRpb25zUmVzcG9uc2USLgoKcGFydGl0aW9ucxgBIAMoCzIaLm1pbGVuYS5hZG1pbi52MS5QYXJ0aXRpb24SFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJIpoCCglQYXJ0aXRpb24SDAoEbmFtZRgBIAEoCRINCgVpbmRleBgCIAEoBRIWCglsZWFkZXJfaWQYAyABKAVIAIgBARIUCgxsZWFkZXJfZXBvY2gYBCABKAUSFwoPcGFydGl0aW9uX2Vwb2NoGAUgASgFEhMKC3JlcGxpY2FfaWRzGAYgAygFEg8KB2lzcl9pZHMYByADKAUSGgoSYWRkaW5nX3JlcGxpY2FfaWRzGAggAygFEhwKFHJlbW92aW5nX3JlcGxpY2FfaWRzGAkgAygFEg8KB2Vscl9pZHMYCyADKAUSKgoDbG9nGAogASgLMh0ubWlsZW5hLmFkbWluLnYxLlBhcnRpdGlvbkxvZ0IMCgpfbGVhZGVyX2lkImwKDFBhcnRpdGlvbkxvZxIYChBsb2dfc3RhcnRfb2Zmc2V0GAEgASgDEhYKDmhpZ2hfd2F0ZXJtYXJrGAIgASgDEhYKDmxvZ19lbmRfb2Zmc2V0GAMgASgDEhIKCnNpemVfYnl0ZXMYBCABKAMi7QEKEENvbmZpZ0FsdGVyYXRpb24SCwoDa2V5GAEgASgJEj4KCW9wZXJhdGlvbhgCIAEoDjIrLm1pbGVuYS5hZG1pbi52MS5Db25maWdBbHRlcmF0aW9uLk9wZXJhdGlvbhINCgV2YWx1ZRgDIAEoCSJ9CglPcGVyYXRpb24SGQoVT1BFUkFUSU9OX1VOU1BFQ0lGSUVEEAASEQoNT1BFUkFUSU9OX1NFVBABEhQKEE9QRVJBVElPTl9ERUxFVEUQAhIUChBPUEVSQVRJT05fQVBQRU5EEAMSFgoST1BFUkFUSU9OX1NVQlRSQUNUEAQi9gEKGVVwZGF0ZVRvcGljQ29uZmlnc1JlcXVlc3QSDAoEbmFtZRgBIAEoCRJACgNzZXQYBCADKAsyMy5taWxlbmEuYWRtaW4udjEuVXBkYXRlVG9waWNDb25maWdzUmVxdWVzdC5TZXRFbnRyeRIOCgZkZWxldGUYBSADKAkSNgoLYWx0ZXJhdGlvbnMYAiADKAsyIS5taWxlbmEuYWRtaW4udjEuQ29uZmlnQWx0ZXJhdGlvbhIVCg12YWxpZGF0ZV9vbmx5GAMgASgIGioKCFNldEVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEiyQEKGlVwZGF0ZVRvcGljQ29uZmlnc1Jlc3BvbnNlEkkKB2NvbmZpZ3MYASADKAsyOC5taWxlbmEuYWRtaW4udjEuVXBkYXRlVG9waWNDb25maWdzUmVzcG9uc2UuQ29uZmlnc0VudHJ5EhwKD21ldGFkYXRhX29mZnNldBgCIAEoA0gAiAEBGi4KDENvbmZpZ3NFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBQhIKEF9tZXRhZGF0YV9vZmZzZXQiYQoVR2V0VG9waWNDb25maWdSZXF1ZXN0EgwKBG5hbWUYASABKAkSOgoQcmVhZF9jb25zaXN0ZW5jeRgCIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5SZWFkQ29uc2lzdGVuY3kiRgoWR2V0VG9waWNDb25maWdSZXNwb25zZRIsCgZjb25maWcYASABKAsyHC5taWxlbmEuYWRtaW4udjEuVG9waWNDb25maWcirgEKF0xpc3RUb3BpY0NvbmZpZ3NSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRIRCglwYWdlX3NpemUYAiABKAUSEgoKcGFnZV90b2tlbhgDIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAQgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeRIOCgZmaWx0ZXIYBSABKAkSEAoIb3JkZXJfYnkYBiABKAkiYgoYTGlzdFRvcGljQ29uZmlnc1Jlc3BvbnNlEi0KB2NvbmZpZ3MYASADKAsyHC5taWxlbmEuYWRtaW4udjEuVG9waWNDb25maWcSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJIv4BCgtUb3BpY0NvbmZpZxIMCgRuYW1lGAEgASgJEgsKA2tleRgCIAEoCRISCgV2YWx1ZRgDIAEoCUgAiAEBEjMKBnNvdXJjZRgEIAEoDjIjLm1pbGVuYS5hZG1pbi52MS5Ub3BpY0NvbmZpZy5Tb3VyY2USDwoHYWNjZXB0cxgFIAEoCRIVCg1kb2N1bWVudGF0aW9uGAYgASgJIlkKBlNvdXJjZRIWChJTT1VSQ0VfVU5TUEVDSUZJRUQQABIQCgxTT1VSQ0VfVE9QSUMQARIRCg1TT1VSQ0VfQlJPS0VSEAISEgoOU09VUkNFX0RFRkFVTFQQA0IICgZfdmFsdWUy+QwKDFRvcGljU2VydmljZRJYCgtDcmVhdGVUb3BpYxIjLm1pbGVuYS5hZG1pbi52MS5DcmVhdGVUb3BpY1JlcXVlc3QaJC5taWxlbmEuYWRtaW4udjEuQ3JlYXRlVG9waWNSZXNwb25zZRJUCghHZXRUb3BpYxIgLm1pbGVuYS5hZG1pbi52MS5HZXRUb3BpY1JlcXVlc3QaIS5taWxlbmEuYWRtaW4udjEuR2V0VG9waWNSZXNwb25zZSIDkAIBEloKCkxpc3RUb3BpY3MSIi5taWxlbmEuYWRtaW4udjEuTGlzdFRvcGljc1JlcXVlc3QaIy5taWxlbmEuYWRtaW4udjEuTGlzdFRvcGljc1Jlc3BvbnNlIgOQAgESWAoLRGVsZXRlVG9waWMSIy5taWxlbmEuYWRtaW4udjEuRGVsZXRlVG9waWNSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLkRlbGV0ZVRvcGljUmVzcG9uc2USXgoNQWRkUGFydGl0aW9ucxIlLm1pbGVuYS5hZG1pbi52MS5BZGRQYXJ0aXRpb25zUmVxdWVzdBomLm1pbGVuYS5hZG1pbi52MS5BZGRQYXJ0aXRpb25zUmVzcG9uc2USZgoOTGlzdFBhcnRpdGlvbnMSJi5taWxlbmEuYWRtaW4udjEuTGlzdFBhcnRpdGlvbnNSZXF1ZXN0GicubWlsZW5hLmFkbWluLnYxLkxpc3RQYXJ0aXRpb25zUmVzcG9uc2UiA5ACARJtChJSZWFzc2lnblBhcnRpdGlvbnMSKi5taWxlbmEuYWRtaW4udjEuUmVhc3NpZ25QYXJ0aXRpb25zUmVxdWVzdBorLm1pbGVuYS5hZG1pbi52MS5SZWFzc2lnblBhcnRpdGlvbnNSZXNwb25zZRJwChNDYW5jZWxSZWFzc2lnbm1lbnRzEisubWlsZW5hLmFkbWluLnYxLkNhbmNlbFJlYXNzaWdubWVudHNSZXF1ZXN0GiwubWlsZW5hLmFkbWluLnYxLkNhbmNlbFJlYXNzaWdubWVudHNSZXNwb25zZRJvChFMaXN0UmVhc3NpZ25tZW50cxIpLm1pbGVuYS5hZG1pbi52MS5MaXN0UmVhc3NpZ25tZW50c1JlcXVlc3QaKi5taWxlbmEuYWRtaW4udjEuTGlzdFJlYXNzaWdubWVudHNSZXNwb25zZSIDkAIBEnMKFFNldFJlcGxpY2F0aW9uRmFjdG9yEiwubWlsZW5hLmFkbWluLnYxLlNldFJlcGxpY2F0aW9uRmFjdG9yUmVxdWVzdBotLm1pbGVuYS5hZG1pbi52MS5TZXRSZXBsaWNhdGlvbkZhY3RvclJlc3BvbnNlElsKDEVsZWN0TGVhZGVycxIkLm1pbGVuYS5hZG1pbi52MS5FbGVjdExlYWRlcnNSZXF1ZXN0GiUubWlsZW5hLmFkbWluLnYxLkVsZWN0TGVhZGVyc1Jlc3BvbnNlEloKC1ZlcmlmeVRvcGljEiMubWlsZW5hLmFkbWluLnYxLlZlcmlmeVRvcGljUmVxdWVzdBokLm1pbGVuYS5hZG1pbi52MS5WZXJpZnlUb3BpY1Jlc3BvbnNlMAESdgoVRGlzY2FyZENvcnJ1cHRSZWNvcmRzEi0ubWlsZW5hLmFkbWluLnYxLkRpc2NhcmRDb3JydXB0UmVjb3Jkc1JlcXVlc3QaLi5taWxlbmEuYWRtaW4udjEuRGlzY2FyZENvcnJ1cHRSZWNvcmRzUmVzcG9uc2USbQoSVXBkYXRlVG9waWNDb25maWdzEioubWlsZW5hLmFkbWluLnYxLlVwZGF0ZVRvcGljQ29uZmlnc1JlcXVlc3QaKy5taWxlbmEuYWRtaW4udjEuVXBkYXRlVG9waWNDb25maWdzUmVzcG9uc2USZgoOR2V0VG9waWNDb25maWcSJi5taWxlbmEuYWRtaW4udjEuR2V0VG9waWNDb25maWdSZXF1ZXN0GicubWlsZW5hLmFkbWluLnYxLkdldFRvcGljQ29uZmlnUmVzcG9uc2UiA5ACARJsChBMaXN0VG9waWNDb25maWdzEigubWlsZW5hLmFkbWluLnYxLkxpc3RUb3BpY0NvbmZpZ3NSZXF1ZXN0GikubWlsZW5hLmFkbWluLnYxLkxpc3RUb3BpY0NvbmZpZ3NSZXNwb25zZSIDkAIBYgZwcm90bzM", [file_milena_admin_v1_consistency, file_milena_admin_v1_placement, file_milena_admin_v1_throughput, file_milena_admin_v1_verification]);
+  fileDesc("ChttaWxlbmEvYWRtaW4vdjEvdG9waWMucHJvdG8SD21pbGVuYS5hZG1pbi52MSLqAgoFVG9waWMSDAoEbmFtZRgBIAEoCRILCgN1aWQYAiABKAkSFwoPcGFydGl0aW9uX2NvdW50GAMgASgFEhoKEnJlcGxpY2F0aW9uX2ZhY3RvchgEIAEoBRI0Cgdjb25maWdzGAUgAygLMiMubWlsZW5hLmFkbWluLnYxLlRvcGljLkNvbmZpZ3NFbnRyeRIQCghpbnRlcm5hbBgGIAEoCBIXCgpzaXplX2J5dGVzGAcgASgDSACIAQESFwoKZGlza19ieXRlcxgIIAEoA0gBiAEBEi8KCnRocm91Z2hwdXQYCSABKAsyGy5taWxlbmEuYWRtaW4udjEuVGhyb3VnaHB1dBIQCgNsYWcYCiABKANIAogBARouCgxDb25maWdzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4AUINCgtfc2l6ZV9ieXRlc0INCgtfZGlza19ieXRlc0IGCgRfbGFnIigKEVJlcGxpY2FBc3NpZ25tZW50EhMKC3JlcGxpY2FfaWRzGAEgAygFIosBChJDcmVhdGVUb3BpY1JlcXVlc3QSJQoFdG9waWMYASABKAsyFi5taWxlbmEuYWRtaW4udjEuVG9waWMSNwoLYXNzaWdubWVudHMYAiADKAsyIi5taWxlbmEuYWRtaW4udjEuUmVwbGljYUFzc2lnbm1lbnQSFQoNdmFsaWRhdGVfb25seRgDIAEoCCJuChNDcmVhdGVUb3BpY1Jlc3BvbnNlEiUKBXRvcGljGAEgASgLMhYubWlsZW5hLmFkbWluLnYxLlRvcGljEhwKD21ldGFkYXRhX29mZnNldBgCIAEoA0gAiAEBQhIKEF9tZXRhZGF0YV9vZmZzZXQiWwoPR2V0VG9waWNSZXF1ZXN0EgwKBG5hbWUYASABKAkSOgoQcmVhZF9jb25zaXN0ZW5jeRgCIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5SZWFkQ29uc2lzdGVuY3kiOQoQR2V0VG9waWNSZXNwb25zZRIlCgV0b3BpYxgBIAEoCzIWLm1pbGVuYS5hZG1pbi52MS5Ub3BpYyL6AQoRTGlzdFRvcGljc1JlcXVlc3QSEQoJcGFnZV9zaXplGAEgASgFEhIKCnBhZ2VfdG9rZW4YAiABKAkSGAoQaW5jbHVkZV9pbnRlcm5hbBgDIAEoCBI6ChByZWFkX2NvbnNpc3RlbmN5GAQgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeRIOCgZmaWx0ZXIYBSABKAkSEAoIb3JkZXJfYnkYBiABKAkSFQoNaW5jbHVkZV9zaXplcxgHIAEoCBIaChJpbmNsdWRlX3Rocm91Z2hwdXQYCCABKAgSEwoLaW5jbHVkZV9sYWcYCSABKAgiagoSTGlzdFRvcGljc1Jlc3BvbnNlEiYKBnRvcGljcxgBIAMoCzIWLm1pbGVuYS5hZG1pbi52MS5Ub3BpYxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSEwoLdW5yZWFjaGFibGUYAyADKAkiOQoSRGVsZXRlVG9waWNSZXF1ZXN0EgwKBG5hbWUYASABKAkSFQoNdmFsaWRhdGVfb25seRgCIAEoCCJHChNEZWxldGVUb3BpY1Jlc3BvbnNlEhwKD21ldGFkYXRhX29mZnNldBgBIAEoA0gAiAEBQhIKEF9tZXRhZGF0YV9vZmZzZXQijQEKFEFkZFBhcnRpdGlvbnNSZXF1ZXN0EgwKBG5hbWUYASABKAkSFwoPcGFydGl0aW9uX2NvdW50GAIgASgFEjcKC2Fzc2lnbm1lbnRzGAMgAygLMiIubWlsZW5hLmFkbWluLnYxLlJlcGxpY2FBc3NpZ25tZW50EhUKDXZhbGlkYXRlX29ubHkYBCABKAgicAoVQWRkUGFydGl0aW9uc1Jlc3BvbnNlEiUKBXRvcGljGAEgASgLMhYubWlsZW5hLmFkbWluLnYxLlRvcGljEhwKD21ldGFkYXRhX29mZnNldBgCIAEoA0gAiAEBQhIKEF9tZXRhZGF0YV9vZmZzZXQiwgEKFUxpc3RQYXJ0aXRpb25zUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSEQoJcGFnZV9zaXplGAIgASgFEhIKCnBhZ2VfdG9rZW4YAyABKAkSFAoMaW5jbHVkZV9sb2dzGAQgASgIEjoKEHJlYWRfY29uc2lzdGVuY3kYBSABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Eg4KBmZpbHRlchgGIAEoCRIQCghvcmRlcl9ieRgHIAEoCSJ2ChZMaXN0UGFydGl0aW9uc1Jlc3BvbnNlEi4KCnBhcnRpdGlvbnMYASADKAsyGi5taWxlbmEuYWRtaW4udjEuUGFydGl0aW9uEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRITCgt1bnJlYWNoYWJsZRgDIAMoCSLsAgoJUGFydGl0aW9uEgwKBG5hbWUYASABKAkSHAoPcGFydGl0aW9uX2luZGV4GAIgASgFSACIAQESFgoJbGVhZGVyX2lkGAMgASgFSAGIAQESGQoMbGVhZGVyX2Vwb2NoGAQgASgFSAKIAQESHAoPcGFydGl0aW9uX2Vwb2NoGAUgASgFSAOIAQESEwoLcmVwbGljYV9pZHMYBiADKAUSDwoHaXNyX2lkcxgHIAMoBRIaChJhZGRpbmdfcmVwbGljYV9pZHMYCCADKAUSHAoUcmVtb3ZpbmdfcmVwbGljYV9pZHMYCSADKAUSDwoHZWxyX2lkcxgLIAMoBRIqCgNsb2cYCiABKAsyHS5taWxlbmEuYWRtaW4udjEuUGFydGl0aW9uTG9nQhIKEF9wYXJ0aXRpb25faW5kZXhCDAoKX2xlYWRlcl9pZEIPCg1fbGVhZGVyX2Vwb2NoQhIKEF9wYXJ0aXRpb25fZXBvY2gitgEKDFBhcnRpdGlvbkxvZxIdChBsb2dfc3RhcnRfb2Zmc2V0GAEgASgDSACIAQESGwoOaGlnaF93YXRlcm1hcmsYAiABKANIAYgBARIbCg5sb2dfZW5kX29mZnNldBgDIAEoA0gCiAEBEhIKCnNpemVfYnl0ZXMYBCABKANCEwoRX2xvZ19zdGFydF9vZmZzZXRCEQoPX2hpZ2hfd2F0ZXJtYXJrQhEKD19sb2dfZW5kX29mZnNldCL2AQoZVXBkYXRlVG9waWNDb25maWdzUmVxdWVzdBIMCgRuYW1lGAEgASgJEkAKA3NldBgEIAMoCzIzLm1pbGVuYS5hZG1pbi52MS5VcGRhdGVUb3BpY0NvbmZpZ3NSZXF1ZXN0LlNldEVudHJ5Eg4KBmRlbGV0ZRgFIAMoCRI2CgthbHRlcmF0aW9ucxgCIAMoCzIhLm1pbGVuYS5hZG1pbi52MS5Db25maWdBbHRlcmF0aW9uEhUKDXZhbGlkYXRlX29ubHkYAyABKAgaKgoIU2V0RW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASLJAQoaVXBkYXRlVG9waWNDb25maWdzUmVzcG9uc2USSQoHY29uZmlncxgBIAMoCzI4Lm1pbGVuYS5hZG1pbi52MS5VcGRhdGVUb3BpY0NvbmZpZ3NSZXNwb25zZS5Db25maWdzRW50cnkSHAoPbWV0YWRhdGFfb2Zmc2V0GAIgASgDSACIAQEaLgoMQ29uZmlnc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAFCEgoQX21ldGFkYXRhX29mZnNldCJhChVHZXRUb3BpY0NvbmZpZ1JlcXVlc3QSDAoEbmFtZRgBIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAIgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeSJGChZHZXRUb3BpY0NvbmZpZ1Jlc3BvbnNlEiwKBmNvbmZpZxgBIAEoCzIcLm1pbGVuYS5hZG1pbi52MS5Ub3BpY0NvbmZpZyKuAQoXTGlzdFRvcGljQ29uZmlnc1JlcXVlc3QSDgoGcGFyZW50GAEgASgJEhEKCXBhZ2Vfc2l6ZRgCIAEoBRISCgpwYWdlX3Rva2VuGAMgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYBCABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Eg4KBmZpbHRlchgFIAEoCRIQCghvcmRlcl9ieRgGIAEoCSJiChhMaXN0VG9waWNDb25maWdzUmVzcG9uc2USLQoHY29uZmlncxgBIAMoCzIcLm1pbGVuYS5hZG1pbi52MS5Ub3BpY0NvbmZpZxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkinQEKC1RvcGljQ29uZmlnEgwKBG5hbWUYASABKAkSCwoDa2V5GAIgASgJEhIKBXZhbHVlGAMgASgJSACIAQESLQoGc291cmNlGAQgASgOMh0ubWlsZW5hLmFkbWluLnYxLkNvbmZpZ1NvdXJjZRIPCgdhY2NlcHRzGAUgASgJEhUKDWRvY3VtZW50YXRpb24YBiABKAlCCAoGX3ZhbHVlMvkMCgxUb3BpY1NlcnZpY2USWAoLQ3JlYXRlVG9waWMSIy5taWxlbmEuYWRtaW4udjEuQ3JlYXRlVG9waWNSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLkNyZWF0ZVRvcGljUmVzcG9uc2USVAoIR2V0VG9waWMSIC5taWxlbmEuYWRtaW4udjEuR2V0VG9waWNSZXF1ZXN0GiEubWlsZW5hLmFkbWluLnYxLkdldFRvcGljUmVzcG9uc2UiA5ACARJaCgpMaXN0VG9waWNzEiIubWlsZW5hLmFkbWluLnYxLkxpc3RUb3BpY3NSZXF1ZXN0GiMubWlsZW5hLmFkbWluLnYxLkxpc3RUb3BpY3NSZXNwb25zZSIDkAIBElgKC0RlbGV0ZVRvcGljEiMubWlsZW5hLmFkbWluLnYxLkRlbGV0ZVRvcGljUmVxdWVzdBokLm1pbGVuYS5hZG1pbi52MS5EZWxldGVUb3BpY1Jlc3BvbnNlEl4KDUFkZFBhcnRpdGlvbnMSJS5taWxlbmEuYWRtaW4udjEuQWRkUGFydGl0aW9uc1JlcXVlc3QaJi5taWxlbmEuYWRtaW4udjEuQWRkUGFydGl0aW9uc1Jlc3BvbnNlEmYKDkxpc3RQYXJ0aXRpb25zEiYubWlsZW5hLmFkbWluLnYxLkxpc3RQYXJ0aXRpb25zUmVxdWVzdBonLm1pbGVuYS5hZG1pbi52MS5MaXN0UGFydGl0aW9uc1Jlc3BvbnNlIgOQAgESbQoSUmVhc3NpZ25QYXJ0aXRpb25zEioubWlsZW5hLmFkbWluLnYxLlJlYXNzaWduUGFydGl0aW9uc1JlcXVlc3QaKy5taWxlbmEuYWRtaW4udjEuUmVhc3NpZ25QYXJ0aXRpb25zUmVzcG9uc2UScAoTQ2FuY2VsUmVhc3NpZ25tZW50cxIrLm1pbGVuYS5hZG1pbi52MS5DYW5jZWxSZWFzc2lnbm1lbnRzUmVxdWVzdBosLm1pbGVuYS5hZG1pbi52MS5DYW5jZWxSZWFzc2lnbm1lbnRzUmVzcG9uc2USbwoRTGlzdFJlYXNzaWdubWVudHMSKS5taWxlbmEuYWRtaW4udjEuTGlzdFJlYXNzaWdubWVudHNSZXF1ZXN0GioubWlsZW5hLmFkbWluLnYxLkxpc3RSZWFzc2lnbm1lbnRzUmVzcG9uc2UiA5ACARJzChRTZXRSZXBsaWNhdGlvbkZhY3RvchIsLm1pbGVuYS5hZG1pbi52MS5TZXRSZXBsaWNhdGlvbkZhY3RvclJlcXVlc3QaLS5taWxlbmEuYWRtaW4udjEuU2V0UmVwbGljYXRpb25GYWN0b3JSZXNwb25zZRJbCgxFbGVjdExlYWRlcnMSJC5taWxlbmEuYWRtaW4udjEuRWxlY3RMZWFkZXJzUmVxdWVzdBolLm1pbGVuYS5hZG1pbi52MS5FbGVjdExlYWRlcnNSZXNwb25zZRJaCgtWZXJpZnlUb3BpYxIjLm1pbGVuYS5hZG1pbi52MS5WZXJpZnlUb3BpY1JlcXVlc3QaJC5taWxlbmEuYWRtaW4udjEuVmVyaWZ5VG9waWNSZXNwb25zZTABEnYKFURpc2NhcmRDb3JydXB0UmVjb3JkcxItLm1pbGVuYS5hZG1pbi52MS5EaXNjYXJkQ29ycnVwdFJlY29yZHNSZXF1ZXN0Gi4ubWlsZW5hLmFkbWluLnYxLkRpc2NhcmRDb3JydXB0UmVjb3Jkc1Jlc3BvbnNlEm0KElVwZGF0ZVRvcGljQ29uZmlncxIqLm1pbGVuYS5hZG1pbi52MS5VcGRhdGVUb3BpY0NvbmZpZ3NSZXF1ZXN0GisubWlsZW5hLmFkbWluLnYxLlVwZGF0ZVRvcGljQ29uZmlnc1Jlc3BvbnNlEmYKDkdldFRvcGljQ29uZmlnEiYubWlsZW5hLmFkbWluLnYxLkdldFRvcGljQ29uZmlnUmVxdWVzdBonLm1pbGVuYS5hZG1pbi52MS5HZXRUb3BpY0NvbmZpZ1Jlc3BvbnNlIgOQAgESbAoQTGlzdFRvcGljQ29uZmlncxIoLm1pbGVuYS5hZG1pbi52MS5MaXN0VG9waWNDb25maWdzUmVxdWVzdBopLm1pbGVuYS5hZG1pbi52MS5MaXN0VG9waWNDb25maWdzUmVzcG9uc2UiA5ACAWIGcHJvdG8z", [file_milena_admin_v1_config, file_milena_admin_v1_consistency, file_milena_admin_v1_placement, file_milena_admin_v1_throughput, file_milena_admin_v1_verification]);
 
 /**
  * A topic.
@@ -121,9 +123,9 @@ export type ReplicaAssignment = Message<"milena.admin.v1.ReplicaAssignment"> & {
   /**
    * Broker ids of the replicas. The first one is the preferred leader.
    *
-   * @generated from field: repeated int32 broker_ids = 1;
+   * @generated from field: repeated int32 replica_ids = 1;
    */
-  brokerIds: number[];
+  replicaIds: number[];
 };
 
 /**
@@ -526,15 +528,15 @@ export type ListPartitionsRequest = Message<"milena.admin.v1.ListPartitionsReque
   readConsistency: ReadConsistency;
 
   /**
-   * Returns only the items that match (AIP-160), e.g. `replica_ids:3 AND leader_id != 3`. Fields: `index`, `leader_id`,
-   * `replica_ids`, `isr_ids`.
+   * Returns only the items that match (AIP-160), e.g. `replica_ids:3 AND leader_id != 3`. Fields: `partition_index`,
+   * `leader_id`, `replica_ids`, `isr_ids`.
    *
    * @generated from field: string filter = 6;
    */
   filter: string;
 
   /**
-   * Sort order (AIP-132) by the fields of `filter`, e.g. `leader_id`. Default: `index`.
+   * Sort order (AIP-132) by the fields of `filter`, e.g. `leader_id`. Default: `partition_index`.
    *
    * @generated from field: string order_by = 7;
    */
@@ -599,9 +601,9 @@ export type Partition = Message<"milena.admin.v1.Partition"> & {
   /**
    * Partition index.
    *
-   * @generated from field: int32 index = 2;
+   * @generated from field: optional int32 partition_index = 2;
    */
-  index: number;
+  partitionIndex?: number | undefined;
 
   /**
    * Broker id of the leader; unset if the partition has no leader.
@@ -613,16 +615,16 @@ export type Partition = Message<"milena.admin.v1.Partition"> & {
   /**
    * Leader epoch. Increases with every leader change.
    *
-   * @generated from field: int32 leader_epoch = 4;
+   * @generated from field: optional int32 leader_epoch = 4;
    */
-  leaderEpoch: number;
+  leaderEpoch?: number | undefined;
 
   /**
    * Partition epoch. Increases with every change of the partition's state.
    *
-   * @generated from field: int32 partition_epoch = 5;
+   * @generated from field: optional int32 partition_epoch = 5;
    */
-  partitionEpoch: number;
+  partitionEpoch?: number | undefined;
 
   /**
    * Broker ids of the replicas. The first one is the preferred leader.
@@ -684,23 +686,23 @@ export type PartitionLog = Message<"milena.admin.v1.PartitionLog"> & {
   /**
    * Log start offset: the first offset that is still retained.
    *
-   * @generated from field: int64 log_start_offset = 1;
+   * @generated from field: optional int64 log_start_offset = 1;
    */
-  logStartOffset: bigint;
+  logStartOffset?: bigint | undefined;
 
   /**
    * High watermark: all records below this offset are committed and visible to consumers.
    *
-   * @generated from field: int64 high_watermark = 2;
+   * @generated from field: optional int64 high_watermark = 2;
    */
-  highWatermark: bigint;
+  highWatermark?: bigint | undefined;
 
   /**
    * Log end offset: the offset after the last record, whether or not that record is committed.
    *
-   * @generated from field: int64 log_end_offset = 3;
+   * @generated from field: optional int64 log_end_offset = 3;
    */
-  logEndOffset: bigint;
+  logEndOffset?: bigint | undefined;
 
   /**
    * Total size of the leader's log segments, in bytes. 0 unless the caller has DESCRIBE on the cluster.
@@ -716,90 +718,6 @@ export type PartitionLog = Message<"milena.admin.v1.PartitionLog"> & {
  */
 export const PartitionLogSchema: GenMessage<PartitionLog> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_topic, 15);
-
-/**
- * A change of one config key.
- *
- * @generated from message milena.admin.v1.ConfigAlteration
- */
-export type ConfigAlteration = Message<"milena.admin.v1.ConfigAlteration"> & {
-  /**
-   * Config name, e.g. `retention.ms`.
-   *
-   * @generated from field: string key = 1;
-   */
-  key: string;
-
-  /**
-   * Operation to apply to the config.
-   *
-   * @generated from field: milena.admin.v1.ConfigAlteration.Operation operation = 2;
-   */
-  operation: ConfigAlteration_Operation;
-
-  /**
-   * The value for OPERATION_SET, or comma-separated items for OPERATION_APPEND and OPERATION_SUBTRACT. Empty for
-   * OPERATION_DELETE.
-   *
-   * @generated from field: string value = 3;
-   */
-  value: string;
-};
-
-/**
- * Describes the message milena.admin.v1.ConfigAlteration.
- * Use `create(ConfigAlterationSchema)` to create a new message.
- */
-export const ConfigAlterationSchema: GenMessage<ConfigAlteration> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 16);
-
-/**
- * Operation to apply to the config.
- *
- * @generated from enum milena.admin.v1.ConfigAlteration.Operation
- */
-export enum ConfigAlteration_Operation {
-  /**
-   * Not a valid value: the request is rejected.
-   *
-   * @generated from enum value: OPERATION_UNSPECIFIED = 0;
-   */
-  UNSPECIFIED = 0,
-
-  /**
-   * Sets the value.
-   *
-   * @generated from enum value: OPERATION_SET = 1;
-   */
-  SET = 1,
-
-  /**
-   * Removes the topic-level override, so that the inherited value applies again.
-   *
-   * @generated from enum value: OPERATION_DELETE = 2;
-   */
-  DELETE = 2,
-
-  /**
-   * Adds items to a list-valued config.
-   *
-   * @generated from enum value: OPERATION_APPEND = 3;
-   */
-  APPEND = 3,
-
-  /**
-   * Removes items from a list-valued config.
-   *
-   * @generated from enum value: OPERATION_SUBTRACT = 4;
-   */
-  SUBTRACT = 4,
-}
-
-/**
- * Describes the enum milena.admin.v1.ConfigAlteration.Operation.
- */
-export const ConfigAlteration_OperationSchema: GenEnum<ConfigAlteration_Operation> = /*@__PURE__*/
-  enumDesc(file_milena_admin_v1_topic, 16, 0);
 
 /**
  * Request to change configs of a topic. The changes are applied atomically, and each key may appear only once.
@@ -848,7 +766,7 @@ export type UpdateTopicConfigsRequest = Message<"milena.admin.v1.UpdateTopicConf
  * Use `create(UpdateTopicConfigsRequestSchema)` to create a new message.
  */
 export const UpdateTopicConfigsRequestSchema: GenMessage<UpdateTopicConfigsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 17);
+  messageDesc(file_milena_admin_v1_topic, 16);
 
 /**
  * The topic's configuration after the change.
@@ -876,7 +794,7 @@ export type UpdateTopicConfigsResponse = Message<"milena.admin.v1.UpdateTopicCon
  * Use `create(UpdateTopicConfigsResponseSchema)` to create a new message.
  */
 export const UpdateTopicConfigsResponseSchema: GenMessage<UpdateTopicConfigsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 18);
+  messageDesc(file_milena_admin_v1_topic, 17);
 
 /**
  * Request to describe one config of a topic.
@@ -904,7 +822,7 @@ export type GetTopicConfigRequest = Message<"milena.admin.v1.GetTopicConfigReque
  * Use `create(GetTopicConfigRequestSchema)` to create a new message.
  */
 export const GetTopicConfigRequestSchema: GenMessage<GetTopicConfigRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 19);
+  messageDesc(file_milena_admin_v1_topic, 18);
 
 /**
  * The description of the requested config.
@@ -925,7 +843,7 @@ export type GetTopicConfigResponse = Message<"milena.admin.v1.GetTopicConfigResp
  * Use `create(GetTopicConfigResponseSchema)` to create a new message.
  */
 export const GetTopicConfigResponseSchema: GenMessage<GetTopicConfigResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 20);
+  messageDesc(file_milena_admin_v1_topic, 19);
 
 /**
  * Request for one page of the configs of a topic.
@@ -981,7 +899,7 @@ export type ListTopicConfigsRequest = Message<"milena.admin.v1.ListTopicConfigsR
  * Use `create(ListTopicConfigsRequestSchema)` to create a new message.
  */
 export const ListTopicConfigsRequestSchema: GenMessage<ListTopicConfigsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 21);
+  messageDesc(file_milena_admin_v1_topic, 20);
 
 /**
  * One page of topic configs.
@@ -1009,7 +927,7 @@ export type ListTopicConfigsResponse = Message<"milena.admin.v1.ListTopicConfigs
  * Use `create(ListTopicConfigsResponseSchema)` to create a new message.
  */
 export const ListTopicConfigsResponseSchema: GenMessage<ListTopicConfigsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 22);
+  messageDesc(file_milena_admin_v1_topic, 21);
 
 /**
  * A topic config with its effective value.
@@ -1039,11 +957,11 @@ export type TopicConfig = Message<"milena.admin.v1.TopicConfig"> & {
   value?: string | undefined;
 
   /**
-   * Source of the config's effective value.
+   * Where the effective value was set.
    *
-   * @generated from field: milena.admin.v1.TopicConfig.Source source = 4;
+   * @generated from field: milena.admin.v1.ConfigSource source = 4;
    */
-  source: TopicConfig_Source;
+  source: ConfigSource;
 
   /**
    * Human-readable description of the valid values.
@@ -1065,48 +983,7 @@ export type TopicConfig = Message<"milena.admin.v1.TopicConfig"> & {
  * Use `create(TopicConfigSchema)` to create a new message.
  */
 export const TopicConfigSchema: GenMessage<TopicConfig> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 23);
-
-/**
- * Source of the config's effective value.
- *
- * @generated from enum milena.admin.v1.TopicConfig.Source
- */
-export enum TopicConfig_Source {
-  /**
-   * Default value; the server never returns it.
-   *
-   * @generated from enum value: SOURCE_UNSPECIFIED = 0;
-   */
-  UNSPECIFIED = 0,
-
-  /**
-   * A topic-level override.
-   *
-   * @generated from enum value: SOURCE_TOPIC = 1;
-   */
-  TOPIC = 1,
-
-  /**
-   * Inherited from the broker's configuration.
-   *
-   * @generated from enum value: SOURCE_BROKER = 2;
-   */
-  BROKER = 2,
-
-  /**
-   * The built-in default.
-   *
-   * @generated from enum value: SOURCE_DEFAULT = 3;
-   */
-  DEFAULT = 3,
-}
-
-/**
- * Describes the enum milena.admin.v1.TopicConfig.Source.
- */
-export const TopicConfig_SourceSchema: GenEnum<TopicConfig_Source> = /*@__PURE__*/
-  enumDesc(file_milena_admin_v1_topic, 23, 0);
+  messageDesc(file_milena_admin_v1_topic, 22);
 
 /**
  * Manages topics, their partitions and their configs. Reads are served from the gateway's copy of the metadata; writes

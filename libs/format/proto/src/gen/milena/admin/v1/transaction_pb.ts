@@ -6,15 +6,15 @@
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
-import type { Timestamp } from "@bufbuild/protobuf/wkt";
-import { file_google_protobuf_timestamp } from "@bufbuild/protobuf/wkt";
+import type { Duration, Timestamp } from "@bufbuild/protobuf/wkt";
+import { file_google_protobuf_duration, file_google_protobuf_timestamp } from "@bufbuild/protobuf/wkt";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file milena/admin/v1/transaction.proto.
  */
 export const file_milena_admin_v1_transaction: GenFile = /*@__PURE__*/
-  fileDesc("CiFtaWxlbmEvYWRtaW4vdjEvdHJhbnNhY3Rpb24ucHJvdG8SD21pbGVuYS5hZG1pbi52MSKBAgoLVHJhbnNhY3Rpb24SDAoEbmFtZRgBIAEoCRIYChB0cmFuc2FjdGlvbmFsX2lkGAIgASgJEjAKBXN0YXRlGAMgASgOMiEubWlsZW5hLmFkbWluLnYxLlRyYW5zYWN0aW9uU3RhdGUSEwoLcHJvZHVjZXJfaWQYBCABKAMSFgoOcHJvZHVjZXJfZXBvY2gYBSABKAUSEgoKdGltZW91dF9tcxgGIAEoBRIuCgpzdGFydF90aW1lGAcgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBITCgtjb29yZGluYXRvchgIIAEoCRISCgpwYXJ0aXRpb25zGAkgAygJIrsBChdMaXN0VHJhbnNhY3Rpb25zUmVxdWVzdBIRCglwYWdlX3NpemUYASABKAUSEgoKcGFnZV90b2tlbhgCIAEoCRIxCgZzdGF0ZXMYAyADKA4yIS5taWxlbmEuYWRtaW4udjEuVHJhbnNhY3Rpb25TdGF0ZRIUCgxwcm9kdWNlcl9pZHMYBCADKAMSHAoPbWluX2R1cmF0aW9uX21zGAUgASgDSACIAQFCEgoQX21pbl9kdXJhdGlvbl9tcyJ8ChhMaXN0VHJhbnNhY3Rpb25zUmVzcG9uc2USMgoMdHJhbnNhY3Rpb25zGAEgAygLMhwubWlsZW5hLmFkbWluLnYxLlRyYW5zYWN0aW9uEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRITCgt1bnJlYWNoYWJsZRgDIAMoCSIlChVHZXRUcmFuc2FjdGlvblJlcXVlc3QSDAoEbmFtZRgBIAEoCSJLChZHZXRUcmFuc2FjdGlvblJlc3BvbnNlEjEKC3RyYW5zYWN0aW9uGAEgASgLMhwubWlsZW5hLmFkbWluLnYxLlRyYW5zYWN0aW9uItwBCghQcm9kdWNlchITCgtwcm9kdWNlcl9pZBgBIAEoAxIWCg5wcm9kdWNlcl9lcG9jaBgCIAEoBRIVCg1sYXN0X3NlcXVlbmNlGAMgASgFEi0KCWxhc3RfdGltZRgEIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASGQoRY29vcmRpbmF0b3JfZXBvY2gYBSABKAUSJQoYdHJhbnNhY3Rpb25fc3RhcnRfb2Zmc2V0GAYgASgDSACIAQFCGwoZX3RyYW5zYWN0aW9uX3N0YXJ0X29mZnNldCJNChRMaXN0UHJvZHVjZXJzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSEQoJcGFnZV9zaXplGAIgASgFEhIKCnBhZ2VfdG9rZW4YAyABKAkiXgoVTGlzdFByb2R1Y2Vyc1Jlc3BvbnNlEiwKCXByb2R1Y2VycxgBIAMoCzIZLm1pbGVuYS5hZG1pbi52MS5Qcm9kdWNlchIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkibgoSSGFuZ2luZ1RyYW5zYWN0aW9uEhEKCXBhcnRpdGlvbhgBIAEoCRIrCghwcm9kdWNlchgCIAEoCzIZLm1pbGVuYS5hZG1pbi52MS5Qcm9kdWNlchIYChB0cmFuc2FjdGlvbmFsX2lkGAMgASgJIloKHkZpbmRIYW5naW5nVHJhbnNhY3Rpb25zUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSGAoLbWluX2lkbGVfbXMYAiABKANIAIgBAUIOCgxfbWluX2lkbGVfbXMihAEKH0ZpbmRIYW5naW5nVHJhbnNhY3Rpb25zUmVzcG9uc2USOQoMdHJhbnNhY3Rpb25zGAEgAygLMiMubWlsZW5hLmFkbWluLnYxLkhhbmdpbmdUcmFuc2FjdGlvbhIRCgl0cnVuY2F0ZWQYAiABKAgSEwoLdW5yZWFjaGFibGUYAyADKAkiiQEKHkFib3J0SGFuZ2luZ1RyYW5zYWN0aW9uUmVxdWVzdBIMCgRuYW1lGAEgASgJEiUKGHRyYW5zYWN0aW9uX3N0YXJ0X29mZnNldBgCIAEoA0gAiAEBEhUKDXZhbGlkYXRlX29ubHkYAyABKAhCGwoZX3RyYW5zYWN0aW9uX3N0YXJ0X29mZnNldCJbCh9BYm9ydEhhbmdpbmdUcmFuc2FjdGlvblJlc3BvbnNlEjgKC3RyYW5zYWN0aW9uGAEgASgLMiMubWlsZW5hLmFkbWluLnYxLkhhbmdpbmdUcmFuc2FjdGlvbiqJAgoQVHJhbnNhY3Rpb25TdGF0ZRIhCh1UUkFOU0FDVElPTl9TVEFURV9VTlNQRUNJRklFRBAAEhsKF1RSQU5TQUNUSU9OX1NUQVRFX0VNUFRZEAESHQoZVFJBTlNBQ1RJT05fU1RBVEVfT05HT0lORxACEiQKIFRSQU5TQUNUSU9OX1NUQVRFX1BSRVBBUkVfQ09NTUlUEAMSIwofVFJBTlNBQ1RJT05fU1RBVEVfUFJFUEFSRV9BQk9SVBAEEiUKIVRSQU5TQUNUSU9OX1NUQVRFX0NPTVBMRVRFX0NPTU1JVBAFEiQKIFRSQU5TQUNUSU9OX1NUQVRFX0NPTVBMRVRFX0FCT1JUEAYy0QQKElRyYW5zYWN0aW9uU2VydmljZRJsChBMaXN0VHJhbnNhY3Rpb25zEigubWlsZW5hLmFkbWluLnYxLkxpc3RUcmFuc2FjdGlvbnNSZXF1ZXN0GikubWlsZW5hLmFkbWluLnYxLkxpc3RUcmFuc2FjdGlvbnNSZXNwb25zZSIDkAIBEmYKDkdldFRyYW5zYWN0aW9uEiYubWlsZW5hLmFkbWluLnYxLkdldFRyYW5zYWN0aW9uUmVxdWVzdBonLm1pbGVuYS5hZG1pbi52MS5HZXRUcmFuc2FjdGlvblJlc3BvbnNlIgOQAgESYwoNTGlzdFByb2R1Y2VycxIlLm1pbGVuYS5hZG1pbi52MS5MaXN0UHJvZHVjZXJzUmVxdWVzdBomLm1pbGVuYS5hZG1pbi52MS5MaXN0UHJvZHVjZXJzUmVzcG9uc2UiA5ACARKBAQoXRmluZEhhbmdpbmdUcmFuc2FjdGlvbnMSLy5taWxlbmEuYWRtaW4udjEuRmluZEhhbmdpbmdUcmFuc2FjdGlvbnNSZXF1ZXN0GjAubWlsZW5hLmFkbWluLnYxLkZpbmRIYW5naW5nVHJhbnNhY3Rpb25zUmVzcG9uc2UiA5ACARJ8ChdBYm9ydEhhbmdpbmdUcmFuc2FjdGlvbhIvLm1pbGVuYS5hZG1pbi52MS5BYm9ydEhhbmdpbmdUcmFuc2FjdGlvblJlcXVlc3QaMC5taWxlbmEuYWRtaW4udjEuQWJvcnRIYW5naW5nVHJhbnNhY3Rpb25SZXNwb25zZWIGcHJvdG8z", [file_google_protobuf_timestamp]);
+  fileDesc("CiFtaWxlbmEvYWRtaW4vdjEvdHJhbnNhY3Rpb24ucHJvdG8SD21pbGVuYS5hZG1pbi52MSLhAgoLVHJhbnNhY3Rpb24SDAoEbmFtZRgBIAEoCRIYChB0cmFuc2FjdGlvbmFsX2lkGAIgASgJEjAKBXN0YXRlGAMgASgOMiEubWlsZW5hLmFkbWluLnYxLlRyYW5zYWN0aW9uU3RhdGUSGAoLcHJvZHVjZXJfaWQYBCABKANIAIgBARIbCg5wcm9kdWNlcl9lcG9jaBgFIAEoBUgBiAEBEioKB3RpbWVvdXQYBiABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24SLgoKc3RhcnRfdGltZRgHIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASGwoOY29vcmRpbmF0b3JfaWQYCCABKAVIAogBARISCgpwYXJ0aXRpb25zGAkgAygJQg4KDF9wcm9kdWNlcl9pZEIRCg9fcHJvZHVjZXJfZXBvY2hCEQoPX2Nvb3JkaW5hdG9yX2lkIroBChdMaXN0VHJhbnNhY3Rpb25zUmVxdWVzdBIRCglwYWdlX3NpemUYASABKAUSEgoKcGFnZV90b2tlbhgCIAEoCRIxCgZzdGF0ZXMYAyADKA4yIS5taWxlbmEuYWRtaW4udjEuVHJhbnNhY3Rpb25TdGF0ZRIUCgxwcm9kdWNlcl9pZHMYBCADKAMSLwoMbWluX2R1cmF0aW9uGAUgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uInwKGExpc3RUcmFuc2FjdGlvbnNSZXNwb25zZRIyCgx0cmFuc2FjdGlvbnMYASADKAsyHC5taWxlbmEuYWRtaW4udjEuVHJhbnNhY3Rpb24SFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJIiUKFUdldFRyYW5zYWN0aW9uUmVxdWVzdBIMCgRuYW1lGAEgASgJIksKFkdldFRyYW5zYWN0aW9uUmVzcG9uc2USMQoLdHJhbnNhY3Rpb24YASABKAsyHC5taWxlbmEuYWRtaW4udjEuVHJhbnNhY3Rpb24iuwIKCFByb2R1Y2VyEhgKC3Byb2R1Y2VyX2lkGAEgASgDSACIAQESGwoOcHJvZHVjZXJfZXBvY2gYAiABKAVIAYgBARIaCg1sYXN0X3NlcXVlbmNlGAMgASgFSAKIAQESLQoJbGFzdF90aW1lGAQgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIeChFjb29yZGluYXRvcl9lcG9jaBgFIAEoBUgDiAEBEiUKGHRyYW5zYWN0aW9uX3N0YXJ0X29mZnNldBgGIAEoA0gEiAEBQg4KDF9wcm9kdWNlcl9pZEIRCg9fcHJvZHVjZXJfZXBvY2hCEAoOX2xhc3Rfc2VxdWVuY2VCFAoSX2Nvb3JkaW5hdG9yX2Vwb2NoQhsKGV90cmFuc2FjdGlvbl9zdGFydF9vZmZzZXQiTQoUTGlzdFByb2R1Y2Vyc1JlcXVlc3QSDgoGcGFyZW50GAEgASgJEhEKCXBhZ2Vfc2l6ZRgCIAEoBRISCgpwYWdlX3Rva2VuGAMgASgJIl4KFUxpc3RQcm9kdWNlcnNSZXNwb25zZRIsCglwcm9kdWNlcnMYASADKAsyGS5taWxlbmEuYWRtaW4udjEuUHJvZHVjZXISFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJIm4KEkhhbmdpbmdUcmFuc2FjdGlvbhIRCglwYXJ0aXRpb24YASABKAkSKwoIcHJvZHVjZXIYAiABKAsyGS5taWxlbmEuYWRtaW4udjEuUHJvZHVjZXISGAoQdHJhbnNhY3Rpb25hbF9pZBgDIAEoCSJmCh5GaW5kSGFuZ2luZ1RyYW5zYWN0aW9uc1JlcXVlc3QSDgoGcGFyZW50GAEgASgJEjQKEW1pbl9pZGxlX2R1cmF0aW9uGAIgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uIoQBCh9GaW5kSGFuZ2luZ1RyYW5zYWN0aW9uc1Jlc3BvbnNlEjkKDHRyYW5zYWN0aW9ucxgBIAMoCzIjLm1pbGVuYS5hZG1pbi52MS5IYW5naW5nVHJhbnNhY3Rpb24SEQoJdHJ1bmNhdGVkGAIgASgIEhMKC3VucmVhY2hhYmxlGAMgAygJIokBCh5BYm9ydEhhbmdpbmdUcmFuc2FjdGlvblJlcXVlc3QSDAoEbmFtZRgBIAEoCRIlChh0cmFuc2FjdGlvbl9zdGFydF9vZmZzZXQYAiABKANIAIgBARIVCg12YWxpZGF0ZV9vbmx5GAMgASgIQhsKGV90cmFuc2FjdGlvbl9zdGFydF9vZmZzZXQiWwofQWJvcnRIYW5naW5nVHJhbnNhY3Rpb25SZXNwb25zZRI4Cgt0cmFuc2FjdGlvbhgBIAEoCzIjLm1pbGVuYS5hZG1pbi52MS5IYW5naW5nVHJhbnNhY3Rpb24qiQIKEFRyYW5zYWN0aW9uU3RhdGUSIQodVFJBTlNBQ1RJT05fU1RBVEVfVU5TUEVDSUZJRUQQABIbChdUUkFOU0FDVElPTl9TVEFURV9FTVBUWRABEh0KGVRSQU5TQUNUSU9OX1NUQVRFX09OR09JTkcQAhIkCiBUUkFOU0FDVElPTl9TVEFURV9QUkVQQVJFX0NPTU1JVBADEiMKH1RSQU5TQUNUSU9OX1NUQVRFX1BSRVBBUkVfQUJPUlQQBBIlCiFUUkFOU0FDVElPTl9TVEFURV9DT01QTEVURV9DT01NSVQQBRIkCiBUUkFOU0FDVElPTl9TVEFURV9DT01QTEVURV9BQk9SVBAGMtEEChJUcmFuc2FjdGlvblNlcnZpY2USbAoQTGlzdFRyYW5zYWN0aW9ucxIoLm1pbGVuYS5hZG1pbi52MS5MaXN0VHJhbnNhY3Rpb25zUmVxdWVzdBopLm1pbGVuYS5hZG1pbi52MS5MaXN0VHJhbnNhY3Rpb25zUmVzcG9uc2UiA5ACARJmCg5HZXRUcmFuc2FjdGlvbhImLm1pbGVuYS5hZG1pbi52MS5HZXRUcmFuc2FjdGlvblJlcXVlc3QaJy5taWxlbmEuYWRtaW4udjEuR2V0VHJhbnNhY3Rpb25SZXNwb25zZSIDkAIBEmMKDUxpc3RQcm9kdWNlcnMSJS5taWxlbmEuYWRtaW4udjEuTGlzdFByb2R1Y2Vyc1JlcXVlc3QaJi5taWxlbmEuYWRtaW4udjEuTGlzdFByb2R1Y2Vyc1Jlc3BvbnNlIgOQAgESgQEKF0ZpbmRIYW5naW5nVHJhbnNhY3Rpb25zEi8ubWlsZW5hLmFkbWluLnYxLkZpbmRIYW5naW5nVHJhbnNhY3Rpb25zUmVxdWVzdBowLm1pbGVuYS5hZG1pbi52MS5GaW5kSGFuZ2luZ1RyYW5zYWN0aW9uc1Jlc3BvbnNlIgOQAgESfAoXQWJvcnRIYW5naW5nVHJhbnNhY3Rpb24SLy5taWxlbmEuYWRtaW4udjEuQWJvcnRIYW5naW5nVHJhbnNhY3Rpb25SZXF1ZXN0GjAubWlsZW5hLmFkbWluLnYxLkFib3J0SGFuZ2luZ1RyYW5zYWN0aW9uUmVzcG9uc2ViBnByb3RvMw", [file_google_protobuf_duration, file_google_protobuf_timestamp]);
 
 /**
  * A transactional id with its producer and its last transaction.
@@ -46,23 +46,23 @@ export type Transaction = Message<"milena.admin.v1.Transaction"> & {
   /**
    * Current producer id.
    *
-   * @generated from field: int64 producer_id = 4;
+   * @generated from field: optional int64 producer_id = 4;
    */
-  producerId: bigint;
+  producerId?: bigint | undefined;
 
   /**
    * Current producer epoch.
    *
-   * @generated from field: int32 producer_epoch = 5;
+   * @generated from field: optional int32 producer_epoch = 5;
    */
-  producerEpoch: number;
+  producerEpoch?: number | undefined;
 
   /**
    * The producer's `transaction.timeout.ms`, after which the coordinator aborts an open transaction.
    *
-   * @generated from field: int32 timeout_ms = 6;
+   * @generated from field: google.protobuf.Duration timeout = 6;
    */
-  timeoutMs: number;
+  timeout?: Duration | undefined;
 
   /**
    * Time at which the last transaction started; unset if there was none.
@@ -72,11 +72,11 @@ export type Transaction = Message<"milena.admin.v1.Transaction"> & {
   startTime?: Timestamp | undefined;
 
   /**
-   * Resource name of the transaction coordinator, e.g. `brokers/1`.
+   * Broker id of the transaction coordinator.
    *
-   * @generated from field: string coordinator = 8;
+   * @generated from field: optional int32 coordinator_id = 8;
    */
-  coordinator: string;
+  coordinatorId?: number | undefined;
 
   /**
    * Resource names of the transaction's partitions, in the topics on which the caller has DESCRIBE. Set only by
@@ -129,11 +129,11 @@ export type ListTransactionsRequest = Message<"milena.admin.v1.ListTransactionsR
   producerIds: bigint[];
 
   /**
-   * If set, omits transactional ids whose last transaction started at most this many milliseconds ago (KIP-994).
+   * If set, omits transactional ids whose last transaction started at most this long ago, such as `60s` (KIP-994).
    *
-   * @generated from field: optional int64 min_duration_ms = 5;
+   * @generated from field: google.protobuf.Duration min_duration = 5;
    */
-  minDurationMs?: bigint | undefined;
+  minDuration?: Duration | undefined;
 };
 
 /**
@@ -230,23 +230,23 @@ export type Producer = Message<"milena.admin.v1.Producer"> & {
   /**
    * Producer id.
    *
-   * @generated from field: int64 producer_id = 1;
+   * @generated from field: optional int64 producer_id = 1;
    */
-  producerId: bigint;
+  producerId?: bigint | undefined;
 
   /**
    * Epoch of the producer's last batch or transaction marker.
    *
-   * @generated from field: int32 producer_epoch = 2;
+   * @generated from field: optional int32 producer_epoch = 2;
    */
-  producerEpoch: number;
+  producerEpoch?: number | undefined;
 
   /**
-   * Sequence number of the producer's last record; -1 if it has none in this epoch.
+   * Sequence number of the producer's last record; unset if it has none in this epoch.
    *
-   * @generated from field: int32 last_sequence = 3;
+   * @generated from field: optional int32 last_sequence = 3;
    */
-  lastSequence: number;
+  lastSequence?: number | undefined;
 
   /**
    * Timestamp of the producer's last batch or transaction marker; unset if it has no valid timestamp.
@@ -256,11 +256,11 @@ export type Producer = Message<"milena.admin.v1.Producer"> & {
   lastTime?: Timestamp | undefined;
 
   /**
-   * Epoch of the coordinator that wrote the producer's last transaction marker; -1 if there is no marker.
+   * Epoch of the coordinator that wrote the producer's last transaction marker; unset if there is no marker.
    *
-   * @generated from field: int32 coordinator_epoch = 5;
+   * @generated from field: optional int32 coordinator_epoch = 5;
    */
-  coordinatorEpoch: number;
+  coordinatorEpoch?: number | undefined;
 
   /**
    * Offset of the first record of the producer's open transaction; unset if none is open.
@@ -389,12 +389,12 @@ export type FindHangingTransactionsRequest = Message<"milena.admin.v1.FindHangin
   parent: string;
 
   /**
-   * Examines only transactions whose last record is at least this old, in milliseconds; 0 examines all. Default: the
+   * Examines only transactions whose last record is at least this old; `0s` examines all. Default: the
    * `transaction.max.timeout.ms` of the partition's leader.
    *
-   * @generated from field: optional int64 min_idle_ms = 2;
+   * @generated from field: google.protobuf.Duration min_idle_duration = 2;
    */
-  minIdleMs?: bigint | undefined;
+  minIdleDuration?: Duration | undefined;
 };
 
 /**

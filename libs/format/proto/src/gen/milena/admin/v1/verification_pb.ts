@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/verification.proto.
  */
 export const file_milena_admin_v1_verification: GenFile = /*@__PURE__*/
-  fileDesc("CiJtaWxlbmEvYWRtaW4vdjEvdmVyaWZpY2F0aW9uLnByb3RvEg9taWxlbmEuYWRtaW4udjEiPwoSVmVyaWZ5VG9waWNSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRIZChFwYXJ0aXRpb25faW5kZXhlcxgCIAMoBSJQChNWZXJpZnlUb3BpY1Jlc3BvbnNlEjkKCXBhcnRpdGlvbhgBIAEoCzImLm1pbGVuYS5hZG1pbi52MS5QYXJ0aXRpb25WZXJpZmljYXRpb24iqAEKFVBhcnRpdGlvblZlcmlmaWNhdGlvbhINCgVpbmRleBgBIAEoBRI2CghyZXBsaWNhcxgCIAMoCzIkLm1pbGVuYS5hZG1pbi52MS5SZXBsaWNhVmVyaWZpY2F0aW9uEjEKCHByb2JsZW1zGAMgAygLMh8ubWlsZW5hLmFkbWluLnYxLlJlcGxpY2FQcm9ibGVtEhUKDXByb2JsZW1fY291bnQYBCABKAUieAoTUmVwbGljYVZlcmlmaWNhdGlvbhIRCglicm9rZXJfaWQYASABKAUSFAoMc3RhcnRfb2Zmc2V0GAIgASgDEhIKCmVuZF9vZmZzZXQYAyABKAMSFQoNY2hlY2tlZF9ieXRlcxgEIAEoAxINCgVlcnJvchgFIAEoCSLxAQoOUmVwbGljYVByb2JsZW0SMgoEa2luZBgBIAEoDjIkLm1pbGVuYS5hZG1pbi52MS5SZXBsaWNhUHJvYmxlbS5LaW5kEhEKCWJyb2tlcl9pZBgCIAEoBRIbChNzZWdtZW50X2Jhc2Vfb2Zmc2V0GAMgASgDEhQKDHN0YXJ0X29mZnNldBgEIAEoAxISCgplbmRfb2Zmc2V0GAUgASgDEg4KBnJlYXNvbhgGIAEoCSJBCgRLaW5kEhQKEEtJTkRfVU5TUEVDSUZJRUQQABIQCgxLSU5EX0NPUlJVUFQQARIRCg1LSU5EX0RJVkVSR0VEEAIidwocRGlzY2FyZENvcnJ1cHRSZWNvcmRzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSHAoPcGFydGl0aW9uX2luZGV4GAIgASgFSACIAQESFQoNdmFsaWRhdGVfb25seRgDIAEoCEISChBfcGFydGl0aW9uX2luZGV4IlAKHURpc2NhcmRDb3JydXB0UmVjb3Jkc1Jlc3BvbnNlEi8KBnJhbmdlcxgBIAMoCzIfLm1pbGVuYS5hZG1pbi52MS5EaXNjYXJkZWRSYW5nZSLoAQoORGlzY2FyZGVkUmFuZ2USEQoJYnJva2VyX2lkGAEgASgFEhQKDHN0YXJ0X29mZnNldBgCIAEoAxISCgplbmRfb2Zmc2V0GAMgASgDEhUKDWNvcnJ1cHRfYnl0ZXMYBCABKAMSDgoGcmVhc29uGAUgASgJEjkKBGxvc3QYBiADKAsyKy5taWxlbmEuYWRtaW4udjEuRGlzY2FyZGVkUmFuZ2UuTG9zdE9mZnNldHMaNwoLTG9zdE9mZnNldHMSFAoMc3RhcnRfb2Zmc2V0GAEgASgDEhIKCmVuZF9vZmZzZXQYAiABKANiBnByb3RvMw");
+  fileDesc("CiJtaWxlbmEvYWRtaW4vdjEvdmVyaWZpY2F0aW9uLnByb3RvEg9taWxlbmEuYWRtaW4udjEiPQoSVmVyaWZ5VG9waWNSZXF1ZXN0EgwKBG5hbWUYASABKAkSGQoRcGFydGl0aW9uX2luZGV4ZXMYAiADKAUiUAoTVmVyaWZ5VG9waWNSZXNwb25zZRI5CglwYXJ0aXRpb24YASABKAsyJi5taWxlbmEuYWRtaW4udjEuUGFydGl0aW9uVmVyaWZpY2F0aW9uIssBChVQYXJ0aXRpb25WZXJpZmljYXRpb24SHAoPcGFydGl0aW9uX2luZGV4GAEgASgFSACIAQESNgoIcmVwbGljYXMYAiADKAsyJC5taWxlbmEuYWRtaW4udjEuUmVwbGljYVZlcmlmaWNhdGlvbhIxCghwcm9ibGVtcxgDIAMoCzIfLm1pbGVuYS5hZG1pbi52MS5SZXBsaWNhUHJvYmxlbRIVCg1wcm9ibGVtX2NvdW50GAQgASgFQhIKEF9wYXJ0aXRpb25faW5kZXgizAEKE1JlcGxpY2FWZXJpZmljYXRpb24SFgoJYnJva2VyX2lkGAEgASgFSACIAQESGQoMc3RhcnRfb2Zmc2V0GAIgASgDSAGIAQESFwoKZW5kX29mZnNldBgDIAEoA0gCiAEBEhUKDWNoZWNrZWRfYnl0ZXMYBCABKAMSDQoFZXJyb3IYBSABKAkSFQoNZXJyb3JfbWVzc2FnZRgGIAEoCUIMCgpfYnJva2VyX2lkQg8KDV9zdGFydF9vZmZzZXRCDQoLX2VuZF9vZmZzZXQiywIKDlJlcGxpY2FQcm9ibGVtEjIKBGtpbmQYASABKA4yJC5taWxlbmEuYWRtaW4udjEuUmVwbGljYVByb2JsZW0uS2luZBIWCglicm9rZXJfaWQYAiABKAVIAIgBARIgChNzZWdtZW50X2Jhc2Vfb2Zmc2V0GAMgASgDSAGIAQESGQoMc3RhcnRfb2Zmc2V0GAQgASgDSAKIAQESFwoKZW5kX29mZnNldBgFIAEoA0gDiAEBEg4KBnJlYXNvbhgGIAEoCSJBCgRLaW5kEhQKEEtJTkRfVU5TUEVDSUZJRUQQABIQCgxLSU5EX0NPUlJVUFQQARIRCg1LSU5EX0RJVkVSR0VEEAJCDAoKX2Jyb2tlcl9pZEIWChRfc2VnbWVudF9iYXNlX29mZnNldEIPCg1fc3RhcnRfb2Zmc2V0Qg0KC19lbmRfb2Zmc2V0IkMKHERpc2NhcmRDb3JydXB0UmVjb3Jkc1JlcXVlc3QSDAoEbmFtZRgBIAEoCRIVCg12YWxpZGF0ZV9vbmx5GAIgASgIIlAKHURpc2NhcmRDb3JydXB0UmVjb3Jkc1Jlc3BvbnNlEi8KBnJhbmdlcxgBIAMoCzIfLm1pbGVuYS5hZG1pbi52MS5EaXNjYXJkZWRSYW5nZSLPAgoORGlzY2FyZGVkUmFuZ2USFgoJYnJva2VyX2lkGAEgASgFSACIAQESGQoMc3RhcnRfb2Zmc2V0GAIgASgDSAGIAQESFwoKZW5kX29mZnNldBgDIAEoA0gCiAEBEhUKDWNvcnJ1cHRfYnl0ZXMYBCABKAMSDgoGcmVhc29uGAUgASgJEjkKBGxvc3QYBiADKAsyKy5taWxlbmEuYWRtaW4udjEuRGlzY2FyZGVkUmFuZ2UuTG9zdE9mZnNldHMaYQoLTG9zdE9mZnNldHMSGQoMc3RhcnRfb2Zmc2V0GAEgASgDSACIAQESFwoKZW5kX29mZnNldBgCIAEoA0gBiAEBQg8KDV9zdGFydF9vZmZzZXRCDQoLX2VuZF9vZmZzZXRCDAoKX2Jyb2tlcl9pZEIPCg1fc3RhcnRfb2Zmc2V0Qg0KC19lbmRfb2Zmc2V0YgZwcm90bzM");
 
 /**
  * Request to check the replicas of a topic for corruption.
@@ -24,9 +24,9 @@ export type VerifyTopicRequest = Message<"milena.admin.v1.VerifyTopicRequest"> &
   /**
    * Resource name of the topic, e.g. `topics/orders`.
    *
-   * @generated from field: string parent = 1;
+   * @generated from field: string name = 1;
    */
-  parent: string;
+  name: string;
 
   /**
    * Indexes of the partitions to verify; empty for all partitions.
@@ -73,9 +73,9 @@ export type PartitionVerification = Message<"milena.admin.v1.PartitionVerificati
   /**
    * Partition index.
    *
-   * @generated from field: int32 index = 1;
+   * @generated from field: optional int32 partition_index = 1;
    */
-  index: number;
+  partitionIndex?: number | undefined;
 
   /**
    * The replicas, in the order of the replica assignment.
@@ -115,23 +115,23 @@ export type ReplicaVerification = Message<"milena.admin.v1.ReplicaVerification">
   /**
    * Id of the broker that has the replica.
    *
-   * @generated from field: int32 broker_id = 1;
+   * @generated from field: optional int32 broker_id = 1;
    */
-  brokerId: number;
+  brokerId?: number | undefined;
 
   /**
    * First offset that was checked: the replica's log start offset.
    *
-   * @generated from field: int64 start_offset = 2;
+   * @generated from field: optional int64 start_offset = 2;
    */
-  startOffset: bigint;
+  startOffset?: bigint | undefined;
 
   /**
    * Offset at which the check ended, exclusive: the replica's high watermark when the check began.
    *
-   * @generated from field: int64 end_offset = 3;
+   * @generated from field: optional int64 end_offset = 3;
    */
-  endOffset: bigint;
+  endOffset?: bigint | undefined;
 
   /**
    * Number of bytes that were checked.
@@ -141,11 +141,18 @@ export type ReplicaVerification = Message<"milena.admin.v1.ReplicaVerification">
   checkedBytes: bigint;
 
   /**
-   * Why the replica could not be checked to its end, e.g. because the broker is unreachable; otherwise empty.
+   * Kafka's name of the error that ended the check early, such as `BROKER_NOT_AVAILABLE`; empty if there was none.
    *
    * @generated from field: string error = 5;
    */
   error: string;
+
+  /**
+   * Description of the error.
+   *
+   * @generated from field: string error_message = 6;
+   */
+  errorMessage: string;
 };
 
 /**
@@ -171,30 +178,30 @@ export type ReplicaProblem = Message<"milena.admin.v1.ReplicaProblem"> & {
   /**
    * Id of the broker that has the replica.
    *
-   * @generated from field: int32 broker_id = 2;
+   * @generated from field: optional int32 broker_id = 2;
    */
-  brokerId: number;
+  brokerId?: number | undefined;
 
   /**
    * Base offset of the segment, which is also the name of its file.
    *
-   * @generated from field: int64 segment_base_offset = 3;
+   * @generated from field: optional int64 segment_base_offset = 3;
    */
-  segmentBaseOffset: bigint;
+  segmentBaseOffset?: bigint | undefined;
 
   /**
    * First affected offset.
    *
-   * @generated from field: int64 start_offset = 4;
+   * @generated from field: optional int64 start_offset = 4;
    */
-  startOffset: bigint;
+  startOffset?: bigint | undefined;
 
   /**
    * End of the affected offsets, exclusive.
    *
-   * @generated from field: int64 end_offset = 5;
+   * @generated from field: optional int64 end_offset = 5;
    */
-  endOffset: bigint;
+  endOffset?: bigint | undefined;
 
   /**
    * What is wrong, e.g. `CRC mismatch`. The wording may change between releases.
@@ -253,23 +260,16 @@ export const ReplicaProblem_KindSchema: GenEnum<ReplicaProblem_Kind> = /*@__PURE
  */
 export type DiscardCorruptRecordsRequest = Message<"milena.admin.v1.DiscardCorruptRecordsRequest"> & {
   /**
-   * Resource name of the topic, e.g. `topics/orders`.
+   * Resource name of the partition, e.g. `topics/orders/partitions/0`.
    *
-   * @generated from field: string parent = 1;
+   * @generated from field: string name = 1;
    */
-  parent: string;
-
-  /**
-   * Partition index. Required.
-   *
-   * @generated from field: optional int32 partition_index = 2;
-   */
-  partitionIndex?: number | undefined;
+  name: string;
 
   /**
    * If true, only reports what would be lost.
    *
-   * @generated from field: bool validate_only = 3;
+   * @generated from field: bool validate_only = 2;
    */
   validateOnly: boolean;
 };
@@ -311,23 +311,23 @@ export type DiscardedRange = Message<"milena.admin.v1.DiscardedRange"> & {
   /**
    * Id of the broker that has the replica.
    *
-   * @generated from field: int32 broker_id = 1;
+   * @generated from field: optional int32 broker_id = 1;
    */
-  brokerId: number;
+  brokerId?: number | undefined;
 
   /**
    * First offset of the range.
    *
-   * @generated from field: int64 start_offset = 2;
+   * @generated from field: optional int64 start_offset = 2;
    */
-  startOffset: bigint;
+  startOffset?: bigint | undefined;
 
   /**
    * End of the range, exclusive.
    *
-   * @generated from field: int64 end_offset = 3;
+   * @generated from field: optional int64 end_offset = 3;
    */
-  endOffset: bigint;
+  endOffset?: bigint | undefined;
 
   /**
    * Size of the range on disk.
@@ -368,16 +368,16 @@ export type DiscardedRange_LostOffsets = Message<"milena.admin.v1.DiscardedRange
   /**
    * First lost offset.
    *
-   * @generated from field: int64 start_offset = 1;
+   * @generated from field: optional int64 start_offset = 1;
    */
-  startOffset: bigint;
+  startOffset?: bigint | undefined;
 
   /**
    * End of the lost offsets, exclusive.
    *
-   * @generated from field: int64 end_offset = 2;
+   * @generated from field: optional int64 end_offset = 2;
    */
-  endOffset: bigint;
+  endOffset?: bigint | undefined;
 };
 
 /**

@@ -4,10 +4,10 @@
 
 // The public admin API. For its conventions, see cluster.proto.
 
-import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
-import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
-import type { Timestamp } from "@bufbuild/protobuf/wkt";
-import { file_google_protobuf_timestamp } from "@bufbuild/protobuf/wkt";
+import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
+import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
+import type { Duration, Timestamp } from "@bufbuild/protobuf/wkt";
+import { file_google_protobuf_duration, file_google_protobuf_timestamp } from "@bufbuild/protobuf/wkt";
 import type { ReadConsistency } from "./consistency_pb";
 import { file_milena_admin_v1_consistency } from "./consistency_pb";
 import type { Message } from "@bufbuild/protobuf";
@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/znode.proto.
  */
 export const file_milena_admin_v1_znode: GenFile = /*@__PURE__*/
-  fileDesc("ChttaWxlbmEvYWRtaW4vdjEvem5vZGUucHJvdG8SD21pbGVuYS5hZG1pbi52MSKSAgoJWm5vZGVTdGF0Eg0KBWN6eGlkGAEgASgDEg0KBW16eGlkGAIgASgDEg0KBXB6eGlkGAMgASgDEi8KC2NyZWF0ZV90aW1lGAQgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIvCgt1cGRhdGVfdGltZRgFIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASDwoHdmVyc2lvbhgGIAEoBRIQCghjdmVyc2lvbhgHIAEoBRIQCghhdmVyc2lvbhgIIAEoBRIXCg9lcGhlbWVyYWxfb3duZXIYCSABKAkSEwoLZGF0YV9sZW5ndGgYCiABKAUSEwoLY2hpbGRfY291bnQYCyABKAUiQAoNWm5vZGVBY2xFbnRyeRIOCgZzY2hlbWUYASABKAkSCgoCaWQYAiABKAkSEwoLcGVybWlzc2lvbnMYAyABKAkiiAEKBVpub2RlEgwKBHBhdGgYASABKAkSEQoEZGF0YRgCIAEoDEgAiAEBEigKBHN0YXQYAyABKAsyGi5taWxlbmEuYWRtaW4udjEuWm5vZGVTdGF0EisKA2FjbBgEIAMoCzIeLm1pbGVuYS5hZG1pbi52MS5abm9kZUFjbEVudHJ5QgcKBV9kYXRhIlsKD0dldFpub2RlUmVxdWVzdBIMCgRwYXRoGAEgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYAiABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5IjkKEEdldFpub2RlUmVzcG9uc2USJQoFem5vZGUYASABKAsyFi5taWxlbmEuYWRtaW4udjEuWm5vZGUihAEKEUxpc3Rabm9kZXNSZXF1ZXN0EgwKBHBhdGgYASABKAkSEQoJcGFnZV9zaXplGAIgASgFEhIKCnBhZ2VfdG9rZW4YAyABKAkSOgoQcmVhZF9jb25zaXN0ZW5jeRgEIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5SZWFkQ29uc2lzdGVuY3kiVQoSTGlzdFpub2Rlc1Jlc3BvbnNlEiYKBnpub2RlcxgBIAMoCzIWLm1pbGVuYS5hZG1pbi52MS5abm9kZRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkihgEKDFpub2RlU2Vzc2lvbhIKCgJpZBgBIAEoCRISCgp0aW1lb3V0X21zGAIgASgFEhcKD2VwaGVtZXJhbF9jb3VudBgDIAEoBRIXCg9lcGhlbWVyYWxfcGF0aHMYBCADKAkSDAoEc2hpbRgFIAEoCRIWCg5jbGllbnRfYWRkcmVzcxgGIAEoCSJ4ChNMaXN0U2Vzc2lvbnNSZXF1ZXN0EhEKCXBhZ2Vfc2l6ZRgBIAEoBRISCgpwYWdlX3Rva2VuGAIgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYAyABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5InUKFExpc3RTZXNzaW9uc1Jlc3BvbnNlEi8KCHNlc3Npb25zGAEgAygLMh0ubWlsZW5hLmFkbWluLnYxLlpub2RlU2Vzc2lvbhIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSEwoLdW5yZWFjaGFibGUYAyADKAkiSgoKWm5vZGVXYXRjaBIMCgRwYXRoGAEgASgJEgwKBGtpbmQYAiABKAkSEgoKc2Vzc2lvbl9pZBgDIAEoCRIMCgRzaGltGAQgASgJIl0KEkxpc3RXYXRjaGVzUmVxdWVzdBIMCgRwYXRoGAEgASgJEhIKCnNlc3Npb25faWQYAiABKAkSEQoJcGFnZV9zaXplGAMgASgFEhIKCnBhZ2VfdG9rZW4YBCABKAkicQoTTGlzdFdhdGNoZXNSZXNwb25zZRIsCgd3YXRjaGVzGAEgAygLMhsubWlsZW5hLmFkbWluLnYxLlpub2RlV2F0Y2gSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJMoEDCgxabm9kZVNlcnZpY2USVAoIR2V0Wm5vZGUSIC5taWxlbmEuYWRtaW4udjEuR2V0Wm5vZGVSZXF1ZXN0GiEubWlsZW5hLmFkbWluLnYxLkdldFpub2RlUmVzcG9uc2UiA5ACARJaCgpMaXN0Wm5vZGVzEiIubWlsZW5hLmFkbWluLnYxLkxpc3Rabm9kZXNSZXF1ZXN0GiMubWlsZW5hLmFkbWluLnYxLkxpc3Rabm9kZXNSZXNwb25zZSIDkAIBEmAKDExpc3RTZXNzaW9ucxIkLm1pbGVuYS5hZG1pbi52MS5MaXN0U2Vzc2lvbnNSZXF1ZXN0GiUubWlsZW5hLmFkbWluLnYxLkxpc3RTZXNzaW9uc1Jlc3BvbnNlIgOQAgESXQoLTGlzdFdhdGNoZXMSIy5taWxlbmEuYWRtaW4udjEuTGlzdFdhdGNoZXNSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLkxpc3RXYXRjaGVzUmVzcG9uc2UiA5ACAWIGcHJvdG8z", [file_google_protobuf_timestamp, file_milena_admin_v1_consistency]);
+  fileDesc("ChttaWxlbmEvYWRtaW4vdjEvem5vZGUucHJvdG8SD21pbGVuYS5hZG1pbi52MSLzAgoJWm5vZGVTdGF0EhIKBWN6eGlkGAEgASgDSACIAQESEgoFbXp4aWQYAiABKANIAYgBARISCgVwenhpZBgDIAEoA0gCiAEBEi8KC2NyZWF0ZV90aW1lGAQgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIvCgt1cGRhdGVfdGltZRgFIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASFAoHdmVyc2lvbhgGIAEoBUgDiAEBEhUKCGN2ZXJzaW9uGAcgASgFSASIAQESFQoIYXZlcnNpb24YCCABKAVIBYgBARIXCg9lcGhlbWVyYWxfb3duZXIYCSABKAkSEgoKc2l6ZV9ieXRlcxgKIAEoBRITCgtjaGlsZF9jb3VudBgLIAEoBUIICgZfY3p4aWRCCAoGX216eGlkQggKBl9wenhpZEIKCghfdmVyc2lvbkILCglfY3ZlcnNpb25CCwoJX2F2ZXJzaW9uIkAKDVpub2RlQWNsRW50cnkSDgoGc2NoZW1lGAEgASgJEgoKAmlkGAIgASgJEhMKC3Blcm1pc3Npb25zGAMgASgJIogBCgVabm9kZRIMCgRwYXRoGAEgASgJEhEKBGRhdGEYAiABKAxIAIgBARIoCgRzdGF0GAMgASgLMhoubWlsZW5hLmFkbWluLnYxLlpub2RlU3RhdBIrCgNhY2wYBCADKAsyHi5taWxlbmEuYWRtaW4udjEuWm5vZGVBY2xFbnRyeUIHCgVfZGF0YSJbCg9HZXRabm9kZVJlcXVlc3QSDAoEcGF0aBgBIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAIgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeSI5ChBHZXRabm9kZVJlc3BvbnNlEiUKBXpub2RlGAEgASgLMhYubWlsZW5hLmFkbWluLnYxLlpub2RlIoQBChFMaXN0Wm5vZGVzUmVxdWVzdBIMCgRwYXRoGAEgASgJEhEKCXBhZ2Vfc2l6ZRgCIAEoBRISCgpwYWdlX3Rva2VuGAMgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYBCABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5IlUKEkxpc3Rabm9kZXNSZXNwb25zZRImCgZ6bm9kZXMYASADKAsyFi5taWxlbmEuYWRtaW4udjEuWm5vZGUSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJIroBCgxabm9kZVNlc3Npb24SEgoKc2Vzc2lvbl9pZBgBIAEoCRIqCgd0aW1lb3V0GAIgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uEhcKD2VwaGVtZXJhbF9jb3VudBgDIAEoBRIXCg9lcGhlbWVyYWxfcGF0aHMYBCADKAkSFAoHc2hpbV9pZBgFIAEoBUgAiAEBEhYKDmNsaWVudF9hZGRyZXNzGAYgASgJQgoKCF9zaGltX2lkIngKE0xpc3RTZXNzaW9uc1JlcXVlc3QSEQoJcGFnZV9zaXplGAEgASgFEhIKCnBhZ2VfdG9rZW4YAiABKAkSOgoQcmVhZF9jb25zaXN0ZW5jeRgDIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5SZWFkQ29uc2lzdGVuY3kidQoUTGlzdFNlc3Npb25zUmVzcG9uc2USLwoIc2Vzc2lvbnMYASADKAsyHS5taWxlbmEuYWRtaW4udjEuWm5vZGVTZXNzaW9uEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRITCgt1bnJlYWNoYWJsZRgDIAMoCSLmAQoKWm5vZGVXYXRjaBIMCgRwYXRoGAEgASgJEi4KBGtpbmQYAiABKA4yIC5taWxlbmEuYWRtaW4udjEuWm5vZGVXYXRjaC5LaW5kEhIKCnNlc3Npb25faWQYAyABKAkSFAoHc2hpbV9pZBgEIAEoBUgAiAEBImQKBEtpbmQSFAoQS0lORF9VTlNQRUNJRklFRBAAEg0KCUtJTkRfREFUQRABEg4KCktJTkRfQ0hJTEQQAhITCg9LSU5EX1BFUlNJU1RFTlQQAxISCg5LSU5EX1JFQ1VSU0lWRRAEQgoKCF9zaGltX2lkIl0KEkxpc3RXYXRjaGVzUmVxdWVzdBIMCgRwYXRoGAEgASgJEhIKCnNlc3Npb25faWQYAiABKAkSEQoJcGFnZV9zaXplGAMgASgFEhIKCnBhZ2VfdG9rZW4YBCABKAkicQoTTGlzdFdhdGNoZXNSZXNwb25zZRIsCgd3YXRjaGVzGAEgAygLMhsubWlsZW5hLmFkbWluLnYxLlpub2RlV2F0Y2gSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJMoEDCgxabm9kZVNlcnZpY2USVAoIR2V0Wm5vZGUSIC5taWxlbmEuYWRtaW4udjEuR2V0Wm5vZGVSZXF1ZXN0GiEubWlsZW5hLmFkbWluLnYxLkdldFpub2RlUmVzcG9uc2UiA5ACARJaCgpMaXN0Wm5vZGVzEiIubWlsZW5hLmFkbWluLnYxLkxpc3Rabm9kZXNSZXF1ZXN0GiMubWlsZW5hLmFkbWluLnYxLkxpc3Rabm9kZXNSZXNwb25zZSIDkAIBEmAKDExpc3RTZXNzaW9ucxIkLm1pbGVuYS5hZG1pbi52MS5MaXN0U2Vzc2lvbnNSZXF1ZXN0GiUubWlsZW5hLmFkbWluLnYxLkxpc3RTZXNzaW9uc1Jlc3BvbnNlIgOQAgESXQoLTGlzdFdhdGNoZXMSIy5taWxlbmEuYWRtaW4udjEuTGlzdFdhdGNoZXNSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLkxpc3RXYXRjaGVzUmVzcG9uc2UiA5ACAWIGcHJvdG8z", [file_google_protobuf_duration, file_google_protobuf_timestamp, file_milena_admin_v1_consistency]);
 
 /**
  * ZooKeeper's Stat of a znode. A zxid is an offset of the metadata log plus one.
@@ -27,23 +27,23 @@ export type ZnodeStat = Message<"milena.admin.v1.ZnodeStat"> & {
   /**
    * The zxid that created the znode.
    *
-   * @generated from field: int64 czxid = 1;
+   * @generated from field: optional int64 czxid = 1;
    */
-  czxid: bigint;
+  czxid?: bigint | undefined;
 
   /**
    * The zxid that last changed the data.
    *
-   * @generated from field: int64 mzxid = 2;
+   * @generated from field: optional int64 mzxid = 2;
    */
-  mzxid: bigint;
+  mzxid?: bigint | undefined;
 
   /**
    * The zxid that last created or deleted a child.
    *
-   * @generated from field: int64 pzxid = 3;
+   * @generated from field: optional int64 pzxid = 3;
    */
-  pzxid: bigint;
+  pzxid?: bigint | undefined;
 
   /**
    * When the znode was created.
@@ -62,23 +62,23 @@ export type ZnodeStat = Message<"milena.admin.v1.ZnodeStat"> & {
   /**
    * Number of changes to the data.
    *
-   * @generated from field: int32 version = 6;
+   * @generated from field: optional int32 version = 6;
    */
-  version: number;
+  version?: number | undefined;
 
   /**
    * Number of child creations and deletions.
    *
-   * @generated from field: int32 cversion = 7;
+   * @generated from field: optional int32 cversion = 7;
    */
-  cversion: number;
+  cversion?: number | undefined;
 
   /**
    * Number of changes to the ACL.
    *
-   * @generated from field: int32 aversion = 8;
+   * @generated from field: optional int32 aversion = 8;
    */
-  aversion: number;
+  aversion?: number | undefined;
 
   /**
    * Id of the session that owns an ephemeral znode, e.g. `0x10000000000002a`; otherwise empty.
@@ -90,9 +90,9 @@ export type ZnodeStat = Message<"milena.admin.v1.ZnodeStat"> & {
   /**
    * Size of the data, in bytes.
    *
-   * @generated from field: int32 data_length = 10;
+   * @generated from field: int32 size_bytes = 10;
    */
-  dataLength: number;
+  sizeBytes: number;
 
   /**
    * Number of children.
@@ -314,16 +314,16 @@ export type ZnodeSession = Message<"milena.admin.v1.ZnodeSession"> & {
   /**
    * Session id in hexadecimal, as ZooKeeper's tools print it, e.g. `0x10000000000002a`.
    *
-   * @generated from field: string id = 1;
+   * @generated from field: string session_id = 1;
    */
-  id: string;
+  sessionId: string;
 
   /**
-   * Negotiated session timeout, in milliseconds.
+   * Negotiated session timeout.
    *
-   * @generated from field: int32 timeout_ms = 2;
+   * @generated from field: google.protobuf.Duration timeout = 2;
    */
-  timeoutMs: number;
+  timeout?: Duration | undefined;
 
   /**
    * Number of ephemeral znodes that the session owns.
@@ -340,15 +340,15 @@ export type ZnodeSession = Message<"milena.admin.v1.ZnodeSession"> & {
   ephemeralPaths: string[];
 
   /**
-   * The shim that the client is connected to, e.g. `nodes/301`; empty if the client is disconnected or its shim did not
+   * Node id of the shim that the client is connected to; unset if the client is disconnected or its shim did not
    * respond.
    *
-   * @generated from field: string shim = 5;
+   * @generated from field: optional int32 shim_id = 5;
    */
-  shim: string;
+  shimId?: number | undefined;
 
   /**
-   * Address of the client as `host:port`; empty if `shim` is.
+   * Address of the client as `host:port`; empty if `shim_id` is unset.
    *
    * @generated from field: string client_address = 6;
    */
@@ -446,11 +446,11 @@ export type ZnodeWatch = Message<"milena.admin.v1.ZnodeWatch"> & {
   path: string;
 
   /**
-   * Kind of watch: `data` and `child` fire once; `persistent` and `recursive` stay registered.
+   * Kind of the watch.
    *
-   * @generated from field: string kind = 2;
+   * @generated from field: milena.admin.v1.ZnodeWatch.Kind kind = 2;
    */
-  kind: string;
+  kind: ZnodeWatch_Kind;
 
   /**
    * Id of the session, e.g. `0x10000000000002a`.
@@ -460,11 +460,11 @@ export type ZnodeWatch = Message<"milena.admin.v1.ZnodeWatch"> & {
   sessionId: string;
 
   /**
-   * The shim that holds the watch, e.g. `nodes/301`.
+   * Node id of the shim that holds the watch.
    *
-   * @generated from field: string shim = 4;
+   * @generated from field: optional int32 shim_id = 4;
    */
-  shim: string;
+  shimId?: number | undefined;
 };
 
 /**
@@ -473,6 +473,54 @@ export type ZnodeWatch = Message<"milena.admin.v1.ZnodeWatch"> & {
  */
 export const ZnodeWatchSchema: GenMessage<ZnodeWatch> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_znode, 10);
+
+/**
+ * The changes that trigger a watch.
+ *
+ * @generated from enum milena.admin.v1.ZnodeWatch.Kind
+ */
+export enum ZnodeWatch_Kind {
+  /**
+   * Default value; the server never returns it.
+   *
+   * @generated from enum value: KIND_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED = 0,
+
+  /**
+   * Fires once, when the znode is created, changed or deleted.
+   *
+   * @generated from enum value: KIND_DATA = 1;
+   */
+  DATA = 1,
+
+  /**
+   * Fires once, when the znode's children change.
+   *
+   * @generated from enum value: KIND_CHILD = 2;
+   */
+  CHILD = 2,
+
+  /**
+   * Fires for every change of the znode and of its list of children.
+   *
+   * @generated from enum value: KIND_PERSISTENT = 3;
+   */
+  PERSISTENT = 3,
+
+  /**
+   * Fires for every change of the znode and of the znodes below it.
+   *
+   * @generated from enum value: KIND_RECURSIVE = 4;
+   */
+  RECURSIVE = 4,
+}
+
+/**
+ * Describes the enum milena.admin.v1.ZnodeWatch.Kind.
+ */
+export const ZnodeWatch_KindSchema: GenEnum<ZnodeWatch_Kind> = /*@__PURE__*/
+  enumDesc(file_milena_admin_v1_znode, 10, 0);
 
 /**
  * Request for one page of watches.
