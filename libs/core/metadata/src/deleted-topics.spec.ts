@@ -4,7 +4,8 @@ import { noDeletedTopics } from './deleted-topics';
 import { imageRecords } from './image-records';
 import { createDelta, createSnapshotDelta } from './metadata-delta';
 import { emptyImage, type MetadataImage } from './metadata-image';
-import type { MetadataRecord, ProducerIdsRecord } from './metadata-record';
+import type { MetadataRecord } from './metadata-record';
+import type { ProducerIdsRecord } from './records/producer-record-types';
 import { recoveredRecords } from './recovered-records';
 
 const topicId = uuidFromBytes(Buffer.alloc(16, 1));

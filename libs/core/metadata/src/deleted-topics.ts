@@ -52,10 +52,6 @@ export class DeletedTopics {
     return this.#nameHashes.has(hashOf(name)) ? undefined : this.#firstProducerId;
   }
 
-  equals(other: DeletedTopics): boolean {
-    return this.#firstProducerId === other.#firstProducerId && this.#nameHashes.equals(other.#nameHashes);
-  }
-
   toFields(): DeletedTopicsFields {
     return { firstProducerId: this.#firstProducerId, nameHashes: [...Uint32Array.from(this.#nameHashes).sort()] };
   }

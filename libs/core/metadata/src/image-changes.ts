@@ -1,13 +1,12 @@
 import type { Uuid } from '@milena/model';
-import { balancingRecords } from './balancing/balancing-image';
 import type { BrokerRegistration } from './broker-registration';
 import { encodeMetadataRecord } from './codec/metadata-record-codec';
 import { configResourceKey, type ConfigResource } from './config-resource';
 import type { ControllerRegistration } from './controller-registration';
-import { brokerRecord, controllerRecord, clientRecords } from './image-records';
-import type { MetadataImage, ResourceConfig } from './metadata-image';
-import { isSameZkMigration } from './migration/zk-migration';
+import { partRecords } from './image-records';
+import type { ImageParts, MetadataImage, ResourceConfig } from './metadata-image';
 import { isSamePartitionState } from './partition-state';
+import { brokerRecord, controllerRecord } from './records/node-record-types';
 import type { TopicImage } from './topic-image';
 import type { ZnodeEvent } from './znodes/stored-znode';
 import { znodeDifferences } from './znodes/znode-differences';
@@ -19,14 +18,10 @@ export interface ImageChanges {
   readonly topics: ReadonlyMap<Uuid, ReadonlySet<number>>;
   readonly deletedTopics: ReadonlyMap<Uuid, string>;
   readonly configs: readonly ConfigResource[];
-  readonly features: boolean;
-  readonly clients: boolean;
-  readonly balancing: boolean;
-  readonly zkMigration: boolean;
   readonly znodes: readonly ZnodeEvent[];
 }
 
-/** Compares the complete contents of two images, ignoring their offsets. */
+/** Compares the nodes, topics, configs and znodes of two images. */
 export function imageChanges(before: MetadataImage, after: MetadataImage): ImageChanges {
   const bytesOfBroker = (broker: BrokerRegistration) => encodeMetadataRecord(brokerRecord(broker));
   const bytesOfController = (controller: ControllerRegistration) => encodeMetadataRecord(controllerRecord(controller));
@@ -35,10 +30,6 @@ export function imageChanges(before: MetadataImage, after: MetadataImage): Image
     controllers: changedNodes(before.controllers(), after.controllers(), bytesOfController),
     ...topicChanges(before, after),
     configs: configChanges(before, after),
-    features: JSON.stringify(before.features()) !== JSON.stringify(after.features()),
-    clients: !haveSameClients(before, after),
-    balancing: !haveSameBalancing(before, after),
-    zkMigration: !isSameZkMigration(before.zkMigration, after.zkMigration),
     znodes: znodeDifferences(before.znodes, after.znodes),
   };
 }
@@ -106,23 +97,12 @@ function configChanges(before: MetadataImage, after: MetadataImage): ConfigResou
   return [...changed.values()];
 }
 
-/** Whether two configs have the same keys and values. */
-export function isSameConfig(left: ResourceConfig, right: ResourceConfig): boolean {
+function isSameConfig(left: ResourceConfig, right: ResourceConfig): boolean {
   return left.size === right.size && [...left].every(([name, value]) => right.get(name) === value);
 }
 
-/** Whether two images have equal client quotas, SCRAM credentials and ACLs. */
-export function haveSameClients(left: MetadataImage, right: MetadataImage): boolean {
-  const one = left.contents();
-  const other = right.contents();
-  if ((['clientQuotas', 'scramCredentials', 'acls'] as const).every((part) => one[part] === other[part])) return true;
-  const encoded = (image: MetadataImage): Buffer => Buffer.concat([...clientRecords(image)].map(encodeMetadataRecord));
-  return encoded(left).equals(encoded(right));
-}
-
-/** Whether two images have equal broker modes and an equal balance. */
-export function haveSameBalancing(left: MetadataImage, right: MetadataImage): boolean {
-  const encoded = (image: MetadataImage): Buffer =>
-    Buffer.concat([...balancingRecords(image.contents().balancing)].map(encodeMetadataRecord));
-  return left.contents().balancing === right.contents().balancing || encoded(left).equals(encoded(right));
+/** Whether one part is equal in two images. Encodes the part unless the images share it. */
+export function isSamePart(left: MetadataImage, right: MetadataImage, name: keyof ImageParts): boolean {
+  const encoded = (image: MetadataImage) => Buffer.concat([...partRecords(image, name)].map(encodeMetadataRecord));
+  return left.contents()[name] === right.contents()[name] || encoded(left).equals(encoded(right));
 }

@@ -23,20 +23,14 @@ export {
 } from './client-quotas';
 export { SCRAM_SECRET_KEY, type ScramCredential, type ScramMechanism } from './scram-credential';
 export { configResourceKey, type ConfigResource, type ConfigResourceType } from './config-resource';
-export type {
-  ClientQuotaRecord,
-  ConfigRecord,
-  FeatureLevelRecord,
-  MetadataRecord,
-  PartitionChangeRecord,
-  PartitionRecord,
-  ProducerIdsRecord,
-  RegisterBrokerRecord,
-  RemoveTopicRecord,
-  TopicRecord,
-  UnregisterBrokerRecord,
-} from './metadata-record';
-export { METADATA_RECORD_IDS } from './metadata-record';
+export { METADATA_RECORD_TYPES, type MetadataRecord, type MetadataRecordType } from './metadata-record';
+export { balanceMoveOnWire, type BrokerModeRecord } from './records/balancing-record-types';
+export type { ClientQuotaRecord, ClientRecord } from './records/client-record-types';
+export type { ConfigRecord } from './records/config-record-types';
+export type { FeatureLevelRecord } from './records/feature-record-types';
+export { brokerRecord, type RegisterBrokerRecord, type UnregisterBrokerRecord } from './records/node-record-types';
+export type { ProducerIdsRecord } from './records/producer-record-types';
+export type { PartitionChangeRecord, PartitionRecord, RemoveTopicRecord, TopicRecord } from './topic-records';
 export { isInternalTopic, OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTION_TOPIC } from './internal-topics';
 export type { TopicImage } from './topic-image';
 export type { PartitionRole, HostedPartition } from './topics-image';
@@ -47,19 +41,9 @@ export {
   decodeMetadataBatch,
   decodeMetadataRecord,
   encodeMetadataRecord,
+  recordMessageOf,
   UnsupportedMetadataRecord,
 } from './codec/metadata-record-codec';
-export { registerBrokerMessage, unregisterBrokerMessage } from './codec/broker-records';
-export type { ClientRecord } from './clients-delta';
-export {
-  accessControlEntryMessage,
-  clientQuotaMessage,
-  removeAccessControlEntryMessage,
-  removeUserScramCredentialMessage,
-  userScramCredentialMessage,
-} from './codec/client-records';
-export { configMessage, featureLevelMessage } from './codec/cluster-records';
-export { partitionMessage, removeTopicMessage, topicMessage } from './codec/topic-records';
 export {
   configResourceTypeOnWire,
   leaderRecoveryStateOnWire,
@@ -76,7 +60,7 @@ export {
   SUPPORTED_FEATURES,
   METADATA_VERSION_MIN,
 } from './supported-features';
-export { brokerRecord, imageRecords, encodedRecords } from './image-records';
+export { imageRecords, encodedRecords } from './image-records';
 export {
   parentPath,
   znodeName,
@@ -96,8 +80,7 @@ export { listenerToWire, featureToWire, featureFromWire } from './codec/node-val
 export { recoveredRecords } from './recovered-records';
 export { partitionAfter } from './partition-after';
 export { isBalanceActive, moveKey, type Balance, type BalanceMove, type MoveLimits } from './balancing/balance';
-export type { BrokerModeRecord, BrokerModeState } from './balancing/broker-mode';
+export type { BrokerModeState } from './balancing/broker-mode';
 export { isCordoned } from './balancing/is-cordoned';
-export { balanceMoveOnWire } from './codec/balancing-records';
 export { isMetadataOnlyInZookeeper, type ZkMigration, type ZkMigrationState } from './migration/zk-migration';
 export { finalizeBlockers, type MigrationBlocker } from './migration/finalize-blockers';

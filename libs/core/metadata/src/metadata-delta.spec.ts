@@ -111,7 +111,7 @@ describe('MetadataDelta', () => {
     delta.replay(topic, offset(0), 1);
     delta.replay(partition(0, [1]), offset(1), 1);
     delta.replay({ type: 'RemoveTopicRecord', topicId }, offset(2), 1);
-    expect(delta.isEmpty).toBe(true);
+    expect([delta.changedTopics.size, delta.deletedTopics.size]).toEqual([0, 0]);
   });
 
   it('follows replicas when an assignment changes', () => {
@@ -241,7 +241,7 @@ describe('a delta that loads a snapshot', () => {
     expect(delta.changedTopics.size).toBe(2);
     expect(delta.deletedTopics.size).toBe(0);
     expect(delta.changedConfigs).toEqual([{ type: 'BROKER', name: '1' }]);
-    expect(delta.featuresChanged).toBe(true);
+    expect(delta.hasChanged('features')).toBe(true);
 
     const back = load(snapshot, base);
     expect([...back.deletedTopics]).toEqual([[other, 'payments']]);

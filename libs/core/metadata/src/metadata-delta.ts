@@ -1,15 +1,16 @@
-import { invariant, unreachable, type Offset, type Steps, type Uuid } from '@milena/model';
-import { balancingAfter, type BalancingImage } from './balancing/balancing-image';
-import { ClientsDelta, type ClientRecord } from './clients-delta';
+import { invariant, type Offset, type Steps, type Uuid } from '@milena/model';
 import type { ConfigResource } from './config-resource';
-import { imageChanges, type ImageChanges } from './image-changes';
+import { imageChanges, isSamePart, type ImageChanges } from './image-changes';
+import { createDraft, finishDraft, VALUE_PARTS, type ImageDraft, type ValuePart } from './image-draft';
 import { emptyImage, MetadataImage, type OpenTransaction, type Provenance } from './metadata-image';
-import type { MetadataRecord } from './metadata-record';
-import { NodesDelta } from './nodes-delta';
-import { SettingsDelta } from './settings-delta';
-import { TopicsDelta } from './topics-delta';
+import { RECORD_TYPES, type MetadataRecord } from './metadata-record';
+import type { ClientRecord } from './records/client-record-types';
+import { forgetDeletedTopics } from './records/producer-record-types';
+import type { RecordType, RecordTypes } from './records/record-type';
 import type { ZnodeEvent } from './znodes/stored-znode';
-import { ZnodesDelta } from './znodes/znodes-delta';
+
+/** The annotation checks that every record type has an entry, whose replay needs only state that an image has. */
+const REPLAYED_TYPES: RecordTypes<MetadataRecord, ImageDraft> = RECORD_TYPES;
 
 /** Maximum number of records in a metadata transaction, including its markers. Writers must stay within it. */
 export const TRANSACTION_RECORDS_MAX = 1_000_000;
@@ -26,12 +27,7 @@ export class MetadataDelta {
   /** The image that the changes are relative to. */
   readonly base: MetadataImage;
   #provenance: Provenance;
-  #nodes: NodesDelta;
-  #topics: TopicsDelta;
-  #settings: SettingsDelta;
-  #clients: ClientsDelta;
-  #znodes: ZnodesDelta;
-  #balancing: BalancingImage;
+  #draft: ImageDraft;
   #transaction: OpenTransaction | undefined;
   /** True if the content is not derived from `base`, so that changes must be found by comparing the images. */
   #compares: boolean;
@@ -44,75 +40,55 @@ export class MetadataDelta {
     const contents = (snapshot === undefined ? base : emptyImage).contents();
     this.#compares = snapshot !== undefined;
     this.#provenance = snapshot ?? contents.provenance;
-    this.#nodes = new NodesDelta(contents);
-    this.#topics = new TopicsDelta(contents.topics, { tracks: !this.#compares });
-    this.#settings = new SettingsDelta(contents);
-    this.#clients = new ClientsDelta(contents);
-    this.#znodes = new ZnodesDelta(contents.znodes);
-    this.#balancing = contents.balancing;
+    this.#draft = createDraft(contents, { tracks: !this.#compares });
     this.#transaction = contents.openTransaction;
   }
 
   /** Ids of brokers registered, changed or removed. */
   get changedBrokers(): ReadonlySet<number> {
-    return this.#comparison()?.brokers ?? this.#nodes.changedBrokers;
+    return this.#comparison()?.brokers ?? this.#draft.changedBrokers;
   }
 
   /** Ids of controllers registered or removed. */
   get changedControllers(): ReadonlySet<number> {
-    return this.#comparison()?.controllers ?? this.#nodes.changedControllers;
+    return this.#comparison()?.controllers ?? this.#draft.changedControllers;
   }
 
   /** Topics that were created or changed and still exist, each with the indexes of its changed partitions. */
   get changedTopics(): ReadonlyMap<Uuid, ReadonlySet<number>> {
-    return this.#comparison()?.topics ?? this.#topics.changed;
+    return this.#comparison()?.topics ?? this.#draft.topics.changed;
   }
 
   /** The topics of the base image that were deleted: their names by id. */
   get deletedTopics(): ReadonlyMap<Uuid, string> {
-    return this.#comparison()?.deletedTopics ?? this.#topics.deleted;
+    return this.#comparison()?.deletedTopics ?? this.#draft.topics.deleted;
   }
 
   /** Resources whose configuration changed. Those of deleted topics are not listed. */
   get changedConfigs(): readonly ConfigResource[] {
-    return this.#comparison()?.configs ?? [...this.#settings.changedConfigs.values()];
+    return this.#comparison()?.configs ?? [...this.#draft.changedConfigs.values()];
   }
 
-  get featuresChanged(): boolean {
-    return this.#comparison()?.features ?? this.#settings.featuresChanged;
-  }
-
-  /** Whether client quotas, SCRAM credentials or ACLs changed. */
-  get clientsChanged(): boolean {
-    return this.#comparison()?.clients ?? this.#clients.records.length > 0;
+  /** Whether a part of the image changed, such as `features` or `zkMigration`. */
+  hasChanged(part: ValuePart): boolean {
+    if (this.#compares) return !isSamePart(this.base, this.#appliedImage(), part);
+    return this.#draft[part] !== this.base.contents()[part];
   }
 
   /** The replayed records of client quotas, SCRAM credentials and ACLs, in order. */
   get clientRecords(): readonly ClientRecord[] {
-    return this.#clients.records;
-  }
-
-  /** Whether a broker's mode or the balance changed. */
-  get balancingChanged(): boolean {
-    return this.#comparison()?.balancing ?? this.#balancing !== this.base.contents().balancing;
-  }
-
-  /** Whether the state of the migration from ZooKeeper changed. */
-  get zkMigrationChanged(): boolean {
-    return this.#comparison()?.zkMigration ?? this.#settings.zkMigrationChanged;
+    return this.#draft.clientRecords;
   }
 
   /** The changes to znodes, in order. */
   get znodeEvents(): readonly ZnodeEvent[] {
-    return this.#comparison()?.znodes ?? this.#znodes.events;
+    return this.#comparison()?.znodes ?? this.#draft.znodes.events;
   }
 
   /** Whether only the offset changed. */
   get isEmpty(): boolean {
-    const sets = [this.changedBrokers, this.changedControllers, this.changedTopics, this.deletedTopics];
-    const lists = [this.changedConfigs, this.znodeEvents];
-    const isAnySet = this.featuresChanged || this.clientsChanged || this.balancingChanged || this.zkMigrationChanged;
-    return sets.every(({ size }) => size === 0) && lists.every(({ length }) => length === 0) && !isAnySet;
+    const count = this.changedTopics.size + this.deletedTopics.size + this.znodeEvents.length;
+    return count === 0 && !VALUE_PARTS.some((part) => this.hasChanged(part));
   }
 
   /**
@@ -121,7 +97,7 @@ export class MetadataDelta {
    * replay of these very records on the same znodes, by this delta or another, then takes little time.
    */
   prepare(records: readonly MetadataRecord[]): Steps {
-    return this.#znodes.prepare(records);
+    return this.#draft.znodes.prepare(records);
   }
 
   /** Replays the record at `offset`, which was written in leader epoch `epoch`. */
@@ -137,18 +113,13 @@ export class MetadataDelta {
   /** Replays a record of the snapshot that this delta was created for. Its offset in the snapshot is irrelevant. */
   load(record: MetadataRecord): void {
     this.#change(record, this.#provenance.offset);
-    if (record.type === 'ProducerIdsRecord' && record.deletedTopics === undefined) this.#settings.forgetDeletedTopics();
+    if (record.type === 'ProducerIdsRecord' && record.deletedTopics === undefined) forgetDeletedTopics(this.#draft);
   }
 
   /** Builds the new image. The change lists stay readable, but no more records may be replayed. */
   apply(): MetadataImage {
     const image = new MetadataImage({
-      ...this.#nodes.apply(),
-      topics: this.#topics.apply(),
-      ...this.#settings.apply(),
-      ...this.#clients.apply(),
-      znodes: this.#znodes.apply(),
-      balancing: this.#balancing,
+      ...finishDraft(this.#draft),
       provenance: this.#provenance,
       openTransaction: this.#transaction,
     });
@@ -158,61 +129,6 @@ export class MetadataDelta {
 
   #change(record: MetadataRecord, offset: Offset): void {
     switch (record.type) {
-      case 'RegisterBrokerRecord':
-        return this.#nodes.registerBroker(record, offset);
-      case 'UnregisterBrokerRecord':
-        return this.#nodes.unregisterBroker(record);
-      case 'FenceBrokerRecord':
-        return this.#nodes.changeBroker({ ...record, type: 'BrokerRegistrationChangeRecord', fenced: true });
-      case 'UnfenceBrokerRecord':
-        return this.#nodes.changeBroker({ ...record, type: 'BrokerRegistrationChangeRecord', fenced: false });
-      case 'BrokerRegistrationChangeRecord':
-        return this.#nodes.changeBroker(record);
-      case 'RegisterControllerRecord':
-        return this.#nodes.registerController(record);
-      case 'UnregisterControllerRecord':
-        return this.#nodes.unregisterController(record.controllerId);
-      case 'TopicRecord':
-        return this.#topics.createTopic(record);
-      case 'PartitionRecord':
-        return this.#topics.createPartition(record);
-      case 'PartitionChangeRecord':
-        return this.#topics.changePartition(record);
-      case 'ClearElrRecord':
-        return this.#topics.clearElr(record.topicName);
-      case 'RemoveTopicRecord':
-        return this.#settings.removeTopic(this.#topics.removeTopic(record.topicId));
-      case 'ConfigRecord':
-        return this.#settings.changeConfig(record);
-      case 'FeatureLevelRecord':
-        return this.#settings.changeFeature(record);
-      case 'ZkMigrationStateRecord':
-        return this.#settings.changeZkMigration(record);
-      case 'ClientQuotaRecord':
-        return this.#clients.changeQuota(record);
-      case 'AccessControlEntryRecord':
-      case 'RemoveAccessControlEntryRecord':
-        return this.#clients.changeAcl(record);
-      case 'UserScramCredentialRecord':
-        return this.#clients.setCredential(record);
-      case 'RemoveUserScramCredentialRecord':
-        return this.#clients.removeCredential(record);
-      case 'ProducerIdsRecord':
-        return this.#settings.changeProducerIds(record);
-      case 'ZookeeperSessionRecord':
-        return this.#znodes.attachSession(record, offset);
-      case 'EndZookeeperSessionRecord':
-      case 'ZnodeTransactionRecord':
-        return this.#znodes.change(record, offset);
-      case 'ZnodeRecord':
-        return this.#znodes.load(record);
-      case 'BrokerModeRecord':
-      case 'BalanceRecord':
-      case 'BalanceMoveRecord':
-        this.#balancing = balancingAfter(this.#balancing, record);
-        return;
-      case 'NoOpRecord':
-        return;
       case 'BeginTransactionRecord':
         return this.#begin(record.name, offset);
       case 'EndTransactionRecord':
@@ -220,7 +136,12 @@ export class MetadataDelta {
       case 'AbortTransactionRecord':
         return this.#abort();
       default:
-        return unreachable(record);
+        // The table pairs each entry with its record type, but the compiler cannot prove that for a lookup.
+        return (REPLAYED_TYPES[record.type] as RecordType<MetadataRecord, ImageDraft>).replay(
+          this.#draft,
+          record,
+          offset,
+        );
     }
   }
 
@@ -248,26 +169,24 @@ export class MetadataDelta {
 
   /** Restores the contents from before the transaction. The changes must then be found by comparing images. */
   #abort(): void {
-    const contents = this.#open().before.contents();
-    this.#nodes = new NodesDelta(contents);
-    this.#topics = new TopicsDelta(contents.topics, { tracks: false });
-    this.#settings = new SettingsDelta(contents);
-    this.#clients = new ClientsDelta(contents);
-    this.#znodes = new ZnodesDelta(contents.znodes);
-    this.#balancing = contents.balancing;
+    this.#draft = createDraft(this.#open().before.contents(), { tracks: false });
     this.#transaction = undefined;
     this.#compares = true;
   }
 
   #comparison(): ImageChanges | undefined {
     if (!this.#compares) return undefined;
+    this.#compared ??= imageChanges(this.base, this.#appliedImage());
+    return this.#compared;
+  }
+
+  #appliedImage(): MetadataImage {
     invariant(
       this.#applied !== undefined,
       'a delta with a snapshot or an abort must be applied before its changes are read',
       {},
     );
-    this.#compared ??= imageChanges(this.base, this.#applied);
-    return this.#compared;
+    return this.#applied;
   }
 }
 

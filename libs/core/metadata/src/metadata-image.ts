@@ -1,20 +1,30 @@
-import { Map } from 'immutable';
-import { NO_EPOCH, NO_OFFSET, producerId, type Offset, type ProducerId, type Uuid } from '@milena/model';
+import type { Map } from 'immutable';
+import { NO_EPOCH, NO_OFFSET, type Offset, type ProducerId, type Uuid } from '@milena/model';
 import type { Balance, BalanceMove } from './balancing/balance';
-import { noBalancing, type BalancingImage } from './balancing/balancing-image';
 import type { BrokerModeState } from './balancing/broker-mode';
 import type { BrokerRegistration } from './broker-registration';
 import { quotaEntityKey, type ClientQuota, type QuotaEntity } from './client-quotas';
 import type { ControllerRegistration } from './controller-registration';
 import { configResourceKey, type ConfigResource } from './config-resource';
-import { noDeletedTopics, type DeletedTopics } from './deleted-topics';
-import { noZkMigration, type ZkMigration } from './migration/zk-migration';
+import type { DeletedTopics } from './deleted-topics';
+import type { MetadataRecord } from './metadata-record';
+import type { ZkMigration } from './migration/zk-migration';
 import type { PartitionState } from './partition-state';
 import type { Acl } from './acls/acl';
+import { BALANCING_PARTS, type BalancingParts } from './records/balancing-record-types';
+import { CLIENT_PARTS, type ClientParts } from './records/client-record-types';
+import { CONFIG_PARTS, type ConfigParts } from './records/config-record-types';
+import { FEATURE_PARTS, type FeatureParts } from './records/feature-record-types';
+import { MIGRATION_PARTS, type MigrationParts } from './records/migration-record-types';
+import { NODE_PARTS, type NodeParts } from './records/node-record-types';
+import { PRODUCER_PARTS, type ProducerParts } from './records/producer-record-types';
+import type { PartTable } from './records/record-type';
+import { TOPIC_PARTS, type TopicParts } from './records/topic-record-types';
+import { ZNODE_PARTS, type ZnodeParts } from './records/znode-record-types';
 import { SCRAM_SECRET_KEY, scramCredentialKey, type ScramCredential } from './scram-credential';
 import type { TopicImage } from './topic-image';
-import { noZnodes, type ZnodesImage } from './znodes/znodes-image';
-import { noTopics, type HostedPartition, type PartitionRole, type TopicsImage } from './topics-image';
+import type { ZnodesImage } from './znodes/znodes-image';
+import type { HostedPartition, PartitionRole } from './topics-image';
 
 /** The position in the metadata log up to which an image has replayed, like Kafka's MetadataProvenance. */
 export interface Provenance {
@@ -37,22 +47,35 @@ export interface OpenTransaction {
 /** Configuration of one resource: only the keys that were set. */
 export type ResourceConfig = ReadonlyMap<string, string>;
 
-/** The immutable collections behind an image. For use by MetadataImage and MetadataDelta only. */
-export interface ImageContents {
+/** All state that metadata records build. Each field is an immutable value, which a replay replaces. */
+export type ImageParts = FeatureParts &
+  MigrationParts &
+  NodeParts &
+  TopicParts &
+  ConfigParts &
+  ClientParts &
+  ZnodeParts &
+  BalancingParts &
+  ProducerParts;
+
+/** The empty value and the snapshot records of every part of an image, in the order of a snapshot. */
+export const IMAGE_PARTS: PartTable<ImageParts, MetadataRecord> = {
+  ...FEATURE_PARTS,
+  ...MIGRATION_PARTS,
+  ...NODE_PARTS,
+  ...TOPIC_PARTS,
+  ...CONFIG_PARTS,
+  ...CLIENT_PARTS,
+  ...ZNODE_PARTS,
+  ...BALANCING_PARTS,
+  ...PRODUCER_PARTS,
+};
+
+export const PART_NAMES = Object.keys(IMAGE_PARTS) as readonly (keyof ImageParts)[];
+
+/** The values behind an image. For use by MetadataImage and MetadataDelta only. */
+export interface ImageContents extends Readonly<ImageParts> {
   readonly provenance: Provenance;
-  readonly brokers: Map<number, BrokerRegistration>;
-  readonly controllers: Map<number, ControllerRegistration>;
-  readonly topics: TopicsImage;
-  readonly configs: Map<string, { readonly resource: ConfigResource; readonly entries: Map<string, string> }>;
-  readonly features: Map<string, number>;
-  readonly clientQuotas: Map<string, { readonly entity: QuotaEntity; readonly limits: Map<string, number> }>;
-  readonly scramCredentials: Map<string, ScramCredential>;
-  readonly acls: Map<string, Acl>;
-  readonly nextProducerId: ProducerId;
-  readonly deletedTopics: DeletedTopics;
-  readonly znodes: ZnodesImage;
-  readonly balancing: BalancingImage;
-  readonly zkMigration: ZkMigration;
   readonly openTransaction: OpenTransaction | undefined;
 }
 
@@ -77,12 +100,12 @@ export class MetadataImage {
 
   /** The first id of the next producer id block. */
   get nextProducerId(): ProducerId {
-    return this.#contents.nextProducerId;
+    return this.#contents.producers.nextProducerId;
   }
 
   /** The names under which producers may have written to a topic that has been deleted. */
   get deletedTopics(): DeletedTopics {
-    return this.#contents.deletedTopics;
+    return this.#contents.producers.deletedTopics;
   }
 
   /** The state of the migration from ZooKeeper to KRaft (KIP-866). */
@@ -108,27 +131,27 @@ export class MetadataImage {
 
   /** The mode of a broker id, whether or not it is registered; undefined for a normal broker. */
   brokerMode(id: number): BrokerModeState | undefined {
-    return this.#contents.balancing.modes.get(id);
+    return this.#contents.brokerModes.get(id);
   }
 
   /** The modes of all broker ids that have one, sorted by id. */
   brokerModes(): readonly BrokerModeState[] {
-    return [...this.#contents.balancing.modes.values()].sort((left, right) => left.brokerId - right.brokerId);
+    return [...this.#contents.brokerModes.values()].sort((left, right) => left.brokerId - right.brokerId);
   }
 
   /** The balance in progress, or else the last one; undefined if there has never been one. */
   get balance(): Balance | undefined {
-    return this.#contents.balancing.balance;
+    return this.#contents.balance;
   }
 
   /** The moves of the balance that have not started, by `moveKey`, in no particular order. */
   get pendingMoves(): Map<string, BalanceMove> {
-    return this.#contents.balancing.pending;
+    return this.#contents.moves.pending;
   }
 
   /** The moves of the balance that are in flight, by `moveKey`. */
   get startedMoves(): Map<string, BalanceMove> {
-    return this.#contents.balancing.started;
+    return this.#contents.moves.started;
   }
 
   /** Registrations of controllers in order of id. */
@@ -272,18 +295,6 @@ export class MetadataImage {
 /** The image before the first record. */
 export const emptyImage: MetadataImage = new MetadataImage({
   provenance: { offset: NO_OFFSET, epoch: NO_EPOCH },
-  brokers: Map(),
-  controllers: Map(),
-  topics: noTopics(),
-  configs: Map(),
-  features: Map(),
-  clientQuotas: Map(),
-  scramCredentials: Map(),
-  acls: Map(),
-  nextProducerId: producerId(0),
-  deletedTopics: noDeletedTopics,
-  znodes: noZnodes,
-  balancing: noBalancing,
-  zkMigration: noZkMigration,
+  ...(Object.fromEntries(PART_NAMES.map((name) => [name, IMAGE_PARTS[name].empty])) as unknown as ImageParts),
   openTransaction: undefined,
 });

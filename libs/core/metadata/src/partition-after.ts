@@ -1,4 +1,4 @@
-import type { PartitionChangeRecord } from './metadata-record';
+import type { PartitionChangeRecord } from './topic-records';
 import type { PartitionState } from './partition-state';
 
 /** Returns the state of a partition after a change record; without a record, the state is unchanged. */

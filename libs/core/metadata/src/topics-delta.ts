@@ -1,5 +1,5 @@
 import { invariant, NO_NODE, type Uuid } from '@milena/model';
-import type { PartitionChangeRecord, PartitionRecord, TopicRecord } from './metadata-record';
+import type { PartitionChangeRecord, PartitionRecord, TopicRecord } from './topic-records';
 import type { PartitionState } from './partition-state';
 import type { TopicEntry } from './topic-table';
 import { TopicsEdit } from './topics-edit';
@@ -19,7 +19,7 @@ export class TopicsDelta {
   readonly #tracks: boolean;
 
   /** With `tracks: false`, `changed` and `deleted` stay empty. */
-  constructor(base: TopicsImage, { tracks = true }: { readonly tracks?: boolean } = {}) {
+  constructor(base: TopicsImage, { tracks }: { readonly tracks: boolean }) {
     this.#base = base;
     this.#edit = new TopicsEdit(base.contents);
     this.#tracks = tracks;

@@ -34,7 +34,7 @@ export function metadataStateMachine(
       const delta = replayedDelta(image, batch);
       const after = delta.apply();
       onReplayed?.(after, delta, batch);
-      return delta.featuresChanged ? supported(after, features) : after;
+      return delta.hasChanged('features') ? supported(after, features) : after;
     },
     encode: encodeMetadataRecord,
     decode: decodeMetadataBatch,

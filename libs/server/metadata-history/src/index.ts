@@ -2,6 +2,6 @@ export { ControllerHistory } from './controller-history';
 export { historyRecord, metadataHistory, type HistoryRecord } from './history-record';
 export { isAbout, topicOf, znodePaths, type HistorySubject, type TopicNameOf } from './history-subject';
 export { metadataAt, Replay, type HistoryPoint, type MetadataMoment } from './metadata-at';
-export { recordSummary } from './record-summary';
+export { RECORD_SCOPES, recordSummary } from './record-summary';
 export { shownFields } from './shown-fields';
 export { Explanation, why, type WhyLink } from './why';

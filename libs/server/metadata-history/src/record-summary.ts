@@ -1,4 +1,10 @@
-import type { ConfigRecord, MetadataRecord, PartitionChangeRecord, ZnodeChange } from '@milena/metadata';
+import type {
+  ConfigRecord,
+  MetadataRecord,
+  MetadataRecordType,
+  PartitionChangeRecord,
+  ZnodeChange,
+} from '@milena/metadata';
 import { NO_NODE, type Uuid } from '@milena/model';
 import { clientSessionId, sessionIdText } from '@milena/zookeeper';
 import type { HistoryRecord } from './history-record';
@@ -22,7 +28,7 @@ interface Names {
 }
 
 type Sentences = {
-  readonly [Type in MetadataRecord['type']]?: (record: MetadataRecord & { type: Type }, names: Names) => string;
+  readonly [Type in MetadataRecordType]: (record: MetadataRecord & { type: Type }, names: Names) => string;
 };
 
 const SENTENCES: Sentences = {
@@ -76,6 +82,45 @@ const SENTENCES: Sentences = {
   ZnodeRecord: ({ path, version }) => `Znode ${path} has version ${version}`,
 };
 
+/**
+ * Where Kafka shows the content of each record type, from which the gateway derives the ACL that a reader needs: in the
+ * description of the `cluster`, of a `topic` or of a `config`, or nowhere (`internal`).
+ */
+export const RECORD_SCOPES: Readonly<Record<MetadataRecordType, 'cluster' | 'topic' | 'config' | 'internal'>> = {
+  RegisterBrokerRecord: 'cluster',
+  UnregisterBrokerRecord: 'cluster',
+  FenceBrokerRecord: 'cluster',
+  UnfenceBrokerRecord: 'cluster',
+  BrokerRegistrationChangeRecord: 'cluster',
+  RegisterControllerRecord: 'cluster',
+  UnregisterControllerRecord: 'cluster',
+  ClearElrRecord: 'cluster',
+  FeatureLevelRecord: 'cluster',
+  NoOpRecord: 'cluster',
+  BrokerModeRecord: 'cluster',
+  BalanceRecord: 'cluster',
+  ZkMigrationStateRecord: 'cluster',
+  UserScramCredentialRecord: 'cluster',
+  RemoveUserScramCredentialRecord: 'cluster',
+  AccessControlEntryRecord: 'cluster',
+  RemoveAccessControlEntryRecord: 'cluster',
+  ZookeeperSessionRecord: 'cluster',
+  EndZookeeperSessionRecord: 'cluster',
+  TopicRecord: 'topic',
+  PartitionRecord: 'topic',
+  PartitionChangeRecord: 'topic',
+  RemoveTopicRecord: 'topic',
+  BalanceMoveRecord: 'topic',
+  ConfigRecord: 'config',
+  ClientQuotaRecord: 'config',
+  ProducerIdsRecord: 'internal',
+  BeginTransactionRecord: 'internal',
+  EndTransactionRecord: 'internal',
+  AbortTransactionRecord: 'internal',
+  ZnodeTransactionRecord: 'internal',
+  ZnodeRecord: 'internal',
+};
+
 /** Describes a record in one sentence of at most 500 characters, without secrets and znode data. */
 export function recordSummary(
   { record, type, fields, offset }: Pick<HistoryRecord, 'record' | 'type' | 'fields' | 'offset'>,
@@ -85,9 +130,9 @@ export function recordSummary(
   if (type === 'voters') return 'The voters of the controller quorum were set.';
   if (type === 'quorum-recovery') return `The quorum was recovered in epoch ${String(fields['epoch'])}.`;
   if (type === 'kraft-version') return `Feature kraft.version was set to level ${String(fields['kraftVersion'])}.`;
+  if (record === undefined) return `A record of type ${type} was written.`;
   // The table's types pair each function with its record type, but the compiler cannot prove that for a lookup.
-  const describe = record && (SENTENCES[record.type] as ((each: MetadataRecord, names: Names) => string) | undefined);
-  if (record === undefined || describe === undefined) return `A record of type ${type} was written.`;
+  const describe = SENTENCES[record.type] as (each: MetadataRecord, names: Names) => string;
   const text = describe(record, {
     topic: (topicId) => nameOf(topicId) ?? topicId,
     session: (sessionId) => `ZooKeeper session ${sessionIdText(clientSessionId(sessionId ?? offset))}`,

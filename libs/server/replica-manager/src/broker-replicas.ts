@@ -219,7 +219,7 @@ export class BrokerReplicas implements ReplicaManager {
       if (isReconfigured) throttles.configure(layeredServerConfig(serverConfigLayers(image, config)));
       throttles.apply(image);
     }
-    if (isReconfigured || delta.featuresChanged) this.#cordon(image);
+    if (isReconfigured || delta.hasChanged('features')) this.#cordon(image);
     if (isReconfigured) this.#decompression.configure(layeredServerConfig(serverConfigLayers(image, config)));
     yield* this.#assignment.apply(delta, image);
     this.#pendingDeletions.changed('metadata');

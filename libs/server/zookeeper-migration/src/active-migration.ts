@@ -123,8 +123,8 @@ export class ActiveMigration {
 
   onCommitted(change: TracedChange): void {
     this.#writer?.add(change);
-    const { zkMigrationChanged, changedControllers } = change.delta;
-    if (zkMigrationChanged || changedControllers.size > 0) this.wake();
+    const { changedControllers } = change.delta;
+    if (change.delta.hasChanged('zkMigration') || changedControllers.size > 0) this.wake();
   }
 
   /**

@@ -72,8 +72,9 @@ export class ControllerMigration {
 
   onCommitted(change: TracedChange): void {
     this.#active?.onCommitted(change);
-    const { zkMigrationChanged, changedBrokers, changedControllers } = change.delta;
-    if (zkMigrationChanged || changedBrokers.size + changedControllers.size > 0) this.#notePhase(change.trace);
+    const { changedBrokers, changedControllers } = change.delta;
+    if (change.delta.hasChanged('zkMigration') || changedBrokers.size + changedControllers.size > 0)
+      this.#notePhase(change.trace);
   }
 
   /** Ends the current leadership's work. Resolves when its ZooKeeper session is closed. */

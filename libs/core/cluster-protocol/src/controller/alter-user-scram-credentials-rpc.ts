@@ -1,12 +1,14 @@
 import { MalformedInput } from '@milena/bytes';
 import type { AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse } from '@milena/controller';
-import { scramMechanismOnWire, userScramCredentialMessage } from '@milena/metadata';
+import { recordMessageOf, scramMechanismOnWire } from '@milena/metadata';
 import type { Offset } from '@milena/model';
 import type { AlterationOutcome } from '@milena/proto/controller/client_admin';
 import { ControllerService } from '@milena/proto/controller/controller';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
+
+const userScramCredentialMessage = recordMessageOf('UserScramCredentialRecord');
 
 /** Creates, replaces and deletes SCRAM credentials (KIP-554). */
 export const alterUserScramCredentialsRpc = defineRpc(

@@ -1,20 +1,7 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
-import {
-  accessControlEntryMessage,
-  clientQuotaMessage,
-  configMessage,
-  featureLevelMessage,
-  partitionMessage,
-  registerBrokerMessage,
-  removeAccessControlEntryMessage,
-  removeTopicMessage,
-  removeUserScramCredentialMessage,
-  topicMessage,
-  unregisterBrokerMessage,
-  userScramCredentialMessage,
-} from '@milena/metadata';
-import { unreachable, type Result } from '@milena/model';
+import { recordMessageOf } from '@milena/metadata';
+import type { Result } from '@milena/model';
 import type { Push, PushedRecord as WireRecord, PushSchema } from '@milena/proto/replica/replica_control';
 import type { PushedRecord, PushRequest, PushType } from '@milena/zookeeper-controller';
 import { outcomeFromWire, outcomeToWire, type WireOutcome } from '../controller/wire-outcome';
@@ -65,66 +52,31 @@ function pushFromWire(type: PushType, push: Push | undefined): PushRequest {
   };
 }
 
-function recordToWire(record: PushedRecord) {
-  switch (record.type) {
-    case 'RegisterBrokerRecord':
-      return { case: 'registerBroker', value: registerBrokerMessage.toMessage(record) } as const;
-    case 'UnregisterBrokerRecord':
-      return { case: 'unregisterBroker', value: unregisterBrokerMessage.toMessage(record) } as const;
-    case 'FeatureLevelRecord':
-      return { case: 'featureLevel', value: featureLevelMessage.toMessage(record) } as const;
-    case 'TopicRecord':
-      return { case: 'topic', value: topicMessage.toMessage(record) } as const;
-    case 'PartitionRecord':
-      return { case: 'partition', value: partitionMessage.toMessage(record) } as const;
-    case 'RemoveTopicRecord':
-      return { case: 'removeTopic', value: removeTopicMessage.toMessage(record) } as const;
-    case 'ConfigRecord':
-      return { case: 'config', value: configMessage.toMessage(record) } as const;
-    case 'ClientQuotaRecord':
-      return { case: 'clientQuota', value: clientQuotaMessage.toMessage(record) } as const;
-    case 'UserScramCredentialRecord':
-      return { case: 'userScramCredential', value: userScramCredentialMessage.toMessage(record) } as const;
-    case 'RemoveUserScramCredentialRecord':
-      return { case: 'removeUserScramCredential', value: removeUserScramCredentialMessage.toMessage(record) } as const;
-    case 'AccessControlEntryRecord':
-      return { case: 'acl', value: accessControlEntryMessage.toMessage(record) } as const;
-    case 'RemoveAccessControlEntryRecord':
-      return { case: 'removeAcl', value: removeAccessControlEntryMessage.toMessage(record) } as const;
-    default:
-      return unreachable(record);
-  }
+/** The field of the PushedRecord message that holds each type of record. */
+const FIELDS: Readonly<Record<PushedRecord['type'], WireRecord['record']['case']>> = {
+  RegisterBrokerRecord: 'registerBroker',
+  UnregisterBrokerRecord: 'unregisterBroker',
+  FeatureLevelRecord: 'featureLevel',
+  TopicRecord: 'topic',
+  PartitionRecord: 'partition',
+  RemoveTopicRecord: 'removeTopic',
+  ConfigRecord: 'config',
+  ClientQuotaRecord: 'clientQuota',
+  UserScramCredentialRecord: 'userScramCredential',
+  RemoveUserScramCredentialRecord: 'removeUserScramCredential',
+  AccessControlEntryRecord: 'acl',
+  RemoveAccessControlEntryRecord: 'removeAcl',
+};
+const TYPES = Object.keys(FIELDS) as readonly PushedRecord['type'][];
+
+function recordToWire(record: PushedRecord): WireRecord['record'] {
+  return { case: FIELDS[record.type], value: recordMessageOf(record.type).toMessage(record) } as WireRecord['record'];
 }
 
 function recordFromWire(record: WireRecord['record']): PushedRecord {
-  switch (record.case) {
-    case 'registerBroker':
-      return registerBrokerMessage.fromMessage(record.value);
-    case 'unregisterBroker':
-      return unregisterBrokerMessage.fromMessage(record.value);
-    case 'featureLevel':
-      return featureLevelMessage.fromMessage(record.value);
-    case 'topic':
-      return topicMessage.fromMessage(record.value);
-    case 'partition':
-      return partitionMessage.fromMessage(record.value);
-    case 'removeTopic':
-      return removeTopicMessage.fromMessage(record.value);
-    case 'config':
-      return configMessage.fromMessage(record.value);
-    case 'clientQuota':
-      return clientQuotaMessage.fromMessage(record.value);
-    case 'userScramCredential':
-      return userScramCredentialMessage.fromMessage(record.value);
-    case 'removeUserScramCredential':
-      return removeUserScramCredentialMessage.fromMessage(record.value);
-    case 'acl':
-      return accessControlEntryMessage.fromMessage(record.value);
-    case 'removeAcl':
-      return removeAccessControlEntryMessage.fromMessage(record.value);
-    default:
-      throw new MalformedInput('a pushed record has an unknown type');
-  }
+  const type = TYPES.find((each) => FIELDS[each] === record.case);
+  if (type === undefined || record.case === undefined) throw new MalformedInput('a pushed record has an unknown type');
+  return recordMessageOf(type).fromMessage(record.value);
 }
 
 function checked(record: PushedRecord): PushedRecord {

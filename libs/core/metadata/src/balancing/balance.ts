@@ -38,18 +38,6 @@ export interface BalanceMove {
   readonly bytes: number;
 }
 
-/** Replaces the state of the balance. A COMPLETED or CANCELLED state also removes all moves. */
-export interface BalanceRecord extends Balance {
-  readonly type: 'BalanceRecord';
-}
-
-/** Adds a move to the balance (PENDING), notes that its reassignment has begun (STARTED), or removes it (ENDED). */
-export interface BalanceMoveRecord {
-  readonly type: 'BalanceMoveRecord';
-  readonly move: BalanceMove;
-  readonly state: 'PENDING' | 'STARTED' | 'ENDED';
-}
-
 /** Whether there is a balance that has neither completed nor been cancelled. */
 export function isBalanceActive(
   balance: Balance | undefined,

@@ -21,9 +21,3 @@ export interface BrokerModeState extends MoveLimits {
   /** The broker's log directories. Once it is decommissioned, a broker with one of them cannot register under this id. */
   readonly directoryIds: readonly Uuid[];
 }
-
-/** Sets the mode of a broker id. NORMAL removes it. */
-export interface BrokerModeRecord extends Omit<BrokerModeState, 'mode'> {
-  readonly type: 'BrokerModeRecord';
-  readonly mode: BrokerMode | 'NORMAL';
-}

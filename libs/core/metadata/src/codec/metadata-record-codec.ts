@@ -1,34 +1,7 @@
 import { ByteReader, MalformedInput } from '@milena/bytes';
-import { METADATA_RECORD_IDS, type MetadataRecord, type MetadataRecordType } from '../metadata-record';
-import { balanceMessage, balanceMoveMessage, brokerModeMessage } from './balancing-records';
-import {
-  brokerRegistrationChangeMessage,
-  fenceBrokerMessage,
-  registerBrokerMessage,
-  unfenceBrokerMessage,
-  unregisterBrokerMessage,
-} from './broker-records';
-import {
-  accessControlEntryMessage,
-  clientQuotaMessage,
-  removeAccessControlEntryMessage,
-  removeUserScramCredentialMessage,
-  userScramCredentialMessage,
-} from './client-records';
-import {
-  configMessage,
-  featureLevelMessage,
-  noOpMessage,
-  producerIdsMessage,
-  zkMigrationStateMessage,
-} from './cluster-records';
-import { registerControllerMessage, unregisterControllerMessage } from './controller-records';
+import { METADATA_RECORD_TYPES, RECORD_TYPES, type MetadataRecord, type MetadataRecordType } from '../metadata-record';
+import type { RecordType } from '../records/record-type';
 import type { RecordMessage } from './record-message';
-import { quickPartitionChangeMessage, quickPartitionMessage } from './plain-partition-records';
-import { quickTransactionMessage } from './plain-znode-records';
-import { clearElrMessage, removeTopicMessage, topicMessage } from './topic-records';
-import { abortTransactionMessage, beginTransactionMessage, endTransactionMessage } from './transaction-records';
-import { endZookeeperSessionMessage, znodeMessage, zookeeperSessionMessage } from './znode-records';
 
 /**
  * Thrown for a metadata record of unknown type or version. A newer Milena version wrote it, and it must not be skipped.
@@ -50,50 +23,18 @@ const RECORD_VERSION = 0;
 /** Size of the frame header: frame version, record type and record version, each a one-byte varint. */
 const FRAME_BYTES = 3;
 
-type MessageTable = { readonly [T in MetadataRecordType]: RecordMessage<Extract<MetadataRecord, { type: T }>> };
+/** The cast is needed because TypeScript cannot relate the key to the parameter types. */
+function typeNamed(name: MetadataRecordType): RecordType<MetadataRecord, never> {
+  return RECORD_TYPES[name] as RecordType<MetadataRecord, never>;
+}
 
-const MESSAGES: MessageTable = {
-  RegisterBrokerRecord: registerBrokerMessage,
-  UnregisterBrokerRecord: unregisterBrokerMessage,
-  TopicRecord: topicMessage,
-  PartitionRecord: quickPartitionMessage,
-  ConfigRecord: configMessage,
-  PartitionChangeRecord: quickPartitionChangeMessage,
-  FenceBrokerRecord: fenceBrokerMessage,
-  UnfenceBrokerRecord: unfenceBrokerMessage,
-  RemoveTopicRecord: removeTopicMessage,
-  FeatureLevelRecord: featureLevelMessage,
-  ProducerIdsRecord: producerIdsMessage,
-  BrokerRegistrationChangeRecord: brokerRegistrationChangeMessage,
-  NoOpRecord: noOpMessage,
-  ZkMigrationStateRecord: zkMigrationStateMessage,
-  BeginTransactionRecord: beginTransactionMessage,
-  EndTransactionRecord: endTransactionMessage,
-  AbortTransactionRecord: abortTransactionMessage,
-  RegisterControllerRecord: registerControllerMessage,
-  ClearElrRecord: clearElrMessage,
-  UnregisterControllerRecord: unregisterControllerMessage,
-  ClientQuotaRecord: clientQuotaMessage,
-  AccessControlEntryRecord: accessControlEntryMessage,
-  RemoveAccessControlEntryRecord: removeAccessControlEntryMessage,
-  UserScramCredentialRecord: userScramCredentialMessage,
-  RemoveUserScramCredentialRecord: removeUserScramCredentialMessage,
-  ZookeeperSessionRecord: zookeeperSessionMessage,
-  EndZookeeperSessionRecord: endZookeeperSessionMessage,
-  ZnodeTransactionRecord: quickTransactionMessage,
-  ZnodeRecord: znodeMessage,
-  BrokerModeRecord: brokerModeMessage,
-  BalanceRecord: balanceMessage,
-  BalanceMoveRecord: balanceMoveMessage,
-};
+const TYPES_BY_ID = new Map(METADATA_RECORD_TYPES.map(typeNamed).map((type) => [type.id, type]));
 
-const TYPES_BY_ID: ReadonlyMap<number, MetadataRecordType> = new Map(
-  (Object.keys(METADATA_RECORD_IDS) as MetadataRecordType[]).map((type) => [METADATA_RECORD_IDS[type], type]),
-);
-
-/** The codec of a record type. The cast is needed because TypeScript cannot relate the key to the parameter type. */
-function messageOf(type: MetadataRecordType): RecordMessage<MetadataRecord> {
-  return MESSAGES[type] as RecordMessage<MetadataRecord>;
+/** The protobuf codec of a record type, for embedding its records in another message. */
+export function recordMessageOf<Name extends MetadataRecordType>(
+  name: Name,
+): RecordMessage<Extract<MetadataRecord, { type: Name }>> {
+  return typeNamed(name).message as unknown as RecordMessage<Extract<MetadataRecord, { type: Name }>>;
 }
 
 /**
@@ -101,10 +42,11 @@ function messageOf(type: MetadataRecordType): RecordMessage<MetadataRecord> {
  * varints), followed by the protobuf message of milena.metadata.v1.
  */
 export function encodeMetadataRecord(record: MetadataRecord): Buffer {
-  const message = messageOf(record.type).encode(record);
+  const type = typeNamed(record.type);
+  const message = type.fastPath?.encode(record) ?? type.message.encode(record);
   const value = Buffer.allocUnsafe(FRAME_BYTES + message.length);
   value[0] = FRAME_VERSION;
-  value[1] = METADATA_RECORD_IDS[record.type];
+  value[1] = type.id;
   value[2] = RECORD_VERSION;
   value.set(message, FRAME_BYTES);
   return value;
@@ -120,7 +62,8 @@ export function decodeMetadataRecord(value: Buffer): MetadataRecord {
   const version = reader.unsignedVarint();
   const type = TYPES_BY_ID.get(typeId);
   if (type === undefined || version > RECORD_VERSION) throw new UnsupportedMetadataRecord(typeId, version);
-  return messageOf(type).decode(reader.bytes(reader.remaining));
+  const message = reader.bytes(reader.remaining);
+  return type.fastPath?.decode(message) ?? type.message.decode(message);
 }
 
 const decoded = new WeakMap<readonly Buffer[], readonly MetadataRecord[]>();

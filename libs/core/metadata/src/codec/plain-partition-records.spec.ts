@@ -1,13 +1,16 @@
 import fc from 'fast-check';
 import { uuidFromBytes } from '@milena/model';
-import type { PartitionChangeRecord, PartitionRecord } from '../metadata-record';
+import { TOPIC_RECORD_TYPES } from '../records/topic-record-types';
+import type { PartitionChangeRecord, PartitionRecord } from '../topic-records';
 import {
   decodePlainPartition,
   decodePlainPartitionChange,
   encodePlainPartition,
   encodePlainPartitionChange,
 } from './plain-partition-records';
-import { partitionChangeMessage, partitionMessage } from './topic-records';
+
+const partitionMessage = TOPIC_RECORD_TYPES.PartitionRecord.message;
+const partitionChangeMessage = TOPIC_RECORD_TYPES.PartitionChangeRecord.message;
 
 const uuid = fc.uint8Array({ minLength: 16, maxLength: 16 }).map(uuidFromBytes);
 const oddText = fc.oneof(

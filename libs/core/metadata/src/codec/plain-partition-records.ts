@@ -1,7 +1,5 @@
-import type { PartitionChangeRecord, PartitionRecord } from '../metadata-record';
+import type { PartitionChangeRecord, PartitionRecord } from '../topic-records';
 import { PlainFieldReader, PlainFieldWriter } from './plain-fields';
-import type { RecordMessage } from './record-message';
-import { partitionChangeMessage, partitionMessage } from './topic-records';
 import { leaderRecoveryStateOnWire } from './wire-values';
 
 /** The field numbers of PartitionRecord in records.proto. */
@@ -147,15 +145,3 @@ export function decodePlainPartitionChange(bytes: Buffer): PartitionChangeRecord
 function isUsualList(field: number): boolean {
   return field === CHANGE.isr || field === CHANGE.replicas || field === CHANGE.elr || field === CHANGE.lastKnownElr;
 }
-
-/** Protobuf codec of PartitionRecord that tries the fast path and falls back to the generated code. */
-export const quickPartitionMessage: RecordMessage<PartitionRecord> = {
-  encode: (record) => encodePlainPartition(record) ?? partitionMessage.encode(record),
-  decode: (bytes) => decodePlainPartition(bytes) ?? partitionMessage.decode(bytes),
-};
-
-/** Protobuf codec of PartitionChangeRecord that tries the fast path and falls back to the generated code. */
-export const quickPartitionChangeMessage: RecordMessage<PartitionChangeRecord> = {
-  encode: (record) => encodePlainPartitionChange(record) ?? partitionChangeMessage.encode(record),
-  decode: (bytes) => decodePlainPartitionChange(bytes) ?? partitionChangeMessage.decode(bytes),
-};

@@ -1,7 +1,9 @@
 import fc from 'fast-check';
+import { ZNODE_RECORD_TYPES } from '../records/znode-record-types';
 import type { ZnodeChange, ZnodeTransactionRecord } from '../znodes/znode-records';
-import { decodePlainTransaction, encodePlainTransaction, quickTransactionMessage } from './plain-znode-records';
-import { znodeTransactionMessage } from './znode-records';
+import { decodePlainTransaction, encodePlainTransaction } from './plain-znode-records';
+
+const znodeTransactionMessage = ZNODE_RECORD_TYPES.ZnodeTransactionRecord.message;
 
 const path = fc.oneof(
   { weight: 9, arbitrary: fc.stringMatching(/^[ -~]{1,200}$/) },
@@ -57,7 +59,7 @@ describe('the fast path for znode transaction records', () => {
     const bytes = encodePlainTransaction(written)!;
     const message = Buffer.concat([Buffer.alloc(10_000), bytes]).subarray(10_000);
     expect(decodePlainTransaction(message)).toStrictEqual(written);
-    const [first] = quickTransactionMessage.decode(message).changes;
+    const [first] = decodePlainTransaction(message)!.changes;
     expect(first?.kind === 'data' && first.data?.buffer.byteLength).toBe(300);
   });
 

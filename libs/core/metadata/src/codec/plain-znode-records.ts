@@ -1,8 +1,6 @@
 import { detachedBytes } from '@milena/bytes';
 import type { ZnodeChange, ZnodeTransactionRecord } from '../znodes/znode-records';
 import { PlainFieldReader, PlainFieldWriter, varintLength } from './plain-fields';
-import type { RecordMessage } from './record-message';
-import { znodeTransactionMessage } from './znode-records';
 
 /** The field numbers in znode_records.proto. */
 const TRANSACTION = { timeMs: 1, changes: 2 } as const;
@@ -82,9 +80,3 @@ function changeLength(change: ZnodeChange): number {
 function dataLength(data: Buffer | undefined): number {
   return data === undefined ? 0 : 1 + varintLength(data.length) + data.length;
 }
-
-/** Protobuf codec of ZnodeTransactionRecord that tries the fast path and falls back to the generated code. */
-export const quickTransactionMessage: RecordMessage<ZnodeTransactionRecord> = {
-  encode: (record) => encodePlainTransaction(record) ?? znodeTransactionMessage.encode(record),
-  decode: (bytes) => decodePlainTransaction(bytes) ?? znodeTransactionMessage.decode(bytes),
-};

@@ -3,35 +3,32 @@ import {
   fromBinary,
   toBinary,
   type DescMessage,
+  type Message,
   type MessageInitShape,
   type MessageShape,
 } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
-import type { MetadataRecord } from '../metadata-record';
 
 /** The protobuf codec of one metadata record type. */
-export interface RecordMessage<R extends MetadataRecord> {
-  encode(record: R): Uint8Array;
+export interface RecordMessage<R> {
+  readonly encode: (record: R) => Uint8Array;
   /** Throws MalformedInput if the bytes are not a valid message or a value is out of range. */
-  decode(bytes: Buffer): R;
-}
-
-/** The codec of a record type that can also be embedded in another protobuf message. */
-export interface EmbeddableRecordMessage<R extends MetadataRecord, Desc extends DescMessage> extends RecordMessage<R> {
-  toMessage(record: R): MessageInitShape<Desc>;
-  /** Throws MalformedInput when the message holds a value out of range. */
-  fromMessage(message: MessageShape<Desc>): R;
+  readonly decode: (bytes: Buffer) => R;
+  /** The fields of the record's message, for embedding it in another message. */
+  readonly toMessage: (record: R) => object;
+  /** Converts a message of this record type. Throws MalformedInput if a value is out of range. */
+  readonly fromMessage: (message: Message) => R;
 }
 
 /** Creates a record codec from a protobuf schema and the conversions between its message and the record. */
-export function recordMessage<R extends MetadataRecord, Desc extends DescMessage>(
+export function recordMessage<R, Desc extends DescMessage>(
   schema: Desc,
   toMessage: (record: R) => MessageInitShape<Desc>,
-  fromMessage: (message: MessageShape<Desc>) => R,
-): EmbeddableRecordMessage<R, Desc> {
+  fromMessage: (message: MessageShape<Desc>) => NoInfer<R>,
+): RecordMessage<R> {
   return {
     toMessage,
-    fromMessage,
+    fromMessage: (message) => fromMessage(message as MessageShape<Desc>),
     encode: (record) => toBinary(schema, create(schema, toMessage(record))),
     decode: (bytes) => fromMessage(parse(schema, bytes)),
   };

@@ -40,7 +40,7 @@ describe('the migration state', () => {
     const loaded = delta.apply();
     expect(loaded.zkMigration).toEqual({ state: 'ROLLED_BACK', migrationId, wasLoaded: true });
     expect([loaded.broker(1)?.isMigratingZkBroker, loaded.controllers()[0]?.zkMigrationReady]).toEqual([true, true]);
-    expect(delta.zkMigrationChanged).toBe(true);
+    expect(delta.hasChanged('zkMigration')).toBe(true);
   });
 
   it('is a change by itself, which an aborted transaction undoes', () => {
@@ -52,6 +52,6 @@ describe('the migration state', () => {
       { type: 'ZkMigrationStateRecord', state: 'MIGRATION', migrationId },
       { type: 'AbortTransactionRecord', reason: 'failover' },
     );
-    expect([image.zkMigration.state, delta.zkMigrationChanged]).toEqual(['PRE_MIGRATION', false]);
+    expect([image.zkMigration.state, delta.hasChanged('zkMigration')]).toEqual(['PRE_MIGRATION', false]);
   });
 });

@@ -22,16 +22,7 @@ export interface ZkMigration {
   readonly wasLoaded?: boolean;
 }
 
-/** Sets the state of the migration from ZooKeeper to KRaft. */
-export interface ZkMigrationStateRecord extends ZkMigration {
-  readonly type: 'ZkMigrationStateRecord';
-}
-
 export const noZkMigration: ZkMigration = { state: 'NONE', migrationId: ZERO_UUID };
-
-export function isSameZkMigration(left: ZkMigration, right: ZkMigration): boolean {
-  return left.state === right.state && left.migrationId === right.migrationId;
-}
 
 /**
  * Whether the image of a quorum lacks the cluster's current metadata, including its ACLs, because ZooKeeper alone has it:

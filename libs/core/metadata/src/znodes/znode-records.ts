@@ -47,3 +47,5 @@ export interface ZnodeRecord extends Omit<StoredZnode, DerivedState> {
   readonly type: 'ZnodeRecord';
   readonly path: string;
 }
+
+export type AnyZnodeRecord = ZookeeperSessionRecord | EndZookeeperSessionRecord | ZnodeTransactionRecord | ZnodeRecord;

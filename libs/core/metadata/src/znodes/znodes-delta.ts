@@ -1,5 +1,4 @@
 import { runAtOnce, type Offset, type Steps } from '@milena/model';
-import type { MetadataRecord } from '../metadata-record';
 import type { ZnodeEvent } from './stored-znode';
 import type {
   EndZookeeperSessionRecord,
@@ -47,7 +46,7 @@ export class ZnodesDelta {
   }
 
   /** See `MetadataDelta.prepare`. */
-  *prepare(records: readonly MetadataRecord[]): Steps {
+  *prepare(records: readonly { readonly type: string }[]): Steps {
     if (!records.every(isChangeRecord) || this.#changeCount(records) <= ZNODES_PER_STEP) return;
     yield;
     if (this.#editor !== undefined) this.image = yield* this.#editor.finishInSteps();
@@ -97,7 +96,7 @@ export class ZnodesDelta {
   }
 }
 
-function isChangeRecord(record: MetadataRecord): record is ChangeRecord {
+function isChangeRecord(record: { readonly type: string }): record is ChangeRecord {
   return record.type === 'ZnodeTransactionRecord' || record.type === 'EndZookeeperSessionRecord';
 }
 

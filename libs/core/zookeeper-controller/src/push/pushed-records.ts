@@ -85,7 +85,7 @@ function* clusterChanges({ delta, image }: ImageChange): Iterable<PushedRecord> 
     if (after !== undefined) yield brokerRecord(after);
     else if (before !== undefined) yield { type: 'UnregisterBrokerRecord', brokerId, brokerEpoch: before.epoch };
   }
-  if (delta.featuresChanged) {
+  if (delta.hasChanged('features')) {
     for (const name of new Set([...delta.base.features(), ...image.features()].map(([each]) => each))) {
       const featureLevel = image.featureLevel(name);
       if (featureLevel !== delta.base.featureLevel(name)) yield { type: 'FeatureLevelRecord', name, featureLevel };

@@ -31,7 +31,7 @@ export function* changeWrites({ delta, image }: ImageChange, context: WriteConte
   }
   yield* configChanges({ delta, image }, context);
   yield* clientWrites({ base: delta.base, image, records: delta.clientRecords }, context);
-  if (delta.featuresChanged) yield [update(FEATURE_PATH, featureBody(image.features()))];
+  if (delta.hasChanged('features')) yield [update(FEATURE_PATH, featureBody(image.features()))];
   const first = delta.base.nextProducerId;
   const next = image.nextProducerId;
   if (next === first) return;

@@ -99,7 +99,7 @@ export class ProjectedTree implements ZnodeTree {
       if (type === 'BROKER') this.#changeBrokerConfig(name, change, onEvent);
     }
     for (const id of delta.changedBrokers) this.#changeBroker(delta.base.broker(id), image.broker(id), change, onEvent);
-    if (delta.featuresChanged) {
+    if (delta.hasChanged('features')) {
       this.#feature.write(() => featureBody(this.#image.features()), change);
       onEvent?.({ type: 'NodeDataChanged', path: '/feature' });
     }

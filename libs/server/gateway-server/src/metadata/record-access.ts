@@ -1,5 +1,5 @@
 import type { ConfigResource, MetadataRecord } from '@milena/metadata';
-import { topicOf, type HistorySubject, type TopicNameOf } from '@milena/metadata-history';
+import { RECORD_SCOPES, topicOf, type HistorySubject, type TopicNameOf } from '@milena/metadata-history';
 import type { Access } from '@milena/security';
 
 /** An operation on a resource, as the arguments of `Access.may`. */
@@ -9,23 +9,15 @@ const DESCRIBE_CLUSTER: Action = ['DESCRIBE', 'CLUSTER'];
 /** What Kafka requires to fetch the metadata log, and so to read all of it. */
 export const READ_LOG: Action = ['CLUSTER_ACTION', 'CLUSTER'];
 
-/** The records whose content Kafka shows to a caller with DESCRIBE on the cluster. */
-const CLUSTER_RECORDS: ReadonlySet<string> = new Set<MetadataRecord['type']>([
-  ...(['RegisterBrokerRecord', 'UnregisterBrokerRecord', 'BrokerRegistrationChangeRecord'] as const),
-  ...(['FenceBrokerRecord', 'UnfenceBrokerRecord', 'RegisterControllerRecord', 'UnregisterControllerRecord'] as const),
-  ...(['FeatureLevelRecord', 'NoOpRecord', 'BrokerModeRecord', 'BalanceRecord', 'ZkMigrationStateRecord'] as const),
-  ...(['UserScramCredentialRecord', 'RemoveUserScramCredentialRecord'] as const),
-  ...(['AccessControlEntryRecord', 'RemoveAccessControlEntryRecord'] as const),
-  ...(['ZookeeperSessionRecord', 'EndZookeeperSessionRecord'] as const),
-]);
-
-/** The action that allows seeing a record. A record type without a rule needs READ_LOG. */
+/** The action that allows seeing a record. */
 export function recordAction(record: MetadataRecord, nameOf: TopicNameOf): Action {
   if (record.type === 'ConfigRecord') return configAction({ type: record.resourceType, name: record.resourceName });
-  if (record.type === 'ClientQuotaRecord') return ['DESCRIBE_CONFIGS', 'CLUSTER'];
+  const scope = RECORD_SCOPES[record.type];
+  if (scope === 'internal') return READ_LOG;
+  if (scope === 'config') return ['DESCRIBE_CONFIGS', 'CLUSTER'];
   const topic = topicOf(record, nameOf);
   if (topic !== undefined) return ['DESCRIBE', 'TOPIC', topic];
-  return CLUSTER_RECORDS.has(record.type) || record.type === 'ClearElrRecord' ? DESCRIBE_CLUSTER : READ_LOG;
+  return scope === 'cluster' ? DESCRIBE_CLUSTER : READ_LOG;
 }
 
 /** The action that allows selecting the records of a subject. */

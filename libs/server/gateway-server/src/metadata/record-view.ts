@@ -1,5 +1,5 @@
 import { create, type JsonObject } from '@bufbuild/protobuf';
-import { METADATA_RECORD_IDS } from '@milena/metadata';
+import { METADATA_RECORD_TYPES } from '@milena/metadata';
 import {
   isAbout,
   recordSummary,
@@ -21,7 +21,7 @@ import { znodeViewer } from '../znodes/znode-viewer';
 import { parseSubject } from './parse-subject';
 import { READ_LOG, recordAction, subjectAction } from './record-access';
 
-const TYPES: readonly string[] = [...Object.keys(METADATA_RECORD_IDS), 'leader-change', 'voters', 'kraft-version'];
+const TYPES: readonly string[] = [...METADATA_RECORD_TYPES, 'leader-change', 'voters', 'kraft-version'];
 const FIELDS_BYTES_MAX = 256 * 1024;
 /** JSON bytes after which a page is full. A Struct takes up to 2.5 times as much, and clients accept 4 MiB. */
 const PAGE_BYTES_MAX = 1024 * 1024;

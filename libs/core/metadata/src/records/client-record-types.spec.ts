@@ -7,8 +7,8 @@ import {
   type ClientQuotaRecord,
   type MetadataImage,
   type MetadataRecord,
-} from './index';
-import { isSameImage } from './testing';
+} from '../index';
+import { isSameImage } from '../testing';
 
 const alice = { user: 'alice', mechanism: 'SCRAM-SHA-256' } as const;
 const credential: MetadataRecord = {
@@ -40,7 +40,7 @@ describe('client quotas and credentials', () => {
     expect(image.clientQuota({ user: 'alice' }, 'producer_byte_rate')).toBe(3000);
     expect(image.clientQuota({ user: null }, 'producer_byte_rate')).toBeUndefined();
     expect(image.scramCredential(alice)).toMatchObject({ iterations: 4096 });
-    expect([delta.clientsChanged, delta.isEmpty]).toEqual([true, false]);
+    expect([delta.hasChanged('clientQuotas'), delta.isEmpty]).toEqual([true, false]);
   });
 
   it('are removed individually, and an entity disappears with its last quota', () => {
@@ -57,7 +57,10 @@ describe('client quotas and credentials', () => {
       const snapshot = createSnapshotDelta(base, image.provenance);
       for (const record of imageRecords(image)) snapshot.load(record);
       const after = snapshot.apply();
-      return { changed: snapshot.clientsChanged, same: isSameImage(after, image) };
+      return {
+        changed: snapshot.hasChanged('clientQuotas') && snapshot.hasChanged('scramCredentials'),
+        same: isSameImage(after, image),
+      };
     };
     expect(loaded(emptyImage)).toEqual({ changed: true, same: true });
     expect(loaded(image)).toEqual({ changed: false, same: true });

@@ -1,0 +1,193 @@
+import { isCollection } from 'immutable';
+import { offset, producerId } from '@milena/model';
+import { decodeMetadataRecord, encodeMetadataRecord } from './codec/metadata-record-codec';
+import { DeletedTopics } from './deleted-topics';
+import { imageRecords } from './image-records';
+import { createDelta, createSnapshotDelta } from './metadata-delta';
+import { emptyImage, PART_NAMES, type MetadataImage } from './metadata-image';
+import { METADATA_RECORD_TYPES, type MetadataRecord } from './metadata-record';
+import { TopicsImage } from './topics-image';
+import { ZnodesImage } from './znodes/znodes-image';
+
+const topicId = 'AAAAAAAAAAAAAAAAAAAABQ';
+const id = 'AAAAAAAAAAAAAAAAAAAABg';
+const node = {
+  incarnationId: id,
+  listeners: [{ name: 'INTERNAL', host: 'b1', port: 9094, securityProtocol: 'SSL' }],
+  features: [{ name: 'kraft.version', minLevel: 0, maxLevel: 1 }],
+} as const;
+/** The broker registers at offset 0, and the ZooKeeper session is created at offset 1. */
+const broker = { brokerId: 1, brokerEpoch: offset(0) };
+const sessionId = 1;
+const alice = { user: 'alice', mechanism: 'SCRAM-SHA-512' } as const;
+const acl = {
+  resourceType: 'GROUP',
+  resourceName: 'g',
+  patternType: 'PREFIXED',
+  principal: 'User:alice',
+  host: '*',
+  operation: 'READ',
+  permissionType: 'DENY',
+} as const;
+const znode = { data: Buffer.from('x'), acl: [{ permissions: 1, scheme: 'digest', id: 'u:h' }] };
+const limits = { concurrentMovesMax: 2, throttleBytesPerSecond: 3 };
+const move = { topicId, partition: 0, from: [1, 2], to: [2, 3], bytes: 4 };
+
+/** A valid metadata log with every record type. Give each field a value other than its default. */
+const LOG: readonly MetadataRecord[] = [
+  {
+    type: 'RegisterBrokerRecord',
+    brokerId: 1,
+    ...node,
+    rack: 'a',
+    fenced: true,
+    inControlledShutdown: false,
+    logDirectories: [id, topicId],
+    isMigratingZkBroker: true,
+  },
+  { type: 'ZookeeperSessionRecord', timeoutMs: 4000, attachment: 1, password: Buffer.from('secret') },
+  { type: 'FeatureLevelRecord', name: 'kraft.version', featureLevel: 1 },
+  { type: 'RegisterControllerRecord', controllerId: 101, ...node, zkMigrationReady: true },
+  { type: 'UnfenceBrokerRecord', ...broker },
+  { type: 'BrokerRegistrationChangeRecord', ...broker, inControlledShutdown: true, cordonedDirectoryIds: [id] },
+  { type: 'FenceBrokerRecord', ...broker },
+  { type: 'BeginTransactionRecord', name: 'create a topic' },
+  { type: 'TopicRecord', name: 'orders', topicId },
+  {
+    type: 'PartitionRecord',
+    topicId,
+    partitionId: 0,
+    replicas: [1, 2, 3],
+    isr: [1, 2],
+    addingReplicas: [3],
+    removingReplicas: [1],
+    leader: 1,
+    leaderEpoch: 4,
+    partitionEpoch: 9,
+    leaderRecoveryState: 'RECOVERING',
+    directories: [id, id, id],
+  },
+  { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 'orders', name: 'retention.ms', value: '1' },
+  { type: 'EndTransactionRecord' },
+  { type: 'PartitionChangeRecord', topicId, partitionId: 0, leader: 2, isr: [2], elr: [1], lastKnownElr: [3] },
+  { type: 'ClearElrRecord', topicName: 'orders' },
+  { type: 'ProducerIdsRecord', ...broker, nextProducerId: producerId(1000) },
+  { type: 'ZkMigrationStateRecord', state: 'MIGRATION', migrationId: id },
+  { type: 'ZkMigrationStateRecord', state: 'ROLLED_BACK', migrationId: id, wasLoaded: true },
+  { type: 'ClientQuotaRecord', entity: { user: 'alice', 'client-id': null }, key: 'request_percentage', value: 12.5 },
+  {
+    type: 'UserScramCredentialRecord',
+    ...alice,
+    salt: Buffer.from('salt'),
+    storedKey: Buffer.from('stored'),
+    serverKey: Buffer.from('server'),
+    iterations: 4096,
+  },
+  { type: 'AccessControlEntryRecord', ...acl },
+  {
+    type: 'ZnodeRecord',
+    path: '/a',
+    ...znode,
+    lifetime: { isContainer: true },
+    czxid: 5,
+    mzxid: 6,
+    pzxid: 7,
+    ctimeMs: 1,
+    mtimeMs: 2,
+    version: 3,
+    aversion: 1,
+    childrenCreated: 9,
+  },
+  {
+    type: 'ZnodeTransactionRecord',
+    timeMs: 1_700_000_000_000,
+    changes: [{ kind: 'create', path: '/a/b', ...znode, lifetime: { sessionId } }],
+  },
+  {
+    type: 'BrokerModeRecord',
+    brokerId: 1,
+    mode: 'DECOMMISSIONING',
+    ...limits,
+    initialReplicas: 1,
+    stall: 'no target',
+    directoryIds: [id],
+  },
+  {
+    type: 'BalanceRecord',
+    id,
+    reason: 'DECOMMISSION',
+    state: 'RUNNING',
+    ...limits,
+    startedAtMs: 5,
+    totalMoves: 6,
+    completedMoves: 1,
+    skippedMoves: 2,
+    totalBytes: 8,
+    completedBytes: 7,
+    detail: 'stalled',
+  },
+  { type: 'BalanceMoveRecord', move, state: 'PENDING' },
+  { type: 'BalanceMoveRecord', move: { ...move, partition: 1 }, state: 'STARTED' },
+  { type: 'NoOpRecord', fastFencingConsent: { ...broker, validMs: 500 } },
+  { type: 'BeginTransactionRecord', name: 'never ends' },
+  { type: 'AbortTransactionRecord', reason: 'the controller has changed' },
+  { type: 'RemoveTopicRecord', topicId },
+  { type: 'RemoveUserScramCredentialRecord', ...alice },
+  { type: 'RemoveAccessControlEntryRecord', ...acl },
+  { type: 'EndZookeeperSessionRecord', sessionId },
+  { type: 'UnregisterBrokerRecord', ...broker },
+  { type: 'UnregisterControllerRecord', controllerId: 101 },
+];
+
+/** The image after the record at `lastOffset`, without an open transaction. */
+function imageAt(lastOffset: number): MetadataImage {
+  const replay = (image: MetadataImage, record: MetadataRecord, index: number): MetadataImage => {
+    const delta = createDelta(image);
+    delta.replay(record, offset(index), 1);
+    return delta.apply();
+  };
+  return LOG.slice(0, lastOffset + 1).reduce(replay, emptyImage).settled;
+}
+
+/** The state in a value as plain data. It must not be derived from snapshot records, which are what is tested. */
+function plain(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return value;
+  if (Array.isArray(value)) return value.map(plain);
+  if (isCollection(value)) return new Map(value.toKeyedSeq().map(plain));
+  if (value instanceof DeletedTopics) return value.toFields();
+  if (value instanceof TopicsImage) {
+    const topics = [...value.all()];
+    return new Map(topics.map((topic) => [topic.id, [topic.name, topic.hasLegacyKeyHash, ...topic.partitions()]]));
+  }
+  if (value instanceof ZnodesImage) {
+    const znodes = [...value.paths()].sort().map((path) => {
+      const { children, ...state } = value.existing(path);
+      return { path, children: children.sorted, ...state };
+    });
+    return plain([znodes, [...value.sessions()], value.lastTimeMs, value.perishable, value.sizeInBytes]);
+  }
+  if (value.constructor.name !== 'Object') throw new Error(`plain() cannot read a ${value.constructor.name}`);
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, plain(field)]));
+}
+
+describe('a log with every record type', () => {
+  it.each(METADATA_RECORD_TYPES)('has a %s', (type) => {
+    expect(LOG.map((record) => record.type)).toContain(type);
+  });
+
+  it.each(PART_NAMES)('fills the part %s of the image', (name) => {
+    const values = LOG.map((_, index) => plain(imageAt(index).contents()[name]));
+    expect(values).not.toEqual(LOG.map(() => plain(emptyImage.contents()[name])));
+  });
+
+  it.each(LOG)('encodes and decodes $type', (record) => {
+    expect(decodeMetadataRecord(encodeMetadataRecord(record))).toStrictEqual(record);
+  });
+
+  it.each(LOG.map(({ type }, index) => [type, index] as const))('loses nothing in a snapshot after %s', (_, index) => {
+    const image = imageAt(index);
+    const snapshot = createSnapshotDelta(emptyImage, image.provenance);
+    for (const record of imageRecords(image)) snapshot.load(decodeMetadataRecord(encodeMetadataRecord(record)));
+    expect(plain(snapshot.apply().contents())).toEqual(plain(image.contents()));
+  });
+});
