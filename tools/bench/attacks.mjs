@@ -53,7 +53,7 @@ async function measure(name, directory) {
     const load = produce(peer, 'steady', { count: seconds * rate, set: steadily });
     const { p50, p99, p999 } = await load.finally(() => child.kill());
     const tries = Number.parseInt(await count);
-    if (!(tries > 0) && name !== 'nobody') throw new Error(`the attacker made no try: ${name}`);
+    if (!(tries > 0) && name !== 'none') throw new Error(`the attacker made no try: ${name}`);
     return {
       tries,
       'p50 ms': p50 / 1e3,
@@ -70,7 +70,7 @@ export async function run(print) {
   const missing = await unmet(['recordClient', 'kafkaTools']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const directory = await makeSecurityDirectory();
-  const wanted = Object.keys(attacks).filter((name) => name === 'nobody' || name.includes(only));
+  const wanted = Object.keys(attacks).filter((name) => name === 'none' || name.includes(only));
   /** @type {Map<string, Awaited<ReturnType<typeof measure>>[]>} */
   const measured = new Map(wanted.map((name) => [name, []]));
   try {
@@ -81,7 +81,7 @@ export async function run(print) {
   }
   const p99Of = (name) => median(measured.get(name)?.map((each) => each['p99 ms']));
   for (const [name, all] of measured) {
-    const told = Object.keys(all[0]).map((figure) => `${figure} ${all.map((each) => each[figure]).join(' / ')}`);
-    print(`${name}: ${told.join(', ')}; median p99 ${p99Of(name)} ms, ${(p99Of(name) / p99Of('nobody')).toFixed(2)}x`);
+    const summary = Object.keys(all[0]).map((figure) => `${figure} ${all.map((each) => each[figure]).join(' / ')}`);
+    print(`${name}: ${summary.join(', ')}; median p99 ${p99Of(name)} ms, ${(p99Of(name) / p99Of('none')).toFixed(2)}x`);
   }
 }

@@ -4,7 +4,7 @@ import { unmet } from '../conformance/harness/prerequisites.mjs';
 import { acknowledged } from './compare/loads.mjs';
 import { startMilena } from './compare/peers.mjs';
 
-export const title = 'three brokers with 10,000 replicas each that nobody writes to, and a producer beside them';
+export const title = 'three brokers with 10,000 replicas each without a producer, and a producer beside them';
 
 const topics = 10;
 const partitions = 1000;

@@ -50,13 +50,13 @@ async function longestGap(ensemble) {
 
 async function killUnder(writers, { killLeader }) {
   const haveWritten = (what, times) => until(what, 60_000, () => writers.every(({ written }) => written >= times));
-  await haveWritten('everybody to write', writes);
+  await haveWritten('all clients to write', writes);
   await delay(steadyMs);
   for (const writer of writers) writer.longestMs = 0;
   const bringBack = await killLeader();
   await delay(steadyMs);
   for (const writer of writers) writer.written = 0;
-  await haveWritten('everybody to write again', writes);
+  await haveWritten('all clients to write again', writes);
   for (const writer of writers) writer.stop();
   await bringBack();
   return Math.max(...writers.map(({ longestMs }) => longestMs));

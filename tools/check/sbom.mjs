@@ -7,8 +7,8 @@ const whole = JSON.parse(execFileSync('npm', args, { encoding: 'utf8', maxBuffer
 const components = whole.components.filter(({ properties }) =>
   properties.every(({ name }) => name !== 'cdx:npm:package:development'),
 );
-const kept = new Set([whole.metadata.component, ...components].map((each) => each['bom-ref']));
+const included = new Set([whole.metadata.component, ...components].map((each) => each['bom-ref']));
 const dependencies = whole.dependencies
-  .filter(({ ref }) => kept.has(ref))
-  .map(({ ref, dependsOn }) => ({ ref, dependsOn: dependsOn.filter((each) => kept.has(each)) }));
+  .filter(({ ref }) => included.has(ref))
+  .map(({ ref, dependsOn }) => ({ ref, dependsOn: dependsOn.filter((each) => included.has(each)) }));
 console.log(JSON.stringify({ ...whole, components, dependencies }, null, 2));

@@ -14,12 +14,12 @@ const planted = [
       declare const queue: { offer(item: number): boolean; tryAgain(): void; size(): number };
       declare const log: { append(): Result<number>; appendLater(): Promise<Result<number>> };
       export async function plant(items: number[]): Promise<void> {
-        queue.offer(1); // refused
-        void queue.offer(2); // refused
-        items.forEach((item) => queue.offer(item)); // refused
-        log.append(); // refused
-        await log.appendLater(); // refused
-        void log.appendLater(); // refused
+        queue.offer(1); // rejected
+        void queue.offer(2); // rejected
+        items.forEach((item) => queue.offer(item)); // rejected
+        log.append(); // rejected
+        await log.appendLater(); // rejected
+        void log.appendLater(); // rejected
         queue.tryAgain();
         queue.size();
         if (!queue.offer(3) || !log.append().ok) return;
@@ -33,16 +33,16 @@ const planted = [
       import type { Logger } from './logger';
       type Audit = (event: string) => void;
       export interface PlantedOptions {
-        admit?(): void; // refused
-        readonly onClosed?: () => void; // refused
-        readonly audit?: Audit | undefined; // refused
-        readonly logger?: Logger; // refused
+        admit?(): void; // rejected
+        readonly onClosed?: () => void; // rejected
+        readonly audit?: Audit | undefined; // rejected
+        readonly logger?: Logger; // rejected
         readonly onOpened: (() => void) | undefined;
         readonly names?: readonly string[];
         readonly limits?: { readonly bytesMax: number };
       }
       export class Planted {
-        readonly onDone?: () => void; // refused
+        readonly onDone?: () => void; // rejected
       }`,
   },
   {
@@ -52,8 +52,8 @@ const planted = [
       import { runAtOnce, type Steps } from '@milena/model';
       declare const replay: { add(): Steps; start(): Steps | undefined };
       export function* plant(): Steps {
-        replay.add(); // refused
-        void replay.start(); // refused
+        replay.add(); // rejected
+        void replay.start(); // rejected
         runAtOnce(replay.add());
         yield* replay.add();
       }`,
@@ -63,8 +63,8 @@ const planted = [
     path: 'libs/foundation/platform/src/bounded-queue.ts',
     text: `
       declare const pair: [number, number];
-      export const [first, second] = [1, 2]; // refused
-      export const packed = { ...{ first, second } }; // refused
+      export const [first, second] = [1, 2]; // rejected
+      export const packed = { ...{ first, second } }; // rejected
       export const [head, tail] = pair;
       export const [smallest] = [...pair].sort();
       export const conditional = { ...(first > 0 ? { first } : {}) };`,
@@ -76,15 +76,15 @@ const planted = [
     text: `
       import '@milena/replica-manager';
       import '@milena/coordinator-runtime';
-      import '@milena/group-coordinator'; // refused
-      import '@milena/kafka-apis'; // refused`,
+      import '@milena/group-coordinator'; // rejected
+      import '@milena/kafka-apis'; // rejected`,
   },
 ];
 
 let missed = 0;
 const eslint = new ESLint({ cwd: root });
 for (const { rule, path, text } of planted) {
-  const expected = text.split('\n').flatMap((line, index) => (line.endsWith('// refused') ? [index + 1] : []));
+  const expected = text.split('\n').flatMap((line, index) => (line.endsWith('// rejected') ? [index + 1] : []));
   const [{ messages }] = await eslint.lintText(text, { filePath: join(root, path) });
   const found = messages.filter(({ ruleId }) => ruleId === rule).map(({ line }) => line);
   if (found.join() === expected.join()) continue;

@@ -1,7 +1,7 @@
 // ESLint rule: the result of a call that can be rejected must be checked. That applies to a function that returns a
 // Result (or any type with an `ok: false` variant), and to one named `offer*` or `try*` that returns a value. Dropping
 // the result, voiding it, or returning it from a void callback counts as ignoring it.
-const REFUSING_NAME = /^(offer|try)([A-Z]|$)/;
+const REJECTING_NAME = /^(offer|try)([A-Z]|$)/;
 
 /** The call behind `await`, `?.` and `void`, if that is what an expression is. */
 function callOf(node) {
@@ -27,17 +27,17 @@ function create(context) {
     return ok !== undefined && text(types.getTypeOfSymbol(ok)) === 'false';
   };
 
-  function mayRefuse(call) {
+  function mayReject(call) {
     const type = types.getTypeAtLocation(nodes.get(call));
     const shapes = shapesOf(types.getAwaitedType(type) ?? type);
     return (
-      shapes.some(isFailure) || (REFUSING_NAME.test(nameOf(call)) && !shapes.every((each) => text(each) === 'void'))
+      shapes.some(isFailure) || (REJECTING_NAME.test(nameOf(call)) && !shapes.every((each) => text(each) === 'void'))
     );
   }
 
   function check(expression) {
     const call = callOf(expression);
-    if (call !== undefined && mayRefuse(call)) {
+    if (call !== undefined && mayReject(call)) {
       context.report({ node: call, messageId: 'ignored', data: { name: nameOf(call) } });
     }
   }

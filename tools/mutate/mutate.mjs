@@ -86,7 +86,7 @@ async function testAll(mutants, workers) {
 }
 
 /** Prints the outcome and returns whether the run passed. */
-function tell(tested) {
+function report(tested) {
   const { spec = [], simulation = [], hung = [], survived = [] } = Object.groupBy(tested, ({ fate }) => fate);
   const lines = readFileSync(join(import.meta.dirname, 'survivors.txt'), 'utf8').split('\n');
   const listed = lines.filter((line) => line !== '' && !line.startsWith('#'));
@@ -133,7 +133,7 @@ try {
   const mutants = select(await bundleTests(bundle, { simulationOnly: flags.simulation }));
   const tested = await testAll(mutants, workers);
   if (flags.simulation) reportSimulation(tested);
-  else process.exitCode = tell(tested) ? 0 : 1;
+  else process.exitCode = report(tested) ? 0 : 1;
 } finally {
   for (const worker of workers) worker.end();
   rmSync(bundle, { force: true });

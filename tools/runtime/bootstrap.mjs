@@ -58,8 +58,8 @@ function alone(install) {
   const lock = join(runtimeDirectory, '.installing');
   writeFileSync(mine, `${process.pid}`);
   try {
-    for (let isTold = false; !takes(lock, mine); isTold = true) {
-      if (!isTold) console.error('milena: waiting for another process that installs');
+    for (let isAnnounced = false; !takes(lock, mine); isAnnounced = true) {
+      if (!isAnnounced) console.error('milena: waiting for another process that installs');
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
     }
     install();

@@ -25,7 +25,7 @@ export class Reach {
   }
 
   /** Prints the states that are reached too rarely, or else the rarest. Returns false if a state is unreachable. */
-  tell() {
+  report() {
     let isAllReached = true;
     for (const [profile, { seeds, counts }] of this.#profiles) {
       if (seeds < SEEDS_MIN) continue;

@@ -32,7 +32,7 @@ async function firstFailure(player, task, seeds) {
   return undefined;
 }
 
-function printShrunk({ scenario, run, story, log, file, commit }) {
+function printShrunk({ scenario, run, actions, log, file, commit }) {
   const { profile, seed, plantedBug, script } = scenario;
   const { invariant, message, atMs } = run.violation;
   const bug = plantedBug === undefined ? '' : `, planted bug "${plantedBug}"`;
@@ -40,8 +40,8 @@ function printShrunk({ scenario, run, story, log, file, commit }) {
   console.log(`  ${invariant}: ${message}`);
   const options = run.choices.settings.map(({ name, value }) => [name, value]);
   console.log(`  options: ${JSON.stringify(Object.fromEntries(options))}`);
-  console.log(`  story, ${script.actions.length} actions:`);
-  for (const line of story) console.log(`    ${line}`);
+  console.log(`  script, ${script.actions.length} actions:`);
+  for (const line of actions) console.log(`    ${line}`);
   console.log(`  the last lines logged:`);
   for (const line of log.slice(-LOG_LINES)) console.log(`    ${line.slice(0, LINE_LENGTH)}`);
   console.log(`  replay: npm run sim -- --replay ${file}`);
@@ -71,7 +71,7 @@ export async function shrinkSeed({ simulation, startWorker, task, seeds, seconds
     const name = `${task.profile}-${failed.seed}-${task.plantedBug ?? 'found'}`.replaceAll(/[^a-z0-9]+/gi, '-');
     const file = join(directory, `${name}.json`);
     writeFileSync(file, formatScenario(scenario));
-    printShrunk({ scenario, run, story: formatActions(script), log, file: relative(root, file), commit });
+    printShrunk({ scenario, run, actions: formatActions(script), log, file: relative(root, file), commit });
     console.log(
       `  seed ${failed.seed}: ${countChoices(failed.choices)} choices before, ${countChoices(run.choices)} after, ` +
         `${runs} runs in ${took.toFixed(0)} s`,

@@ -95,7 +95,7 @@ const { startWorker, runAll, endAll } = createWorkers(bundle, whole('workers'));
 
 function printFailure({ profile, seed, plantedBug, script }, { violation }) {
   const { invariant, message, atMs } = violation;
-  const what = `${profile} ${script === undefined ? 'seed' : 'story, seed'} ${seed}`;
+  const what = `${profile} ${script === undefined ? 'seed' : 'script, seed'} ${seed}`;
   console.log(`FAILED ${what}, commit ${commit}, at ${atMs.toFixed(1)} ms of virtual time`);
   console.log(`  ${invariant}: ${message}`);
   if (script !== undefined) return;
@@ -119,31 +119,31 @@ function seedsToRun(profiles) {
 /** A scenario with a planted bug must still catch that bug, and must pass without it. */
 async function runRegressions(profiles, rareStates) {
   const regressions = readRegressions(profiles);
-  const areCaught = await runStories(regressions.filter(({ plantedBug }) => plantedBug !== undefined));
+  const areCaught = await runScripted(regressions.filter(({ plantedBug }) => plantedBug !== undefined));
   const withoutBugs = regressions.map(({ plantedBug: _plantedBug, ...task }) => task);
   return (await runSeeds(withoutBugs, rareStates)) && areCaught;
 }
 
 /** Runs the scenarios that catch a planted bug. Each must still catch it with one of a few seeds. */
-async function runStories(stories) {
+async function runScripted(scripted) {
   const caught = new Set();
-  const tasks = stories.flatMap((story) =>
-    Array.from({ length: LUCKS }, (_, luck) => ({ ...story, story, seed: story.seed + luck })),
+  const tasks = scripted.flatMap((regression) =>
+    Array.from({ length: LUCKS }, (_, luck) => ({ ...regression, regression, seed: regression.seed + luck })),
   );
   await runAll(
     tasks,
-    ({ story }, { violation }) => {
-      if (violation !== undefined) caught.add(story);
+    ({ regression }, { violation }) => {
+      if (violation !== undefined) caught.add(regression);
     },
-    ({ story }) => !caught.has(story),
+    ({ regression }) => !caught.has(regression),
   );
-  for (const { profile, plantedBug, invariant } of stories.filter((story) => !caught.has(story))) {
+  for (const { profile, plantedBug, invariant } of scripted.filter((regression) => !caught.has(regression))) {
     console.log(
-      `FAILED ${profile} story of "${plantedBug}", commit ${commit}: no luck of ${LUCKS} breaks ${invariant} or anything else`,
+      `FAILED ${profile} script of "${plantedBug}", commit ${commit}: no luck of ${LUCKS} breaks ${invariant} or anything else`,
     );
   }
-  if (stories.length > 0) console.log(`${caught.size} of ${stories.length} stories catch their planted bug`);
-  return caught.size === stories.length;
+  if (scripted.length > 0) console.log(`${caught.size} of ${scripted.length} scripts catch their planted bug`);
+  return caught.size === scripted.length;
 }
 
 async function runSeeds(tasks, rareStates) {
@@ -165,7 +165,7 @@ async function runSeeds(tasks, rareStates) {
   await runAll(tasks, take, () => performance.now() < endsAt || totals.seeds < tasks.length * SHARE_PLAYED_MIN);
   if (totals.seeds < tasks.length) console.log(`the time was over after ${totals.seeds} of ${tasks.length} seeds`);
   const seconds = (performance.now() - started) / 1000;
-  const isAllReached = reach.tell();
+  const isAllReached = reach.report();
   if (totals.bitFlips > 0) console.log(`${totals.bitFlips} bits flipped in closed segments`);
   const speed = Math.round(totals.simulatedMs / 1000 / seconds);
   console.log(
@@ -297,7 +297,7 @@ async function runReplay({ parseScenario }) {
   const { invariant, ...task } = parseScenario(readFileSync(String(flags.replay), 'utf8'));
   const report = await oneTask({ ...task, log: flags.log ?? 'info', always: flags.log !== undefined });
   for (const line of report.log ?? []) console.log(`    ${line}`);
-  if (report.violation === undefined) console.log(`${task.profile} story, seed ${task.seed}: ${invariant} is kept`);
+  if (report.violation === undefined) console.log(`${task.profile} script, seed ${task.seed}: ${invariant} holds`);
   else printFailure(task, report);
   return (report.violation === undefined) === (task.plantedBug === undefined);
 }

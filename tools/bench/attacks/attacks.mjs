@@ -23,7 +23,7 @@ const bomber = (...args) => ({
 
 /** The attacks by name. `argv` receives a user's credentials; `requestPercentage` is that user's quota. */
 export const attacks = {
-  nobody: crowd('plainly', '', {}),
+  none: crowd('plainly', '', {}),
   'silent connections': crowd('plainly', '', { atOnce: 450 }),
   'handshakes that stall': crowd('plainly', '\x16\x03\x01\x3f\x00\x01', { atOnce: 450 }),
   '20 that try passwords': crowd('securely', wrongLogin, { atOnce: 20 }),

@@ -196,7 +196,7 @@ say(`${partitionsWanted} partitions in ${image.topicCount} topics, from ${record
 say(`decode + delta + apply: ${((records / ms) * 1000).toFixed(0)} records/s in batches of ${BATCH_RECORDS}`);
 say(`heap: ${(heap / partitionsWanted).toFixed(1)} bytes per partition (${MiB(heap)} MiB)`);
 const single = changeSingly(image);
-say(`one partition's change: ${single.us.toFixed(1)} us; ${(single.bytes / 1024).toFixed(1)} KiB per image kept`);
+say(`one partition's change: ${single.us.toFixed(1)} us; ${(single.bytes / 1024).toFixed(1)} KiB per retained image`);
 const fenced = fence(image);
 say(
   `a broker of ${fenced.changes} partitions is fenced: ${fenced.scanMs.toFixed(0)} ms to find and encode the changes,`,

@@ -21,13 +21,13 @@ export function sayWhatIsMissing(print) {
  */
 export async function failController({ cluster, outside, ids }, { leaderId, how }) {
   const pid = cluster.pid('controller', leaderId);
-  const { ms, isRefused, isFree } = await outside.run('fail', { pid, how, index: ids.indexOf(leaderId), withinMs });
-  expect(Number.isFinite(ms), `${how}: nobody took over within ${withinMs} ms`);
+  const { ms, isRejected, isFree } = await outside.run('fail', { pid, how, index: ids.indexOf(leaderId), withinMs });
+  expect(Number.isFinite(ms), `${how}: no controller took over within ${withinMs} ms`);
   if (endsProcess(how)) {
     await cluster.exited('controller', leaderId, 20_000);
     cluster.restart('controller', leaderId);
     return ms;
   }
-  expect(isRefused && isFree, `${how}: a controller that was away changed something when it came back`);
+  expect(isRejected && isFree, `${how}: a controller that was away changed something when it came back`);
   return ms;
 }

@@ -67,9 +67,9 @@ async function create(channel, { name = newName(), width = 1, replicationFactor 
 async function createAtLast(options) {
   const name = newName();
   const started = performance.now();
-  for (let refusals = 0; refusals < 5_000; refusals += 1) {
+  for (let rejections = 0; rejections < 5_000; rejections += 1) {
     const error = await create(anyController, { ...options, name, timeoutMs: 60_000 });
-    if (error === 'NONE' || error === 'TOPIC_ALREADY_EXISTS') return { ms: performance.now() - started, refusals };
+    if (error === 'NONE' || error === 'TOPIC_ALREADY_EXISTS') return { ms: performance.now() - started, rejections };
     await delay(1);
   }
   throw new Error(`topic ${name} cannot be created`);
@@ -156,10 +156,10 @@ const commands = {
     comeBack();
     await Promise.all(loops);
     // The request sent during the fault must have had no effect, so the topic name must still be free.
-    const isRefused = (await late) !== 'NONE';
+    const isRejected = (await late) !== 'NONE';
     return {
       ...outcome,
-      isRefused,
+      isRejected,
       isFree: (await create(anyController, { name: zombie, timeoutMs: 60_000 })) === 'NONE',
     };
   },

@@ -61,13 +61,13 @@ async function create(cluster, name, replicas, ...args) {
 async function moves(cluster, [a, b, c, d]) {
   const plan = { 0: [d, b, c], 1: [b, c], 2: [a, b, c, d] };
   const executed = await reassign(cluster, 'execute', plan);
-  expect(executed.includes('Successfully started partition reassignments'), `execute said:\n${executed}`);
+  expect(executed.includes('Successfully started partition reassignments'), `execute printed:\n${executed}`);
   await until('the reassignments to complete', boundMs, async () =>
     (await listReassignments(cluster)).includes('No partition reassignments found'),
   );
   const verified = await reassign(cluster, 'verify', plan);
   for (const partition of Object.keys(plan)) {
-    expect(verified.includes(`${topic}-${partition} is completed`), `verify said:\n${verified}`);
+    expect(verified.includes(`${topic}-${partition} is completed`), `verify printed:\n${verified}`);
   }
   for (const { partition, leader, replicas, isr } of await partitionsOf(cluster, topic)) {
     const wanted = plan[partition];
@@ -88,12 +88,12 @@ async function cancels(cluster, [a, b, c]) {
   // Kafka's tool treats a fenced broker as nonexistent.
   const placement = `1=${[a, b, c]}`;
   const begun = await milenaJson('topic', 'reassign', topic, placement, '--bootstrap-server', cluster.bootstrap);
-  expect(begun[0]?.adding.join() === `${a}`, `milena topic reassign said ${JSON.stringify(begun)}`);
+  expect(begun[0]?.adding.join() === `${a}`, `milena topic reassign printed ${JSON.stringify(begun)}`);
   const listed = await listReassignments(cluster);
-  expect(listed.includes(`${topic}-1: replicas: ${a},${b},${c}. adding: ${a}.`), `list said:\n${listed}`);
+  expect(listed.includes(`${topic}-1: replicas: ${a},${b},${c}. adding: ${a}.`), `list printed:\n${listed}`);
   // Without --preserve-throttles the tool tries to clear the offline broker's throttles, and hangs.
   const cancelled = await reassign(cluster, 'cancel', { 1: [a, b, c] }, '--preserve-throttles');
-  expect(cancelled.includes('Successfully cancelled partition reassignment'), `cancel said:\n${cancelled}`);
+  expect(cancelled.includes('Successfully cancelled partition reassignment'), `cancel printed:\n${cancelled}`);
   const [, after] = await partitionsOf(cluster, topic);
   expect(after.replicas.join() === before[1].replicas.join(), `after the cancel replicas are ${after.replicas}`);
   expect(
@@ -116,7 +116,7 @@ async function elections(cluster, [a, , , d]) {
   });
   const described = await kafkaTool('kafka-topics', cluster.bootstrap, '--describe', '--topic', 'careful');
   const eligible = cluster.hasQuorum ? `${a}` : '(N/A)?';
-  expect(new RegExp(`Isr: ${d}\\s+Elr: ${eligible}\\s`).test(described), `describe said:\n${described}`);
+  expect(new RegExp(`Isr: ${d}\\s+Elr: ${eligible}\\s`).test(described), `describe printed:\n${described}`);
   await cluster.kill9('broker', d);
   cluster.restart('broker', a);
   await cluster.inEveryIsr(topic, a, boundMs);
@@ -126,7 +126,7 @@ async function elections(cluster, [a, , , d]) {
   });
   expect(lost.leader === -1, `fragile is led by ${lost.leader} although only broker ${d} has its records`);
   const forced = await elect('unclean', '--topic', 'fragile', '--partition', '0');
-  expect(forced.includes('Successfully completed leader election (UNCLEAN)'), `unclean said:\n${forced}`);
+  expect(forced.includes('Successfully completed leader election (UNCLEAN)'), `unclean printed:\n${forced}`);
   const [found] = await partitionsOf(cluster, 'fragile');
   expect(found.leader === a, `fragile is led by ${found.leader}`);
   cluster.restart('broker', d);
@@ -135,7 +135,7 @@ async function elections(cluster, [a, , , d]) {
   const [{ leader: stand }] = await partitionsOf(cluster, topic);
   expect(stand !== d, `broker ${d} leads partition 0 although it was away`);
   const preferred = await elect('preferred', '--all-topic-partitions');
-  expect(preferred.includes('Successfully completed leader election (PREFERRED)'), `preferred said:\n${preferred}`);
+  expect(preferred.includes('Successfully completed leader election (PREFERRED)'), `preferred printed:\n${preferred}`);
   for (const { partition, leader, replicas } of await partitionsOf(cluster, topic)) {
     expect(leader === replicas[0], `partition ${partition} of ${replicas} is led by ${leader}`);
   }
@@ -151,8 +151,11 @@ async function features(cluster) {
   expect((await level()) === '0', `after disabling, the finalized level of ${feature} is ${await level()}`);
   await tool('upgrade', '--feature', `${feature}=1`);
   expect((await level()) === '1', `after upgrading, the finalized level of ${feature} is ${await level()}`);
-  const refused = await tool('upgrade', '--feature', 'metadata.version=999').catch((error) => error.message);
-  expect(/Could not upgrade metadata.version|cannot|not.*support/i.test(refused), `an unknown level said:\n${refused}`);
+  const rejected = await tool('upgrade', '--feature', 'metadata.version=999').catch((error) => error.message);
+  expect(
+    /Could not upgrade metadata.version|cannot|not.*support/i.test(rejected),
+    `an unknown level printed:\n${rejected}`,
+  );
 }
 
 export async function run(note, { startCluster }) {
@@ -177,7 +180,7 @@ export async function run(note, { startCluster }) {
     note(`leaders elected: ${load.describe()}`);
     if (cluster.hasQuorum) await features(cluster);
     const logDirs = await kafkaTool('kafka-log-dirs', cluster.bootstrap, '--describe', '--broker-list', `${d}`);
-    expect(logDirs.includes(`"partition":"${topic}-0"`), `kafka-log-dirs said:\n${logDirs}`);
+    expect(logDirs.includes(`"partition":"${topic}-0"`), `kafka-log-dirs printed:\n${logDirs}`);
     const listed = await milenaJson('topic', 'describe', topic, '--bootstrap-server', cluster.bootstrap);
     expect([listed].flat()[0].partitions.length === 3, 'milena does not describe three partitions');
     const acknowledgedRecords = await load.stop();

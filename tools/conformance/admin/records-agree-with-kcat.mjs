@@ -156,7 +156,7 @@ async function checkDeletion(context) {
     DeleteRecords: { all: true },
   })) {
     const outcome = await context.call(`RecordService/${method}`, { ...internal, ...request }).catch((error) => error);
-    expect(outcome.said?.includes('internal topic'), `${method} on an internal topic: ${outcome.said}`);
+    expect(outcome.details?.includes('internal topic'), `${method} on an internal topic: ${outcome.details}`);
   }
 }
 

@@ -22,14 +22,17 @@ const visibleWithinMs = 1_000;
 const timestamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/;
 const records = 50;
 
-async function refused(promise, code, reason) {
+async function expectRejection(promise, code, reason) {
   const error = await promise.then(
     (response) => new Error(`should have been rejected with ${reason}, but returned ${JSON.stringify(response)}`),
     (thrown) => thrown,
   );
   if (!(error instanceof AdminError)) throw error;
-  expect(error.code === code, `${reason} came as ${error.code}, not ${code}: ${error.said}`);
-  expect(/ErrorInfo/.test(error.said) && error.said.includes(reason), `no ErrorInfo with ${reason}: ${error.said}`);
+  expect(error.code === code, `${reason} came as ${error.code}, not ${code}: ${error.details}`);
+  expect(
+    /ErrorInfo/.test(error.details) && error.details.includes(reason),
+    `no ErrorInfo with ${reason}: ${error.details}`,
+  );
 }
 
 /** Follows next_page_token with small pages until the end; gives all items. */
@@ -94,9 +97,17 @@ async function brokers(call, cluster) {
     const { restartCheck } = await call('ClusterService/GetRestartCheck', { nodeId: 1 });
     return restartCheck.safe;
   });
-  await refused(call('ClusterService/GetRestartCheck', { nodeId: 77 }), 'NOT_FOUND', 'BROKER_ID_NOT_REGISTERED');
-  await refused(call('BrokerService/GetBroker', { name: 'brokers/77' }), 'NOT_FOUND', 'BROKER_ID_NOT_REGISTERED');
-  await refused(call('BrokerService/ListBrokers', { pageSize: -1 }), 'INVALID_ARGUMENT', 'INVALID_REQUEST');
+  await expectRejection(
+    call('ClusterService/GetRestartCheck', { nodeId: 77 }),
+    'NOT_FOUND',
+    'BROKER_ID_NOT_REGISTERED',
+  );
+  await expectRejection(
+    call('BrokerService/GetBroker', { name: 'brokers/77' }),
+    'NOT_FOUND',
+    'BROKER_ID_NOT_REGISTERED',
+  );
+  await expectRejection(call('BrokerService/ListBrokers', { pageSize: -1 }), 'INVALID_ARGUMENT', 'INVALID_REQUEST');
 }
 
 /** Creates a topic and times when Kafka clients of every broker and ZooKeeper clients see it. */
@@ -105,7 +116,11 @@ async function createdIsSeen(call, cluster, zookeeper, topic) {
   request.topic.configs = { 'retention.ms': '3600000', 'cleanup.policy': 'delete' };
   const checked = await call('TopicService/CreateTopic', { ...request, validateOnly: true });
   expect(checked.topic.uid === undefined || checked.topic.uid === '', 'a topic that was only validated has a uid');
-  await refused(call('TopicService/GetTopic', { name: `topics/${topic}` }), 'NOT_FOUND', 'UNKNOWN_TOPIC_OR_PARTITION');
+  await expectRejection(
+    call('TopicService/GetTopic', { name: `topics/${topic}` }),
+    'NOT_FOUND',
+    'UNKNOWN_TOPIC_OR_PARTITION',
+  );
   const created = await call('TopicService/CreateTopic', request);
   const acknowledgedAt = performance.now();
   expect(created.topic.partitionCount === 3 && created.topic.configs['retention.ms'] === '3600000', 'CreateTopic');
@@ -123,7 +138,7 @@ async function createdIsSeen(call, cluster, zookeeper, topic) {
   ]);
   const last = Math.max(inZooKeeper, ...inKafka);
   expect(last <= visibleWithinMs, `${topic} was seen everywhere only after ${Math.round(last)} ms`);
-  await refused(call('TopicService/CreateTopic', request), 'ALREADY_EXISTS', 'TOPIC_ALREADY_EXISTS');
+  await expectRejection(call('TopicService/CreateTopic', request), 'ALREADY_EXISTS', 'TOPIC_ALREADY_EXISTS');
   return last;
 }
 
@@ -155,7 +170,7 @@ async function topicConfigs(call, name) {
   const { topic } = await call('TopicService/GetTopic', { name });
   expect(topic.configs['max.message.bytes'] === '2000000', 'a read after the write does not see it');
   const bad = [{ key: 'retention.ms', operation: 'OPERATION_SET', value: 'soon' }];
-  await refused(
+  await expectRejection(
     call('TopicService/UpdateTopicConfigs', { name, alterations: bad }),
     'INVALID_ARGUMENT',
     'INVALID_CONFIG',
@@ -178,7 +193,7 @@ async function placement(call, name) {
     const { reassignments = [] } = await call('TopicService/ListReassignments', { parent: name });
     return reassignments.length === 0;
   });
-  await refused(
+  await expectRejection(
     call('TopicService/CancelReassignments', { name, partitionIndexes: [0] }),
     'FAILED_PRECONDITION',
     'NO_REASSIGNMENT_IN_PROGRESS',
@@ -198,19 +213,19 @@ async function clusterChanges(call, cluster) {
   const { feature: after } = await call('ClusterService/GetFeature', { name });
   expect(after.finalizedLevel === 1, 'validate_only changed a feature');
   const unknown = { name: 'brokers/77' };
-  await refused(call('BrokerService/UnregisterBroker', unknown), 'NOT_FOUND', 'BROKER_ID_NOT_REGISTERED');
+  await expectRejection(call('BrokerService/UnregisterBroker', unknown), 'NOT_FOUND', 'BROKER_ID_NOT_REGISTERED');
   const nodeId = cluster.ids('controller')[0];
   const directoryId = 'AAAAAAAAAAAAAAAAAAAAew';
   const newcomer = { nodeId, directoryId, host: '127.0.0.1', port: 9, timeoutMs: 1_000 };
-  await refused(call('QuorumService/AddVoter', newcomer), 'ALREADY_EXISTS', 'DUPLICATE_VOTER');
-  await refused(call('QuorumService/RemoveVoter', { nodeId, directoryId }), 'NOT_FOUND', 'VOTER_NOT_FOUND');
+  await expectRejection(call('QuorumService/AddVoter', newcomer), 'ALREADY_EXISTS', 'DUPLICATE_VOTER');
+  await expectRejection(call('QuorumService/RemoveVoter', { nodeId, directoryId }), 'NOT_FOUND', 'VOTER_NOT_FOUND');
 }
 
 /** This cluster has no authorizer; case `security/authentication` has one. */
 async function acls(call) {
   const acl = { resourceType: 'TOPIC', resourceName: 'warm', principal: 'User:alice', operation: 'READ' };
   for (const [method, request] of Object.entries({ ListAcls: {}, CreateAcl: { acl }, DeleteAcl: { acl } }))
-    await refused(call(`AclService/${method}`, request), 'FAILED_PRECONDITION', 'SECURITY_DISABLED');
+    await expectRejection(call(`AclService/${method}`, request), 'FAILED_PRECONDITION', 'SECURITY_DISABLED');
 }
 
 async function topics(call, name) {
@@ -223,7 +238,7 @@ async function topics(call, name) {
   await topicConfigs(call, name);
   const { topic } = await call('TopicService/AddPartitions', { name, partitionCount: 5 });
   expect(topic.partitionCount === 5, `AddPartitions: ${JSON.stringify(topic)}`);
-  await refused(
+  await expectRejection(
     call('TopicService/AddPartitions', { name, partitionCount: 2 }),
     'INVALID_ARGUMENT',
     'INVALID_PARTITIONS',
@@ -244,7 +259,7 @@ async function topics(call, name) {
   await call('TopicService/DeleteTopic', { name, validateOnly: true });
   await call('TopicService/GetTopic', { name });
   await call('TopicService/DeleteTopic', { name });
-  await refused(call('TopicService/GetTopic', { name }), 'NOT_FOUND', 'UNKNOWN_TOPIC_OR_PARTITION');
+  await expectRejection(call('TopicService/GetTopic', { name }), 'NOT_FOUND', 'UNKNOWN_TOPIC_OR_PARTITION');
 }
 
 /** A group with one kcat member can be listed and described, but deleted only once it is empty. */
@@ -275,11 +290,15 @@ async function groups(call, cluster, topic, group) {
       described.state === 'GROUP_STATE_STABLE' && described.members.length === 1 && assigned.length === 3,
       `GetGroup: ${JSON.stringify(described)}`,
     );
-    await refused(call('GroupService/DeleteGroup', { name }), 'FAILED_PRECONDITION', 'NON_EMPTY_GROUP');
+    await expectRejection(call('GroupService/DeleteGroup', { name }), 'FAILED_PRECONDITION', 'NON_EMPTY_GROUP');
     const of = { name, topic: `topics/${topic}` };
     const reset = (target) => call('GroupService/ResetGroupOffsets', { ...of, ...target });
-    await refused(reset({ offset: 0 }), 'FAILED_PRECONDITION', 'NON_EMPTY_GROUP');
-    await refused(call('GroupService/DeleteGroupOffsets', of), 'FAILED_PRECONDITION', 'GROUP_SUBSCRIBED_TO_TOPIC');
+    await expectRejection(reset({ offset: 0 }), 'FAILED_PRECONDITION', 'NON_EMPTY_GROUP');
+    await expectRejection(
+      call('GroupService/DeleteGroupOffsets', of),
+      'FAILED_PRECONDITION',
+      'GROUP_SUBSCRIBED_TO_TOPIC',
+    );
     await member.stop();
     const committed = async () => (await call('GroupService/ListGroupOffsets', { parent: name })).offsets ?? [];
     const targets = [
@@ -299,7 +318,7 @@ async function groups(call, cluster, topic, group) {
     );
     await call('GroupService/DeleteGroup', { name, validateOnly: true });
     await call('GroupService/DeleteGroup', { name });
-    await refused(call('GroupService/GetGroup', { name }), 'NOT_FOUND', 'GROUP_ID_NOT_FOUND');
+    await expectRejection(call('GroupService/GetGroup', { name }), 'NOT_FOUND', 'GROUP_ID_NOT_FOUND');
   } finally {
     member.kill();
   }

@@ -134,9 +134,9 @@ export async function run(note, { startCluster }) {
     for (const { name, failures, retries, acknowledged, slowestMs } of writers) {
       expect(failures.length === 0, `${name}: ${failures.length} writes failed: ${failures.slice(0, 3).join('; ')}`);
       expect(slowestMs < responseWithinMs, `${name}: a write took ${Math.round(slowestMs)} ms`);
-      const told = [...retries].map(([code, count]) => `${code} ${count}`).join(', ') || 'nothing';
+      const summary = [...retries].map(([code, count]) => `${code} ${count}`).join(', ') || 'nothing';
       note(
-        `${name}: ${acknowledged} acknowledged, slowest response after ${Math.round(slowestMs)} ms; errors before a retry: ${told}`,
+        `${name}: ${acknowledged} acknowledged, slowest response after ${Math.round(slowestMs)} ms; errors before a retry: ${summary}`,
       );
     }
     const nodes = await disksAgree(cluster, voters, writers);

@@ -50,18 +50,18 @@ const startMilena = (isRequired, more = {}) =>
   });
 
 async function checkZkCli(directory, address, javaOptions = []) {
-  async function told(password, ...command) {
+  async function outputOf(password, ...command) {
     const options = jaas(directory, 'Client', `${module} username="ann" password="${password}";`);
     const args = [...options, ...javaOptions, ...zookeeperMain(), '-server', address, ...command];
     const { stdout, stderr } = await runCommand('java', args, { anyExit: true });
     return stdout + stderr;
   }
-  const created = await told(users.ann, 'create', '/by-cli', 'text', 'sasl:ann:cdrwa');
+  const created = await outputOf(users.ann, 'create', '/by-cli', 'text', 'sasl:ann:cdrwa');
   expect(created.includes('Created /by-cli'), `zkCli with the password: ${created}`);
-  const refused = await told('wrong', 'get', '/by-cli');
+  const rejected = await outputOf('wrong', 'get', '/by-cli');
   expect(
-    /ConnectionLoss|AuthFailed|Authentication/.test(refused) && !/^text$/m.test(refused),
-    `zkCli without it: ${refused}`,
+    /ConnectionLoss|AuthFailed|Authentication/.test(rejected) && !/^text$/m.test(rejected),
+    `zkCli without it: ${rejected}`,
   );
 }
 
@@ -81,7 +81,7 @@ async function compare(directory, isRequired) {
     for (const each of [reference.address, address]) await checkZkCli(directory, each);
     const dump = await fourLetters(address, 'dump');
     expect(dump.includes('not in the whitelist') === isRequired, `dump without authentication: ${dump}`);
-    return `${Object.keys(theirs).length} stories alike, and zkCli`;
+    return `${Object.keys(theirs).length} scenarios alike, and zkCli`;
   } finally {
     for (const each of started) await each.stop();
   }

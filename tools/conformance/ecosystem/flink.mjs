@@ -58,7 +58,7 @@ async function copyThrough({ cluster, strategy }) {
     expect(different === written && lines.length === written, `${lines.length} lines, ${different} different`);
     return `${strategy}: ${written} lines copied, each once`;
   } catch (error) {
-    throw withDetails(error, copier.said());
+    throw withDetails(error, copier.output());
   } finally {
     copier.kill();
   }

@@ -85,7 +85,7 @@ export async function run(note, { startCluster }) {
     for (const name of ['source', 'sink']) await worker.request(`/connectors/${name}`, 'DELETE');
     note(`${written.length} lines stand once in the topic, and all in the other file`);
   } catch (error) {
-    throw withDetails(error, workers.map((worker) => worker.said()).join('\n---\n'));
+    throw withDetails(error, workers.map((worker) => worker.output()).join('\n---\n'));
   } finally {
     for (const worker of workers) worker.kill();
     await cluster.stop();

@@ -115,7 +115,7 @@ async function countThrough(cluster, protocol) {
 }
 
 /** Describes the empty streams group with kafka-streams-groups, then deletes it. */
-async function tellAndDelete({ bootstrap }) {
+async function describeAndDelete({ bootstrap }) {
   const group = ['--group', 'streams-words'];
   const described = await kafkaTool('kafka-streams-groups', bootstrap, '--describe', ...group, '--state');
   expect(/streams-words .*sticky +Empty +0/.test(described), `kafka-streams-groups describes ${described}`);
@@ -128,7 +128,7 @@ export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, set: settings });
   try {
     for (const protocol of ['classic', 'streams']) note(await countThrough(cluster, protocol));
-    await tellAndDelete(cluster);
+    await describeAndDelete(cluster);
   } finally {
     await cluster.stop();
   }

@@ -37,13 +37,13 @@ async function startGroup(cluster, client) {
   await milenaJson('topic', 'create', topic, ...counts, '--bootstrap-server', bootstrap);
   const load = await startLoad({ bootstrap, topic, partitions, producer: client, rate: 60, directory: data });
   const watched = watchCommitted({ bootstrap, topic, group });
-  const everybody = [];
+  const allMembers = [];
   const join = () => {
     const member = startMember(client, { bootstrap, topic, group });
-    everybody.push(member);
+    allMembers.push(member);
     return member;
   };
-  return { client, topic, group, load, watched, everybody, join, members: [] };
+  return { client, topic, group, load, watched, allMembers, join, members: [] };
 }
 
 /** Waits until the committed offset of every partition has advanced. */
@@ -57,7 +57,7 @@ async function movesOn({ client, load, watched, members }, timeoutMs) {
   await until(`${client}: commits of every partition to move on`, timeoutMs, () => behind().length === 0).catch(
     (error) => {
       const views = members.map(
-        ({ assigned, records, ended, said }) => `[${assigned}], ${records.length} records ${ended ?? ''}\n${said}`,
+        ({ assigned, records, ended, output }) => `[${assigned}], ${records.length} records ${ended ?? ''}\n${output}`,
       );
       const commits = `not those of ${behind()}, committed is ${JSON.stringify([...watched.now()])}, ${watched.describe()}`;
       throw withDetails(error, `${commits}\nthe load ${load.describe()}; members have ${views.join('\n---\n')}`);
@@ -134,16 +134,16 @@ async function endOffsets(bootstrap, topic) {
  * kcat 1.7.1 discards a record polled after SIGTERM although librdkafka counts it as consumed (kcat.c, consume_cb). So
  * the record after the last one of a member that left may never be printed.
  */
-function droppedInLeaving({ client, everybody }, { partition, offset }) {
+function droppedInLeaving({ client, allMembers }, { partition, offset }) {
   if (client !== 'kcat') return false;
   const last = ({ records }) => records.findLast((row) => row.partition === partition)?.offset;
-  return everybody.some((member) => member.hasLeft && last(member) === offset - 1);
+  return allMembers.some((member) => member.hasLeft && last(member) === offset - 1);
 }
 
 /** For a failure message: which members received the records around a record that no member received. */
-function around({ everybody }, { partition, offset, value }) {
+function around({ allMembers }, { partition, offset, value }) {
   const near = (row) => row.partition === partition && Math.abs(row.offset - offset) <= 3;
-  const given = everybody.map(({ records, assigned }, index) => {
+  const given = allMembers.map(({ records, assigned }, index) => {
     const rows = records.filter(near).map((row) => `${row.offset} as its ${records.indexOf(row)}th`);
     return `member ${index} of [${assigned}], ${records.length} records: ${rows.join(', ') || 'none of these'}`;
   });
@@ -157,13 +157,13 @@ function around({ everybody }, { partition, offset, value }) {
 async function backwardsOnlyByCommits(cluster, { client, group, topic, watched }) {
   const { backwards } = watched;
   if (backwards.length === 0) return;
-  const said = `committed offsets of ${group} went backwards: ${JSON.stringify(backwards)}`;
-  expect(client === 'platformatic', said);
+  const output = `committed offsets of ${group} went backwards: ${JSON.stringify(backwards)}`;
+  expect(client === 'platformatic', output);
   const commits = await commitsInLog(cluster, { group, topic });
   for (const { partition, from, to } of backwards) {
     const offsets = commits.filter((each) => each.partition === partition).map(({ offset }) => offset);
     const wasCommittedAgain = offsets.includes(from) && offsets.lastIndexOf(to) > offsets.indexOf(from);
-    expect(wasCommittedAgain, `${said}; the log of partition ${partition} has ${offsets.slice(-200)}`);
+    expect(wasCommittedAgain, `${output}; the log of partition ${partition} has ${offsets.slice(-200)}`);
   }
 }
 
@@ -174,7 +174,7 @@ async function drain(cluster, each, note) {
   await until(`${each.client}: everything to be committed`, settleMs, () =>
     [...ends].every(([partition, end]) => each.watched.now().get(partition) === end),
   );
-  const delivered = each.everybody.flatMap(({ records }) => records.map(({ value }) => value));
+  const delivered = each.allMembers.flatMap(({ records }) => records.map(({ value }) => value));
   const distinct = new Set(delivered);
   const missing = rows.filter((row) => !distinct.has(row.value) && !droppedInLeaving(each, row));
   if (missing.length > 0)
@@ -240,10 +240,10 @@ async function toolsOfTopicsAndConfigs(cluster, topic) {
   );
   const broker = await tool('kafka-configs', '--describe', '--all', '--entity-type', 'brokers', '--entity-name', '1');
   expect(/num\.partitions=/.test(broker), `kafka-configs of broker 1:\n${broker.slice(0, 1000)}`);
-  const refused = await tool('kafka-configs', '--alter', '--add-config', 'retention.ms=soon', ...entity).catch(
+  const rejected = await tool('kafka-configs', '--alter', '--add-config', 'retention.ms=soon', ...entity).catch(
     (error) => error.message,
   );
-  expect(/InvalidConfigurationException|retention\.ms/.test(refused), `an invalid value returned: ${refused}`);
+  expect(/InvalidConfigurationException|retention\.ms/.test(rejected), `an invalid value returned: ${rejected}`);
 }
 
 async function tools(cluster, groups, ends, note) {
@@ -271,9 +271,9 @@ export async function run(note, { startCluster }) {
     for (const each of groups) ends.set(each, await drain(cluster, each, note));
     await tools(cluster, groups, ends, note);
   } finally {
-    for (const { load, watched, everybody } of groups) {
+    for (const { load, watched, allMembers } of groups) {
       load.kill();
-      for (const member of everybody) member.kill();
+      for (const member of allMembers) member.kill();
       await watched.stop();
     }
     await cluster.stop();

@@ -90,11 +90,11 @@ async function killCoordinator(cluster, watched) {
 }
 
 /** A classic member joins and the others leave: the group is downgraded to classic and continues to consume. */
-async function upgradeAndBack(cluster, { join, everybody, watched }) {
+async function upgradeAndBack(cluster, { join, allMembers, watched }) {
   const classic = join('kafkajs');
   await sharedBy(cluster, 3);
   await movesOn(watched);
-  for (const member of everybody) if (member !== classic && !member.isGone) await member.stop();
+  for (const member of allMembers) if (member !== classic && !member.isGone) await member.stop();
   await until('the classic member to have everything', settleMs, () => classic.assigned.length === partitions);
   await movesOn(watched);
   expect(/Classic +Stable/i.test(await state(cluster)), `kafka-consumer-groups lists ${await state(cluster)}`);
@@ -118,9 +118,9 @@ async function backwardsOnlyByCommits(cluster, { backwards }) {
 }
 
 /** Checks that every acknowledged record has reached a member, and that Kafka's tool can read the group's log. */
-async function drain(cluster, { load, watched, everybody }) {
+async function drain(cluster, { load, watched, allMembers }) {
   const rows = (await load.stop()).filter(({ error }) => error === undefined);
-  const delivered = () => new Set(everybody.flatMap(({ records }) => records.map(({ value }) => value)));
+  const delivered = () => new Set(allMembers.flatMap(({ records }) => records.map(({ value }) => value)));
   await until('every record to reach a member', settleMs, () => {
     const seen = delivered();
     return rows.every(({ value }) => seen.has(value));
@@ -132,10 +132,10 @@ async function drain(cluster, { load, watched, everybody }) {
 export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000', ...settings] });
   const { bootstrap, data } = cluster;
-  const everybody = [];
+  const allMembers = [];
   const join = (client) => {
     const member = startMember(client, { bootstrap, topic, group });
-    everybody.push(member);
+    allMembers.push(member);
     return member;
   };
   let load;
@@ -149,17 +149,17 @@ export async function run(note, { startCluster }) {
     note('members came, went and were killed: the others shared the partitions evenly each time');
     const tookMs = [await killCoordinator(cluster, watched), await killCoordinator(cluster, watched)];
     note(`every partition committed again ${tookMs.join(' and ')} ms after kill -9 of the coordinator`);
-    await upgradeAndBack(cluster, { join, everybody, watched });
+    await upgradeAndBack(cluster, { join, allMembers, watched });
     note('a classic member joined, stayed alone and was joined again');
-    note(await drain(cluster, { load, watched, everybody }));
+    note(await drain(cluster, { load, watched, allMembers }));
   } catch (error) {
-    const views = everybody.map(
-      ({ client, assigned, records, said }) => `${client} [${assigned}] ${records.length} records\n${said}`,
+    const views = allMembers.map(
+      ({ client, assigned, records, output }) => `${client} [${assigned}] ${records.length} records\n${output}`,
     );
     throw withDetails(error, views.join('\n---\n'));
   } finally {
     load?.kill();
-    for (const member of everybody) member.kill();
+    for (const member of allMembers) member.kill();
     await watched?.stop();
     await cluster.stop();
   }

@@ -41,7 +41,7 @@ function checkDeliveries(members) {
   const accepted = acceptedBy(members);
   const given = members.flatMap(({ events }) => events).filter(({ what }) => what === 'given');
   for (const { atMs, value } of given) {
-    expect(atMs <= (accepted.get(value) ?? Infinity), `${value} was given to somebody after it was accepted`);
+    expect(atMs <= (accepted.get(value) ?? Infinity), `${value} was delivered again after it was accepted`);
   }
   const again = given.filter(({ deliveries }) => deliveries > 1).length;
   expect(again > 0, 'released records were not given again');
@@ -61,8 +61,8 @@ async function everythingAccepted(members, rows) {
   const events = () => members.flatMap((member) => member.events);
   let missing = [];
   await until('every record to be accepted', settleMs, () => {
-    const said = new Set(events().flatMap(({ what, value }) => (what === 'given' ? [] : [value])));
-    missing = stored.filter((value) => !said.has(value));
+    const output = new Set(events().flatMap(({ what, value }) => (what === 'given' ? [] : [value])));
+    missing = stored.filter((value) => !output.has(value));
     return missing.length === 0;
   }).catch((error) => {
     const shown = events().filter(({ value }) => value === missing[0]);
@@ -100,14 +100,14 @@ export async function run(note, { startCluster }) {
     await cluster.kill9('broker', broker);
     const killedMs = Date.now();
     const goesOn = ({ events }) => events.some(({ what, atMs }) => what === 'accepted' && atMs > killedMs + 2_000);
-    await until('everybody to go on', settleMs, () => members.every(goesOn));
+    await until('all members to make progress', settleMs, () => members.every(goesOn));
     cluster.restart('broker', broker);
     await everythingAccepted(members, await load.stop());
     await nothingLeft(cluster);
     note(checkDeliveries(members));
     for (const member of members) await member.stop();
   } catch (error) {
-    const views = members.map(({ events, said }) => `${events.length} events\n${said}`);
+    const views = members.map(({ events, output }) => `${events.length} events\n${output}`);
     throw withDetails(error, views.join('\n---\n'));
   } finally {
     load?.kill();

@@ -87,7 +87,7 @@ export async function startCluster({
 }
 
 /** How many repeats of one log message a report shows, so that they do not push out rare messages. */
-const repeatsTold = 6;
+const REPEATS_SHOWN = 6;
 
 function keep(errors, chunk) {
   errors.push(chunk);
@@ -292,9 +292,9 @@ export class Cluster {
   recentLog() {
     const lines = Buffer.concat(this.errors).toString().split('\n');
     const byMessage = Map.groupBy(lines.keys(), (at) => /"msg":.*/.exec(lines[at])?.[0] ?? at);
-    const kept = new Set([...byMessage.values()].flatMap((places) => places.slice(-repeatsTold)));
+    const shown = new Set([...byMessage.values()].flatMap((places) => places.slice(-REPEATS_SHOWN)));
     return lines
-      .filter((_, at) => kept.has(at))
+      .filter((_, at) => shown.has(at))
       .join('\n')
       .slice(-6000);
   }

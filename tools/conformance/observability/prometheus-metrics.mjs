@@ -110,13 +110,13 @@ function namesExist(pages) {
     else {
       const roles = rolesOf[heading];
       expect(roles !== undefined, `docs/reference/metrics.md has a heading this case does not know: ${heading}`);
-      const told = pages.filter(({ role }) => roles.includes(role));
-      const shown = (each) => told.some(({ families }) => families.has(each));
+      const pagesOfRoles = pages.filter(({ role }) => roles.includes(role));
+      const shown = (each) => pagesOfRoles.some(({ families }) => families.has(each));
       const unseen = names.filter((each) => !shown(each));
       missing.push(...unseen.map((each) => `${each} (${heading})`));
     }
   }
-  expect(missing.length === 0, `documented, and nobody shows it: ${missing.join(', ')}`);
+  expect(missing.length === 0, `documented, but not exported: ${missing.join(', ')}`);
 }
 
 /** Checks that every exported Milena metric is documented. */

@@ -35,7 +35,7 @@ async function playAll(startKafka, { name, command }, note) {
   }
   const passed = all.length - failures.length - missing.length;
   note(`${name}: ${passed} of ${all.length} behaviours; it has no means for ${missing.length}`);
-  return [...failures, ...(passed < passedMin ? missing : []), ...(failures.length > 0 ? [client.said()] : [])];
+  return [...failures, ...(passed < passedMin ? missing : []), ...(failures.length > 0 ? [client.output()] : [])];
 }
 
 export const run = (note) =>

@@ -13,7 +13,7 @@ export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/format/record-batch/', 'libs/server/replica-manager/src/produce/'];
 
-const topic = 'damaged';
+const topic = 'corrupt';
 const batches = 5000;
 
 /** How each client reads `count` records from the beginning; the offsets as it prints them. */

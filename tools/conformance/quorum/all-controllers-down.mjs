@@ -20,7 +20,7 @@ const stopWithinMs = 10_000;
 async function duringOutage(cluster, load, note) {
   const before = load.rows().length;
   const started = Date.now();
-  const refusal = await milenaJson(
+  const rejection = await milenaJson(
     'topic',
     'create',
     'impossible',
@@ -33,11 +33,11 @@ async function duringOutage(cluster, load, note) {
     (error) => error.message,
   );
   expect(
-    /NOT_CONTROLLER|REQUEST_TIMED_OUT|BROKER_NOT_AVAILABLE/.test(refusal),
-    `creating a topic returned: ${refusal}`,
+    /NOT_CONTROLLER|REQUEST_TIMED_OUT|BROKER_NOT_AVAILABLE/.test(rejection),
+    `creating a topic returned: ${rejection}`,
   );
   note(
-    `creating a topic: ${/NOT_CONTROLLER|REQUEST_TIMED_OUT|BROKER_NOT_AVAILABLE/.exec(refusal)?.[0]} after ${Date.now() - started} ms`,
+    `creating a topic: ${/NOT_CONTROLLER|REQUEST_TIMED_OUT|BROKER_NOT_AVAILABLE/.exec(rejection)?.[0]} after ${Date.now() - started} ms`,
   );
   const fresh = await readSome(cluster.bootstrap, topic, 100);
   expect(fresh.length === 100, `a new client read ${fresh.length} records`);

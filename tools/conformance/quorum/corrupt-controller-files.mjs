@@ -42,39 +42,39 @@ const cells = [
   {
     what: 'a bit of a record in the log',
     file: inLog(/\.log$/),
-    damage: (path) => flip(path, half(path)),
+    corrupt: (path) => flip(path, half(path)),
     repaired: true,
   },
-  { what: "a bit of a batch's offset", file: inLog(/\.log$/), damage: (path) => flip(path, 6), repaired: true },
-  { what: "a bit of a batch's epoch", file: inLog(/\.log$/), damage: (path) => flip(path, 13), repaired: true },
-  { what: 'half of the log', file: inLog(/\.log$/), damage: (path) => truncateSync(path, half(path)), repaired: true },
+  { what: "a bit of a batch's offset", file: inLog(/\.log$/), corrupt: (path) => flip(path, 6), repaired: true },
+  { what: "a bit of a batch's epoch", file: inLog(/\.log$/), corrupt: (path) => flip(path, 13), repaired: true },
+  { what: 'half of the log', file: inLog(/\.log$/), corrupt: (path) => truncateSync(path, half(path)), repaired: true },
   {
     what: 'a bit of the newest snapshot',
     file: inLog(/\.checkpoint$/),
-    damage: (path) => flip(path, half(path)),
+    corrupt: (path) => flip(path, half(path)),
     repaired: true,
   },
   {
     what: 'both copies of committed-mark',
     file: named('committed-mark'),
-    damage: (path) => flip(path, 8, 520),
+    corrupt: (path) => flip(path, 8, 520),
     repaired: true,
   },
   {
     what: 'a bit of quorum-state',
     file: named('quorum-state'),
-    damage: (path) => flip(path, readFileSync(path).indexOf('leaderEpoch') + 13),
+    corrupt: (path) => flip(path, readFileSync(path).indexOf('leaderEpoch') + 13),
   },
-  { what: 'half of quorum-state', file: named('quorum-state'), damage: (path) => truncateSync(path, half(path)) },
+  { what: 'half of quorum-state', file: named('quorum-state'), corrupt: (path) => truncateSync(path, half(path)) },
   {
     what: 'a bit of the bootstrap checkpoint',
     file: named(bootstrapCheckpoint),
-    damage: (path) => flip(path, half(path)),
+    corrupt: (path) => flip(path, half(path)),
   },
   {
     what: 'a bit of meta.properties',
     file: (cluster, id) => join(cluster.data, `controller-${id}`, 'meta.properties'),
-    damage: (path) => flip(path, half(path)),
+    corrupt: (path) => flip(path, half(path)),
   },
 ];
 
@@ -96,17 +96,17 @@ const createTopic = ({ bootstrap }) => {
 /** Starts a controller and collects its stderr. */
 function start(cluster, id) {
   const child = cluster.restart('controller', id);
-  const said = [];
-  child.stderr.on('data', (chunk) => said.push(chunk));
-  return { child, said: () => Buffer.concat(said).toString() };
+  const output = [];
+  child.stderr.on('data', (chunk) => output.push(chunk));
+  return { child, output: () => Buffer.concat(output).toString() };
 }
 
 async function refuses(cluster, id, { what, path, original }) {
-  const { child, said } = start(cluster, id);
+  const { child, output } = start(cluster, id);
   const others = cluster.ids('controller').filter((each) => each !== id);
   await until(`${what}: controller ${id} to refuse`, 30_000, () => child.exitCode !== null);
-  expect(child.exitCode === 1, `${what}: ended with code ${child.exitCode}\n${said()}`);
-  const last = said().trim().split('\n').at(-1) ?? '';
+  expect(child.exitCode === 1, `${what}: ended with code ${child.exitCode}\n${output()}`);
+  const last = output().trim().split('\n').at(-1) ?? '';
   expect(last.includes(path), `${what}: the last line does not name ${path}: ${last}`);
   await createTopic(cluster);
   for (const other of others) expect(await isReady(cluster, other), `${what}: controller ${other} is not ready`);
@@ -117,16 +117,16 @@ async function refuses(cluster, id, { what, path, original }) {
 }
 
 async function repairs(cluster, id, { what }) {
-  const { child, said } = start(cluster, id);
+  const { child, output } = start(cluster, id);
   await createTopic(cluster);
   await untilReady(cluster, id).catch((error) => {
-    throw new Error(`${what}: ${error.message}, exit code ${child.exitCode}\n${said()}`);
+    throw new Error(`${what}: ${error.message}, exit code ${child.exitCode}\n${output()}`);
   });
-  const told = said()
+  const errorLine = output()
     .split('\n')
     .find((line) => line.includes('"error"'));
-  expect(told !== undefined, `${what}: nothing was logged as an error:\n${said()}`);
-  return JSON.parse(told).msg;
+  expect(errorLine !== undefined, `${what}: nothing was logged as an error:\n${output()}`);
+  return JSON.parse(errorLine).msg;
 }
 
 async function oneCell(cluster, cell) {
@@ -140,7 +140,7 @@ async function oneCell(cluster, cell) {
   await cluster.kill9('controller', id);
   const path = cell.file(cluster, id);
   const original = readFileSync(path);
-  cell.damage(path);
+  cell.corrupt(path);
   return (cell.repaired ? repairs : refuses)(cluster, id, { what: cell.what, path, original });
 }
 

@@ -88,9 +88,9 @@ export async function run(note, { startCluster }) {
     );
     watch = watchReadiness(cluster, survivor);
     await delay(watchedForMs);
-    const refused = await tryCreate(cluster, 'wedged');
-    expect(refused.code !== 0, 'a topic was created without a majority');
-    note(`without a majority: not ready, and creating says ${/[A-Z_]{6,}/.exec(refused.stderr)?.[0]}`);
+    const rejected = await tryCreate(cluster, 'wedged');
+    expect(rejected.code !== 0, 'a topic was created without a majority');
+    note(`without a majority: not ready, and creating says ${/[A-Z_]{6,}/.exec(rejected.stderr)?.[0]}`);
 
     const running = await recover(cluster, survivor, '--yes-i-accept-data-loss', 'anything');
     expect(running.code === 2, `a wrong cluster id was taken for consent: ${running.stdout}${running.stderr}`);
@@ -99,7 +99,7 @@ export async function run(note, { startCluster }) {
     cluster.signal('controller', survivor, 'SIGTERM');
     await cluster.exited('controller', survivor, 20_000);
     const { polls, yes } = await watch.stop();
-    expect(yes.length === 0, `a controller without a majority said that it was ready at ${yes}`);
+    expect(yes.length === 0, `a controller without a majority reported that it was ready at ${yes}`);
     note(`polled ${polls} times, before and after a restart, it never reported that it was ready`);
     const from = ['--from', ...(await collectLogs(cluster, ['broker']))];
     const shown = await recover(cluster, survivor, ...from);

@@ -30,16 +30,19 @@ const allVote = (ids) => (quorum) =>
   quorum.voters.length === ids.length && quorum.voters.every(({ id, lag }) => ids.includes(id) && lag >= 0 && lag < 50);
 
 /** The upgrade is rejected while a voter is down, because its directory ID is unknown. The error names that voter. */
-async function refusesWithout(cluster, ids) {
+async function rejectedWithout(cluster, ids) {
   const [away, ...others] = ids;
   for (const id of [away, ...others]) await cluster.kill9('broker', id);
   for (const id of others) cluster.restart('broker', id);
-  const refused = await until('the quorum of two to respond', boundMs, async () => {
+  const rejected = await until('the quorum of two to respond', boundMs, async () => {
     const text = await upgrade(cluster);
     return /Could not upgrade|voter|controller/.test(text) && !/TimeoutException|NOT_CONTROLLER/.test(text) ? text : '';
   });
-  expect(new RegExp(`(voter|controller) ${away} has not `).test(refused), `the refusal does not name it:\n${refused}`);
-  expect((await level(cluster)) === '0', `kraft.version is ${await level(cluster)} after the refusal`);
+  expect(
+    new RegExp(`(voter|controller) ${away} has not `).test(rejected),
+    `the rejection does not name it:\n${rejected}`,
+  );
+  expect((await level(cluster)) === '0', `kraft.version is ${await level(cluster)} after the rejection`);
   cluster.restart('broker', away);
   await cluster.seesBrokers(others.length + 1, boundMs);
 }
@@ -64,12 +67,12 @@ export async function run(note) {
     const ids = cluster.ids('controller');
     const servers = ids.map((id) => cluster.listener('controller', id, 'CONTROLLER'));
     expect((await level(cluster)) === '0', `static voters show kraft.version ${await level(cluster)}`);
-    await refusesWithout(cluster, ids);
-    note('refused while a voter was away');
+    await rejectedWithout(cluster, ids);
+    note('rejected while a voter was away');
     await until('the upgrade', boundMs, async () => !/Could not|rror/.test(await upgrade(cluster)));
     expect((await level(cluster)) === '1', `after the upgrade kraft.version is ${await level(cluster)}`);
     const back = await features(cluster, 'downgrade', '--feature', `${feature}=0`, '--unsafe');
-    expect(/cannot be downgraded to a static/.test(back), `a downgrade said:\n${back}`);
+    expect(/cannot be downgraded to a static/.test(back), `a downgrade printed:\n${back}`);
     const { voters } = await milenaJson('quorum', 'describe', '--bootstrap-controller', servers.join());
     expect(
       voters.every(({ directoryId }) => directoryId !== undefined),

@@ -12,7 +12,7 @@ import {
   wrongSecrets,
 } from '../harness/secured/kafka-port.mjs';
 import { betweenServices, gateway, zookeeper } from '../harness/secured/other-ports.mjs';
-import { nowhereTold, secretKeys, secretsByRequests } from '../harness/secured/secrets.mjs';
+import { nothingLeaked, secretKeys, secretsByRequests } from '../harness/secured/secrets.mjs';
 import { startSecuredNode } from '../harness/secured/secured-node.mjs';
 import { makeSecurityDirectory } from '../harness/secured/security-directory.mjs';
 
@@ -40,7 +40,7 @@ const steps = [
   betweenServices,
   zookeeper,
   revoked,
-  nowhereTold,
+  nothingLeaked,
 ];
 
 async function start(fixture, collector) {

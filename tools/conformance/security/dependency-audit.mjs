@@ -50,10 +50,10 @@ const advisory = (severity) => ({
   [indirect]: [{ id: 1, title: 'planted', url: 'https://example.org/1', severity, vulnerable_versions: '*' }],
 });
 
-function expectOutcome({ code, stdout, stderr }, expectedCode, said) {
+function expectOutcome({ code, stdout, stderr }, expectedCode, output) {
   expect(
-    code === expectedCode && stdout.includes(said),
-    `not ${expectedCode} and «${said}»: ${code}, ${stdout}${stderr}`,
+    code === expectedCode && stdout.includes(output),
+    `not ${expectedCode} and «${output}»: ${code}, ${stdout}${stderr}`,
   );
 }
 

@@ -56,7 +56,7 @@ async function rotate({ directory, addresses }, load) {
   const acknowledges = (count, from = load.rows().length) =>
     until('records', 30_000, () => load.rows().length > from + count);
   await acknowledges(400);
-  const said = load.output().length;
+  const output = load.output().length;
   const renewed = await directory.certificate('node-1', '--role', 'broker', '--role', 'controller', '--force');
   for (const address of addresses)
     await until(`the new certificate at ${address}`, 10_000, async () => {
@@ -73,7 +73,7 @@ async function rotate({ directory, addresses }, load) {
       return serialNumber === new X509Certificate(readFileSync(renewed)).serialNumber;
     });
   await acknowledges(400);
-  expect(load.output().length === said, `the client has noticed: ${load.output().slice(said)}`);
+  expect(load.output().length === output, `the client has noticed: ${load.output().slice(output)}`);
 }
 
 async function secure(fixture, begin) {

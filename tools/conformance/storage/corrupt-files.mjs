@@ -19,7 +19,7 @@ const startWithinMs = 60_000;
 /** Read timeout, because a consumer waits indefinitely for an offline partition. */
 const readWithinMs = 8_000;
 
-const damages = {
+const corruptions = {
   removed: (path) => rmSync(path),
   emptied: (path) => truncateSync(path, 0),
   'cut in half': (path) => truncateSync(path, statSync(path).size >>> 1),
@@ -32,16 +32,16 @@ const filesBelow = (directory) =>
     .map((entry) => join(entry.parentPath, entry.name));
 
 /** The corruptions for a file: all of them with --rounds, otherwise one that varies from file to file. */
-function damagesTo(file, index, isThorough) {
-  const possible = Object.entries(damages).filter(([what]) => what === 'removed' || statSync(file).size > 0);
+function corruptionsOf(file, index, isThorough) {
+  const possible = Object.entries(corruptions).filter(([what]) => what === 'removed' || statSync(file).size > 0);
   return isThorough ? possible : [possible[index % possible.length]];
 }
 
 /** Restarts the node. Returns the records read (`undefined` if the node exits) and its log output. */
 async function startAgain(cluster, records) {
-  const said = [];
+  const output = [];
   const child = cluster.restart('broker', 1);
-  child.stderr.on('data', (chunk) => said.push(chunk));
+  child.stderr.on('data', (chunk) => output.push(chunk));
   const ended = () => child.exitCode !== null;
   const serves = () =>
     cluster.seesBrokers(1, 0).then(
@@ -51,7 +51,7 @@ async function startAgain(cluster, records) {
   await until('the node to serve or to end', startWithinMs, async () => ended() || (await serves()));
   const count = ended() ? undefined : await records.read({ withinMs: readWithinMs }).catch(() => 0);
   if (!ended()) await cluster.kill9('broker', 1);
-  return { count, said: Buffer.concat(said).toString() };
+  return { count, output: Buffer.concat(output).toString() };
 }
 
 export async function run(note, { rounds: requestedRounds }) {
@@ -67,22 +67,22 @@ export async function run(note, { rounds: requestedRounds }) {
     await cluster.exited('broker', 1, 20_000);
     cpSync(data, intact, { recursive: true });
     for (const [index, file] of filesBelow(intact).entries()) {
-      for (const [what, damage] of damagesTo(file, index, requestedRounds !== undefined)) {
+      for (const [what, corrupt] of corruptionsOf(file, index, requestedRounds !== undefined)) {
         rmSync(data, { recursive: true });
         cpSync(intact, data, { recursive: true });
         const path = file.replace(intact, data);
-        damage(path);
-        const { count, said } = await startAgain(cluster, records);
-        const names = said
+        corrupt(path);
+        const { count, output } = await startAgain(cluster, records);
+        const names = output
           .split('\n')
           .some((line) => !line.includes('"level":"info"') && line.includes(join(path, '..')));
         if (count === partitions * rounds) outcomes['all records'] += 1;
         else if (names) outcomes[count === undefined ? 'no start, and says why' : 'some records, and says so'] += 1;
-        else wrong.push(`${path} ${what}: ${count ?? 'no start'}\n${said.slice(-1500)}`);
+        else wrong.push(`${path} ${what}: ${count ?? 'no start'}\n${output.slice(-1500)}`);
       }
     }
     note(JSON.stringify(outcomes));
-    expect(wrong.length === 0, `${wrong.length} damages are not dealt with:\n${wrong.join('\n')}`);
+    expect(wrong.length === 0, `${wrong.length} corruptions are not handled:\n${wrong.join('\n')}`);
   } finally {
     await cluster.stop();
   }

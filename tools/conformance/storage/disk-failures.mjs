@@ -124,9 +124,9 @@ async function goesOn(load) {
 }
 
 /** Waits for the log line that gives a process's exit reason. It may arrive after the exit. */
-function lastWords(what, said, accepts) {
-  return until(what, 5_000, () => said().trim().split('\n').findLast(accepts)).catch((error) => {
-    throw new Error(`${error.message}:\n${said().slice(-3000)}`);
+function lastWords(what, output, accepts) {
+  return until(what, 5_000, () => output().trim().split('\n').findLast(accepts)).catch((error) => {
+    throw new Error(`${error.message}:\n${output().slice(-3000)}`);
   });
 }
 
@@ -135,23 +135,23 @@ async function refusesToStart(cluster, { role, id }, disk) {
   const directory = directoryOf(cluster, { role, id });
   disk.fail('full', `${directory}/`);
   const child = cluster.restart(role, id);
-  const said = [];
-  child.stderr.on('data', (chunk) => said.push(chunk));
+  const output = [];
+  child.stderr.on('data', (chunk) => output.push(chunk));
   const code = await cluster.exited(role, id, endsWithinMs);
   expect(code === 1, `${role} ${id} ended with code ${code} on a full disk`);
   const names = (line) => line.endsWith(': ENOSPC') && line.includes(directory);
-  await lastWords('a path and ENOSPC', () => Buffer.concat(said).toString(), names);
+  await lastWords('a path and ENOSPC', () => Buffer.concat(output).toString(), names);
 }
 
 /** Waits until the process exits with code 1 and a last line that names the path and the error. Returns that line. */
-async function endsByItsDisk(cluster, { node: { role, id }, kind, disk, saidSince }) {
+async function endsByItsDisk(cluster, { node: { role, id }, kind, disk, outputSince }) {
   const pid = cluster.pid(role, id);
   const facts = () => JSON.stringify(disk.calls().slice(0, 5));
   const code = await cluster.exited(role, id, endsWithinMs).catch((error) => {
-    throw new Error(`${error.message}; its disk: ${facts()}\n${saidSince().slice(-3000)}`);
+    throw new Error(`${error.message}; its disk: ${facts()}\n${outputSince().slice(-3000)}`);
   });
-  const toldByDev = (line) => line.includes(`(pid ${pid}) exited (code 1)`);
-  if (code === undefined) await lastWords(`code 1 of ${role} ${id}`, saidSince, toldByDev);
+  const isReportedByDev = (line) => line.includes(`(pid ${pid}) exited (code 1)`);
+  if (code === undefined) await lastWords(`code 1 of ${role} ${id}`, outputSince, isReportedByDev);
   else expect(code === 1, `${role} ${id} ended with code ${code}`);
   const own = disk.calls().filter((call) => call.pid === pid);
   const failed = own.filter((call) => call.hasFailed);
@@ -159,7 +159,7 @@ async function endsByItsDisk(cluster, { node: { role, id }, kind, disk, saidSinc
   expect(again === undefined, `${again?.path} was synced again after its sync had failed`);
   const names = (line) =>
     line.includes(' fatal error: ') && failed.some(({ path }) => line.endsWith(` ${path}: ${codeOf[kind]}`));
-  return { failed, words: await lastWords(`${codeOf[kind]} and one of ${facts()}`, saidSince, names) };
+  return { failed, words: await lastWords(`${codeOf[kind]} and one of ${facts()}`, outputSince, names) };
 }
 
 async function comesBack(cluster, node) {
@@ -175,14 +175,14 @@ const seconds = (ms) => `${(ms / 1000).toFixed(1)} s`;
 /**
  * Injects a disk fault, and clears it once the process has exited and writes have resumed. `back` settles on recovery.
  */
-async function oneCell(cluster, { cell, disk, load, said }) {
+async function oneCell(cluster, { cell, disk, load, output }) {
   const node = await victimOf(cluster, cell);
-  const before = said.length;
-  const saidSince = () => Buffer.concat(said.slice(before)).toString();
+  const before = output.length;
+  const outputSince = () => Buffer.concat(output.slice(before)).toString();
   disk.fail(cell.fault, cell.files(cluster, node));
   const began = performance.now();
   const restore = await cell.provoke?.(cluster);
-  const { words, failed } = await endsByItsDisk(cluster, { node, kind: cell.fault, disk, saidSince });
+  const { words, failed } = await endsByItsDisk(cluster, { node, kind: cell.fault, disk, outputSince });
   const ended = performance.now() - began;
   restore?.();
   const wentOn = await goesOn(load);
@@ -192,18 +192,18 @@ async function oneCell(cluster, { cell, disk, load, said }) {
   const back = comesBack(cluster, node);
   back.catch(() => {}); // the error surfaces where `back` is awaited
   const forgotten = cell.fault === 'sync' ? `, ${lost} bytes forgotten` : '';
-  const told = `${words.trim()} (after ${seconds(ended)}${forgotten}); then writes of each kind within ${seconds(wentOn)}`;
-  return { back, told };
+  const summary = `${words.trim()} (after ${seconds(ended)}${forgotten}); then writes of each kind within ${seconds(wentOn)}`;
+  return { back, summary };
 }
 
 /** Runs the faults in turn, each once the previous victim of the same role has recovered. */
-async function everyCell(cluster, { note, disk, load, said }) {
+async function everyCell(cluster, { note, disk, load, output }) {
   const backs = new Map();
   for (const cell of cells) {
     await backs.get(cell.role);
-    const { back, told } = await oneCell(cluster, { cell, disk, load, said });
+    const { back, summary } = await oneCell(cluster, { cell, disk, load, output });
     backs.set(cell.role, back);
-    note(`${cell.what}: ${told}`);
+    note(`${cell.what}: ${summary}`);
     back.then(
       (ms) => note(`${cell.what}: back after ${seconds(ms)}`),
       () => {},
@@ -254,18 +254,18 @@ async function startEveryLoad(cluster) {
 
 export async function run(note, { startCluster }) {
   const disk = new FailingDisk();
-  const said = [];
+  const output = [];
   const cluster = await startCluster({
     controllers: 3,
     brokers: 3,
     gateways: 1,
     env: disk.environment,
-    log: (chunk) => said.push(chunk),
+    log: (chunk) => output.push(chunk),
   });
   let load;
   try {
     load = await startEveryLoad(cluster);
-    await everyCell(cluster, { note, disk, load, said });
+    await everyCell(cluster, { note, disk, load, output });
     const writers = await load.writers.stop();
     for (const { name, failures, acknowledged, slowestMs } of writers) {
       expect(failures.length === 0, `${name}: ${failures.length} writes failed: ${failures.slice(0, 3).join('; ')}`);

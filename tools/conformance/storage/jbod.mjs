@@ -37,8 +37,8 @@ async function addDirectories(cluster) {
 
 /** The replicas and the error of each log directory by broker, according to `kafka-log-dirs`. */
 async function describe(cluster) {
-  const said = await kafkaTool('kafka-log-dirs', cluster.bootstrap, '--describe', '--topic-list', topic);
-  const { brokers } = JSON.parse(said.slice(said.indexOf('{')));
+  const output = await kafkaTool('kafka-log-dirs', cluster.bootstrap, '--describe', '--topic-list', topic);
+  const { brokers } = JSON.parse(output.slice(output.indexOf('{')));
   return new Map(
     brokers.map(({ broker, logDirs }) => [broker, new Map(logDirs.map(({ logDir, ...rest }) => [logDir, rest]))]),
   );
@@ -58,7 +58,7 @@ async function moves(cluster) {
   const tool = (...args) =>
     kafkaTool('kafka-reassign-partitions', cluster.bootstrap, '--reassignment-json-file', file, ...args);
   const executed = await tool('--execute', '--replica-alter-log-dirs-throttle', '20000');
-  expect(executed.includes('Successfully started moving log directory'), `execute said:\n${executed}`);
+  expect(executed.includes('Successfully started moving log directory'), `execute printed:\n${executed}`);
   const [victim] = ids;
   await cluster.kill9('broker', victim);
   cluster.restart('broker', victim);

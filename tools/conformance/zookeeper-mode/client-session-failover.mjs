@@ -80,13 +80,13 @@ async function outliveServers({ callTo }, { servers }, [watching, writing]) {
     // A write without a response may have been applied, in which case its retry gets NodeExists.
     const isThere = ({ ok, error }) => ok || error === 'NodeExists';
     await until('a write', 60_000, async () => isThere(await writing.request(callTo.create(path))));
-    await until('its event', 60_000, () => watching.told.includes(`NodeCreated ${path}`));
+    await until('its event', 60_000, () => watching.events.includes(`NodeCreated ${path}`));
     server.start();
     await server.isReady();
   }
   same(
-    'told',
-    watching.told,
+    'events',
+    watching.events,
     servers.map((_, index) => `NodeCreated /news-${index}`),
   );
 }

@@ -48,15 +48,15 @@ const idsOf = async ({ bootstrap }) =>
 
 /** Checks what a client without a certificate may do. */
 async function checkUnauthenticated({ address }) {
-  const told = async (...command) => (await zkCli(address, ...command)).text;
-  const read = await told('get', '/controller');
+  const outputOf = async (...command) => (await zkCli(address, ...command)).text;
+  const read = await outputOf('get', '/controller');
   expect(/"brokerid":100[12]/.test(read), `unauthenticated read of /controller: ${read}`);
   for (const command of [
     ['delete', '/controller'],
     ['create', '/brokers/topics/mine'],
     ['get', '/config/brokers'],
   ]) {
-    const response = await told(...command);
+    const response = await outputOf(...command);
     expect(
       /Insufficient permission|NoAuth/.test(response),
       `unauthenticated ${command.join(' ')} returned: ${response}`,

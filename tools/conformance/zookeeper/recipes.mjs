@@ -38,7 +38,7 @@ async function tearAt(cluster, minutes) {
 function checkOutcome(name, { done, complaints, longestMs }, note) {
   expect(complaints.length === 0, `${name}: ${complaints.join(', ')}`);
   for (const [recipe, times] of Object.entries(done)) {
-    expect(longestMs[recipe] < stepWithinMs, `${name}: somebody waited ${longestMs[recipe]} ms in ${recipe}`);
+    expect(longestMs[recipe] < stepWithinMs, `${name}: a client waited ${longestMs[recipe]} ms in ${recipe}`);
     note(`${name}: ${recipe} ${times} times, the slowest took ${longestMs[recipe]} ms`);
   }
 }

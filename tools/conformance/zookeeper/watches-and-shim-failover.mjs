@@ -169,12 +169,12 @@ async function shimDies(cluster, note) {
 
 /** Checks on every shim that Kafka's znodes are read-only and all others are writable. */
 async function writes(cluster, kazoos) {
-  const refused = [
+  const denied = [
     ['create', '/brokers/ids/9'],
     ['set', '/controller'],
     ['delete', '/brokers/ids/1'],
   ];
-  for (const [op, path] of refused) {
+  for (const [op, path] of denied) {
     const { error } = await kazoos[0].request(op, path);
     expect(error === 'NoAuthError', `kazoo ${op} ${path} returned ${error}`);
   }

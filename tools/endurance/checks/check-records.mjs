@@ -34,11 +34,11 @@ function checkPartition(seen, logStart) {
     present.add(recordOf(entry));
   }
   // A response to a retried batch may have no offset. Only the audit can show that such a record is lost.
-  const isKept = (entry) =>
+  const isRetained = (entry) =>
     entry.offset < 0
       ? logStart === Infinity || present.has(recordOf(entry))
       : recordOf(log.get(entry.offset) ?? {}) === recordOf(entry);
-  return { lost: distinct(seen.filter((entry) => !isKept(entry))), duplicated, reordered };
+  return { lost: distinct(seen.filter((entry) => !isRetained(entry))), duplicated, reordered };
 }
 
 /** The last record of each key must be there, and a deleted key must not. Compaction may have removed all others. */

@@ -149,7 +149,7 @@ export const RAFT_BUGS = [
   },
   {
     // The flushed offset of the log that a snapshot replaced still counts for the new log.
-    bug: 'durable end kept over a snapshot',
+    bug: 'durable end retained over a snapshot',
     profile: 'quorum',
     spec: 'snapshot-fetching.spec.ts',
     patches: [{ file: 'snapshot-install.ts', find: 'context.durable.restartAt(id.offset)', replace: 'undefined' }],

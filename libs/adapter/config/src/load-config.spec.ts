@@ -334,7 +334,7 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
       'server.properties:6: listeners: the listeners PLAINTEXT and INTERNAL have the same address 0.0.0.0:1',
     ],
     [
-      'a port nobody can be told',
+      'a port that cannot be advertised',
       `${BROKER}listeners=PLAINTEXT://:0,INTERNAL://:9094\n`,
       'server.properties:6: listeners: the listener PLAINTEXT has port 0, which cannot be advertised; set a fixed port',
     ],
@@ -349,7 +349,7 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
       'server.properties:6: security.inter.broker.protocol: cannot be set together with inter.broker.listener.name',
     ],
     [
-      'an address nobody can reach',
+      'an unreachable address',
       `${BROKER}advertised.listeners=PLAINTEXT://0.0.0.0:9092\n`,
       'server.properties:6: advertised.listeners: cannot advertise PLAINTEXT://0.0.0.0:9092, because clients cannot connect to a wildcard address; set a host, as in advertised.listeners=PLAINTEXT://kafka-1:9092',
     ],

@@ -92,7 +92,7 @@ describe('a peer whose name resolves to a new address after a restart', () => {
     const channel = await connected(before.port);
     await before.stop();
     await waitUntil(() => !channel.isConnected);
-    await serve(address, before.port, 'somebody else');
+    await serve(address, before.port, 'other');
     address = '127.0.0.3';
     await serve(address, before.port);
     expect(responded(await send(channel, 5000))).toBe('127.0.0.3');

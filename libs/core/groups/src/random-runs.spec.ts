@@ -25,7 +25,7 @@ describe('random runs', () => {
       expect(seen).toContain(`failover while ${mark}`);
     }
     expect(seen).toContain('commit accepted');
-    expect(seen).toContain('commit of an old generation refused');
+    expect(seen).toContain('commit of an old generation rejected');
   });
 });
 

@@ -12,12 +12,12 @@ const rewrite = process.env.REWRITE === '1';
 describe.each([
   ['the tree', '.', TreeScenario],
   ['a client', 'client', ClientScenario],
-])('transcripts of %s', (_, capacity, Story) => {
+])('transcripts of %s', (_, capacity, Scenario) => {
   const dir = join(testdata, capacity);
   it.each(readdirSync(dir).filter((name) => name.endsWith('.txt')))('%s', (file) => {
     const path = join(dir, file);
     const expected = readFileSync(path, 'utf8');
-    const played = playTranscript(expected, new Story());
+    const played = playTranscript(expected, new Scenario());
     if (rewrite) writeFileSync(path, played);
     else expect(played).toBe(expected);
   });

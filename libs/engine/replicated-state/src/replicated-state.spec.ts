@@ -6,7 +6,7 @@ import { ReplicatedState } from './replicated-state';
 
 type Sums = readonly number[];
 
-/** An in-memory log that commits only when the test tells it to. */
+/** An in-memory log that commits only on the test's command. */
 class ManualLog {
   readonly batches: (CommittedValues & { records: Buffer[] })[] = [];
   readonly traces: (TraceContext | undefined)[] = [];

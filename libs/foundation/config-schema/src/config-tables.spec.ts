@@ -23,7 +23,7 @@ describe('the definition table', () => {
         ([key, text]) => ({ key, text, origin: { source: 'file', place: 'f:1' } }),
       ),
     );
-    if (!resolved.ok) throw new Error('the minimal configuration is refused');
+    if (!resolved.ok) throw new Error('the minimal configuration is rejected');
     const topic = resolveTopicConfig(new Map(), resolved.config);
     for (const [key, synonyms] of Object.entries(TOPIC_SYNONYMS)) {
       const given = synonyms.find((synonym) => resolved.config.text(synonym.key) !== undefined);

@@ -18,11 +18,11 @@ const OF_QUORUM = [
   'a leader had more than ten epochs before it',
   'a follower threw away a divergent tail',
   'the same node led two epochs in a row',
-  'a node started on a damaged disk',
-  'a damaged log was refused',
+  'a node started on a corrupt disk',
+  'a corrupt log was rejected',
   'a process met what had rotted under it',
-  'a damaged quorum-state was refused',
-  'a refused disk was replaced',
+  'a corrupt quorum-state was rejected',
+  'a rejected disk was replaced',
   'a snapshot of the leader was installed',
   'a restarted node loaded a snapshot',
   'an observer loaded a snapshot',
@@ -34,7 +34,7 @@ const OF_QUORUM = [
   'a voter came back with another disk',
   'a change of the voters was undone',
   'a leader removed itself from the voters',
-  'a leader could not tell a reader in time that it leads',
+  'a leader could not confirm its leadership to a reader in time',
 ] as const;
 
 /** Rare states of partition leadership, which need no records. */
@@ -52,7 +52,7 @@ const OF_CONTROLLER = [
   'a leader was elected uncleanly',
   'a reassignment was cancelled',
   'a reassignment took the leader away',
-  'a level was refused because some node did not know it',
+  'a level was rejected because some node did not know it',
 ] as const;
 
 /** Rare states of ZooKeeper mode. */
@@ -73,7 +73,7 @@ const OF_REPLICAS = [
   'an epoch began on replicas of different length',
   'a topic was made again under its name',
   'a late proposal was accepted',
-  'a late proposal was refused',
+  'a late proposal was rejected',
   'a broker went on without one of its log directories',
   'a partition was taken from a silent member',
   'a commit of a stale generation was rejected',

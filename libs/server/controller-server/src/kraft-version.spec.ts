@@ -47,12 +47,12 @@ describe('kraft.version', () => {
 
   it('stays unchanged when the quorum rejects the upgrade, and the response gives the reason', async () => {
     const cluster = await staticQuorum();
-    cluster.quorum.kraftRefusal = failure('FEATURE_UPDATE_FAILED', 'voter 3 has not told').error;
+    cluster.quorum.kraftRejection = failure('FEATURE_UPDATE_FAILED', 'voter 3 has not reported').error;
     expect(await raise(cluster)).toMatchObject({
       response: { result: { error: { code: 'FEATURE_UPDATE_FAILED', message: expect.stringContaining('voter 3') } } },
     });
     expect(levelOf(cluster, 101)).toBe(0);
-    cluster.quorum.kraftRefusal = failure('REQUEST_TIMED_OUT', 'not yet').error;
+    cluster.quorum.kraftRejection = failure('REQUEST_TIMED_OUT', 'not yet').error;
     expect(await raise(cluster)).toMatchObject({ failed: 'REQUEST_TIMED_OUT' });
   });
 

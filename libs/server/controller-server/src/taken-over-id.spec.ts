@@ -11,7 +11,7 @@ async function takenOver({ isUnfenced = true } = {}) {
   const newer = registration(1, { incarnationId: id(9) });
   await cluster.heartbeat(101, 1, { wantFence: true });
   const registered = await cluster.call(101, registerBrokerRpc, newer);
-  if (!('response' in registered) || !registered.response.ok) throw new Error('the newer copy was refused');
+  if (!('response' in registered) || !registered.response.ok) throw new Error('the newer copy was rejected');
   const { brokerEpoch } = registered.response.value;
   cluster.brokers.get(1)!.epoch = brokerEpoch;
   if (isUnfenced) await cluster.heartbeat(101, 1);

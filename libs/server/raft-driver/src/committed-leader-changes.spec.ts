@@ -3,7 +3,7 @@ import type { RaftDriver } from './raft-driver';
 import { DriverCluster } from './testing/driver-cluster';
 
 /** Records batches and leader changes in one sequence. */
-function storyOf(driver: RaftDriver): readonly (string | CommittedLeaderChange)[] {
+function eventsOf(driver: RaftDriver): readonly (string | CommittedLeaderChange)[] {
   const scenario: (string | CommittedLeaderChange)[] = [];
   const listener: MetadataLogListener = {
     onSnapshot: ({ id }) => void scenario.push(`snapshot ${id.offset}-${id.epoch}`),
@@ -27,16 +27,16 @@ describe('committed leader changes', () => {
     const first = await cluster.activeWithin(1000);
     await cluster.commit('a');
     const { driver: early } = await cluster.startObserver(10);
-    const stories = [storyOf(early)];
+    const sequences = [eventsOf(early)];
     cluster.kill(first.nodeId);
     const second = await cluster.activeWithin(5000, first);
     await cluster.commit('b');
     await cluster.stop(10);
     const { driver: late } = await cluster.run(10, 'observer', [1, 2, 3]);
-    stories.push(storyOf(late), storyOf(cluster.node(second.nodeId).driver));
+    sequences.push(eventsOf(late), eventsOf(cluster.node(second.nodeId).driver));
     await cluster.commit('c');
     await cluster.time.advance(100);
-    const [, complete] = stories;
+    const [, complete] = sequences;
     expect(complete).toMatchObject([
       { leaderId: first.nodeId, epoch: first.epoch },
       'a',
@@ -44,8 +44,8 @@ describe('committed leader changes', () => {
       'b',
       'c',
     ]);
-    expect(stories[0]).toEqual(complete?.slice(0, -1));
-    expect(stories[2]).toEqual(complete);
+    expect(sequences[0]).toEqual(complete?.slice(0, -1));
+    expect(sequences[2]).toEqual(complete);
   });
 
   it('include the leader of the epoch in which a loaded snapshot ends', async () => {
@@ -57,7 +57,7 @@ describe('committed leader changes', () => {
     const { id } = await cluster.snapshot(10);
     await cluster.stop(10);
     const { driver } = await cluster.run(10, 'observer', [1, 2, 3]);
-    const scenario = storyOf(driver);
+    const scenario = eventsOf(driver);
     await cluster.commit('c');
     cluster.kill(first.nodeId);
     const second = await cluster.activeWithin(5000, first);
@@ -74,7 +74,7 @@ describe('committed leader changes', () => {
   it('have the last offset of the batch that also contains the voters', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await cluster.activeWithin(1000);
-    const scenario = storyOf(cluster.node(1).driver);
+    const scenario = eventsOf(cluster.node(1).driver);
     await cluster.commit('a');
     const [change] = scenario;
     const [batch] = cluster.node(1).listener.batches;

@@ -6,26 +6,26 @@ import { CorruptVoter, DIR } from './testing/corrupt-voter';
 /** The outcome of a startup on a corrupt file, with peers and as the only voter: an error name, or 'whole'. */
 interface Cell {
   readonly file: string;
-  readonly damage: string;
+  readonly corruption: string;
   readonly withPeers: string;
   readonly alone: string;
 }
 
 const repaired = (file: string, corruption: string, alone: string): Cell => ({
   file,
-  damage: corruption,
+  corruption,
   withPeers: 'whole',
   alone,
 });
 const rejected = (file: string, corruption: string, error: string): Cell => ({
   file,
-  damage: corruption,
+  corruption,
   withPeers: error,
   alone: error,
 });
 const harmless = (file: string, corruption: string): Cell => ({
   file,
-  damage: corruption,
+  corruption,
   withPeers: 'whole',
   alone: 'whole',
 });
@@ -80,7 +80,7 @@ function flips(voter: CorruptVoter, file: string): readonly number[] {
   return [Math.floor(content.length / 2), content.length - 1].filter((position) => position >= 0);
 }
 
-function corruptions(voter: CorruptVoter, { file, damage: corruption }: Cell): readonly ((disk: MemoryDisk) => void)[] {
+function corruptions(voter: CorruptVoter, { file, corruption }: Cell): readonly ((disk: MemoryDisk) => void)[] {
   const path = pathOf(voter, file);
   const cut = (disk: MemoryDisk, share: number): void => {
     const content = voter.content(path);
@@ -114,7 +114,7 @@ describe.each([{ voters: [1, 2, 3] }, { voters: [1] }])(
       voter = await CorruptVoter.stop(voters);
     });
 
-    it.each(MATRIX)('$file $damage: $withPeers with peers, $alone as the only voter', async (cell) => {
+    it.each(MATRIX)('$file $corruption: $withPeers with peers, $alone as the only voter', async (cell) => {
       const expected = voters.length > 1 ? cell.withPeers : cell.alone;
       for (const corruption of corruptions(voter, cell)) {
         const outcome = await voter.start(corruption);
@@ -123,7 +123,7 @@ describe.each([{ voters: [1, 2, 3] }, { voters: [1] }])(
           continue;
         }
         expect(outcome.error).toMatchObject({ name: expected, message: expect.stringContaining('/data/') });
-        if (!/emptied|removed/.test(cell.damage)) expect(outcome.error.message).toContain(pathOf(voter, cell.file));
+        if (!/emptied|removed/.test(cell.corruption)) expect(outcome.error.message).toContain(pathOf(voter, cell.file));
       }
     });
 

@@ -259,7 +259,7 @@ describe('after the load', () => {
     expect(Math.floor((clock.monotonicMs() - beganMs) / 100)).toBe(3);
   });
 
-  it('refuses to finalize while a broker is in ZooKeeper mode, and changes nothing in a dry run', async () => {
+  it('does not finalize while a broker is in ZooKeeper mode, and changes nothing in a dry run', async () => {
     expect(await fixture.call(finalizeMigrationRpc, END)).toMatchObject({ error: { code: 'INVALID_REQUEST' } });
     expect(await fixture.rollBack({ validateOnly: true })).toMatchObject({ value: { phase: 'HYBRID' } });
   });

@@ -6,7 +6,8 @@ const AUTH_FAILED = -115;
 const LOGIN_REQUIRED = -124;
 
 /** A SASL step that accepts any non-empty user name. */
-const step = (user: string) => Promise.resolve(user === '' ? { rejection: 'nobody' } : { reply: '', proven: { user } });
+const step = (user: string) =>
+  Promise.resolve(user === '' ? { rejection: 'unknown user' } : { reply: '', proven: { user } });
 const shim = (isRequired: boolean) => ShimFixture.started({}, { isRequired, begin: () => step });
 
 describe('when SASL is required', () => {

@@ -13,8 +13,8 @@ const numbered = (prefix, count) => Array.from({ length: count }, (_, index) => 
 function sameValues(found, wanted, what) {
   const missing = wanted.filter((value) => !found.includes(value));
   const strange = found.filter((value) => !wanted.includes(value));
-  const told = `${found.length} of ${wanted.length} read, missing ${missing.slice(0, 3)}, strange ${strange.slice(0, 3)}`;
-  expect(found.length === wanted.length && missing.length + strange.length === 0, `${what}: ${told}`);
+  const summary = `${found.length} of ${wanted.length} read, missing ${missing.slice(0, 3)}, strange ${strange.slice(0, 3)}`;
+  expect(found.length === wanted.length && missing.length + strange.length === 0, `${what}: ${summary}`);
 }
 
 async function createTopic(client) {
@@ -24,7 +24,7 @@ async function createTopic(client) {
 }
 
 /** Writes with each compression and reads all of it back. */
-async function compression(client, { written: everybody }) {
+async function compression(client, { written: writtenByTopic }) {
   const topic = `${client.name}.codecs`;
   await client.call('createTopic', { topic, partitions: 1, replicas: 3 });
   const written = [];
@@ -40,7 +40,7 @@ async function compression(client, { written: everybody }) {
     written.push(...values);
     offered.push(codec);
   }
-  everybody.set(topic, written);
+  writtenByTopic.set(topic, written);
   sameValues(await client.call('read', { topic }), written, 'all codecs');
   return offered.filter((codec) => codec !== 'none').join(', ');
 }

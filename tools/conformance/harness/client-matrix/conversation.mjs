@@ -14,7 +14,7 @@ export class Missing extends Error {}
 /** Starts a client's wrapper program. `call` runs one action at a time. */
 export function startClient({ name, command, args }, bootstrap) {
   const child = spawn(command, [...args, bootstrap], { stdio: ['pipe', 'pipe', 'pipe'] });
-  let said = '';
+  let output = '';
   let waiting;
   let timeoutMs = firstCallTimeoutMs;
   const settle = (response) => {
@@ -22,7 +22,7 @@ export function startClient({ name, command, args }, bootstrap) {
     waiting = undefined;
   };
   child.stdin.on('error', () => {}); // the process exited, which is reported below
-  child.stderr.on('data', (chunk) => (said = `${said}${chunk}`.slice(-complaintChars)));
+  child.stderr.on('data', (chunk) => (output = `${output}${chunk}`.slice(-complaintChars)));
   createInterface({ input: child.stdout }).on('line', (line) => settle(JSON.parse(line)));
   /** @type {Promise<void>} */
   const ended = new Promise((resolve) => {
@@ -43,7 +43,7 @@ export function startClient({ name, command, args }, bootstrap) {
 
   return {
     name,
-    said: () => said,
+    output: () => output,
     async call(action, options = {}) {
       if (hasEnded()) throw new Error(`${action}: its program has ended`);
       const { result, error, missing } = await responseTo({ action, ...options });

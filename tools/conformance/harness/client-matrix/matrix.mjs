@@ -27,7 +27,7 @@ export function startMatrix() {
       } catch (error) {
         const reason = error instanceof Missing ? error.message : undefined;
         outcomes.get(client.name)?.set(name, { missing: reason ?? 'it fails' });
-        if (reason === undefined) failures.push(`${client.name}, ${name}: ${error.message}\n${client.said()}`);
+        if (reason === undefined) failures.push(`${client.name}, ${name}: ${error.message}\n${client.output()}`);
       }
     },
   };

@@ -61,7 +61,7 @@ public class CuratorRecipes {
         if (stuck > 0) complaints.add(stuck + " of " + workers.size() + " are stuck");
         else check(first);
         System.out.println("{\"done\":" + json(done) + ",\"complaints\":[" + quoted(complaints) + "],\"longestMs\":" + json(longestMs) + "}");
-        System.exit(0); // threads that are stuck hold nobody up
+        System.exit(0); // threads that are stuck must not delay the exit
     }
 
     private static void lock(CuratorFramework client) throws Exception {

@@ -18,7 +18,7 @@ import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * A member of a share group until it is told to end. Prints a line for every record it is given, and one when its acknowledgement
+ * A member of a share group until it is stopped. Prints a line for every record it is given, and one when its acknowledgement
  * completed: what happened, when, the delivery count of the record, and the value. Every eleventh record it
  * releases the first time; for every thirteenth it renews the lock, and gets the record back with its next records.
  */
@@ -72,9 +72,9 @@ public class ShareMember {
         }
         Map<TopicIdPartition, Optional<KafkaException>> outcomes = consumer.commitSync();
         for (ConsumerRecord<String, String> record : accepted) {
-            boolean isKept = outcomes.entrySet().stream().anyMatch(
+            boolean isAccepted = outcomes.entrySet().stream().anyMatch(
                     each -> each.getKey().partition() == record.partition() && each.getValue().isEmpty());
-            say(isKept ? "accepted" : "failed", record);
+            say(isAccepted ? "accepted" : "failed", record);
         }
     }
 

@@ -9,12 +9,12 @@ import { clientCredentials, fetchFrom } from '../secured/client-security.mjs';
 export const adminPackage = 'milena.admin.v1';
 const buf = join(root, 'node_modules', '.bin', 'buf');
 
-/** A failed admin call. `said` is the tool's complete output. */
+/** A failed admin call. `details` is the tool's complete output. */
 export class AdminError extends Error {
-  constructor(method, code, said) {
-    super(`${method}: ${code}: ${said}`);
+  constructor(method, code, details) {
+    super(`${method}: ${code}: ${details}`);
     this.code = code;
-    this.said = said;
+    this.details = details;
   }
 }
 
@@ -24,7 +24,7 @@ const codeName = (text) => text.replace(/([a-z])([A-Z])/g, '$1_$2').toUpperCase(
 /**
  * Formats a Connect protocol error with its details. They are base64 protobuf, whose strings are readable once decoded.
  */
-function said(failure) {
+function detailsOf(failure) {
   const details = (failure.details ?? []).map(({ type, value }) => `${type} ${Buffer.from(value, 'base64')}`);
   return [JSON.stringify(failure), ...details].join('\n');
 }
@@ -70,7 +70,7 @@ function viaBufCurl({ grpc }) {
     if (code === 0) return JSON.parse(stdout);
     if (!stderr.trimStart().startsWith('{')) throw new AdminError(method, `exit ${code}`, stderr);
     const failure = JSON.parse(stderr);
-    throw new AdminError(method, codeName(failure.code), said(failure));
+    throw new AdminError(method, codeName(failure.code), detailsOf(failure));
   };
 }
 
@@ -84,7 +84,7 @@ function viaHttp({ http }) {
     });
     const body = JSON.parse(await response.text());
     if (response.ok) return body;
-    throw new AdminError(method, codeName(body.code ?? `${response.status}`), said(body));
+    throw new AdminError(method, codeName(body.code ?? `${response.status}`), detailsOf(body));
   };
 }
 

@@ -42,9 +42,9 @@ export async function startWorker({ bootstrap, directory, name }) {
   });
   const java = ['-Xmx512m', '-XX:TieredStopAtLevel=1', '-cp', connectClassPath(), mainClass, config];
   const child = spawn('java', java, { stdio: ['ignore', 'pipe', 'pipe'] });
-  let said = '';
-  for (const output of [child.stdout, child.stderr])
-    output.on('data', (chunk) => (said = `${said}${chunk}`.slice(-4_000)));
+  let output = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (chunk) => (output = `${output}${chunk}`.slice(-4_000)));
 
   const request = async (path, method = 'GET', body = undefined) => {
     const response = await fetch(`${address}${path}`, {
@@ -59,10 +59,10 @@ export async function startWorker({ bootstrap, directory, name }) {
   };
   return {
     request,
-    said: () => said,
+    output: () => output,
     isReady: () =>
       until(`worker ${name} to respond`, readyWithinMs, () => {
-        expect(child.exitCode === null, `worker ${name} has ended: ${said}`);
+        expect(child.exitCode === null, `worker ${name} has ended: ${output}`);
         return request('/connectors').then(
           () => true,
           () => false,

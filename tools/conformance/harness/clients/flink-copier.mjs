@@ -14,11 +14,11 @@ export function startFlinkCopier({ bootstrap, input, output, directory, strategy
   const child = spawn('java', [...java, bootstrap, input, output, directory, strategy], {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
-  let said = '';
-  child.stderr.on('data', (chunk) => (said = `${said}${chunk}`.slice(-shownChars)));
+  let stderr = '';
+  child.stderr.on('data', (chunk) => (stderr = `${stderr}${chunk}`.slice(-shownChars)));
   return {
     hasEnded: () => child.exitCode !== null || child.signalCode !== null,
-    said: () => said,
+    output: () => stderr,
     kill: () => child.kill('SIGKILL'),
   };
 }

@@ -90,30 +90,30 @@ export function startMember(client, { bootstrap, topic, group, set = {} }) {
     stop,
     kill,
   };
-  let said = '';
+  let output = '';
   let isWanted = true;
   let child;
 
   function start() {
-    said = '';
+    output = '';
     child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
     createInterface({ input: child.stdout }).on('line', onLine);
     createInterface({ input: child.stderr }).on('line', onErrorLine);
     child.once('close', (code, signal) => {
-      if (isWanted && code === 1 && gaveUp.test(said)) return start();
-      member.ended = `ended with ${code ?? signal}:\n${said}`;
+      if (isWanted && code === 1 && gaveUp.test(output)) return start();
+      member.ended = `ended with ${code ?? signal}:\n${output}`;
     });
   }
 
   function onLine(line) {
     const row = (rowsOf[client] ?? JSON.parse)(line);
-    if (row === undefined) said += `${line}\n`;
+    if (row === undefined) output += `${line}\n`;
     else if (row.assigned === undefined) member.records.push(row);
     else member.assigned = row.assigned;
   }
 
   function onErrorLine(line) {
-    said = `${said}${line}\n`.slice(-3_000);
+    output = `${output}${line}\n`.slice(-3_000);
     const rebalanced = /rebalanced \(memberid [^)]*\): (assigned|revoked): (.*)$/.exec(line);
     if (rebalanced === null) return;
     const partitions = [...rebalanced[2].matchAll(/\[(\d+)\]/g)].map(([, partition]) => Number(partition));
@@ -128,7 +128,7 @@ export function startMember(client, { bootstrap, topic, group, set = {} }) {
     // On SIGTERM the Java consumer leaves the group and exits with 143.
     expect(
       [0, 143].includes(child.exitCode),
-      `a member by ${client} ended with ${child.exitCode ?? child.signalCode}:\n${said}`,
+      `a member by ${client} ended with ${child.exitCode ?? child.signalCode}:\n${output}`,
     );
     member.assigned = [];
     member.hasLeft = true;
@@ -142,7 +142,7 @@ export function startMember(client, { bootstrap, topic, group, set = {} }) {
   }
 
   start();
-  Object.defineProperty(member, 'said', { get: () => said });
+  Object.defineProperty(member, 'output', { get: () => output });
   return member;
 }
 
@@ -151,9 +151,9 @@ export async function shared(members, partitions, timeoutMs) {
   const describe = () => members.map(({ assigned, ended }) => ended ?? `[${assigned}]`).join(' and ');
   await until(`${members[0].client}: ${members.length} members to share ${partitions} partitions`, timeoutMs, () => {
     const all = members.flatMap(({ assigned }) => assigned);
-    const everybody = members.every(({ assigned }) => assigned.length > 0);
-    return everybody && all.length === partitions && new Set(all).size === partitions;
+    const areAllAssigned = members.every(({ assigned }) => assigned.length > 0);
+    return areAllAssigned && all.length === partitions && new Set(all).size === partitions;
   }).catch((error) => {
-    throw withDetails(error, `they have ${describe()}\n${members.map(({ said }) => said).join('\n---\n')}`);
+    throw withDetails(error, `they have ${describe()}\n${members.map(({ output }) => output).join('\n---\n')}`);
   });
 }

@@ -11,7 +11,7 @@ const text = (value) => Buffer.from(value, 'latin1');
 const LIES = [-1, 0, 1, 7, 255, 65_535, 1 << 20, 90 << 20, 104_857_600, 104_857_601, 0x7fffffff, -0x80000000];
 
 /** Bytes with a few of them changed, and perhaps cut short. */
-function damaged(random, bytes) {
+function corrupted(random, bytes) {
   const changed = Buffer.from(bytes);
   for (let count = random.below(5); count >= 0; count -= 1) changed[random.below(changed.length)] = random.below(256);
   return random.chance(0.3) ? changed.subarray(0, random.below(changed.length)) : changed;
@@ -133,7 +133,7 @@ const GRPC = [
   (random) => [begin, call(random, 1), frame(DATA, random.below(2), 1, message(random))],
   (random) => [begin, call(random, 1), ...Array.from({ length: 200 }, () => frame(DATA, 0, 1, random.bytes(1)))],
   (random) => [begin, call(random, 1), frame(WINDOW, 0, random.below(2), int32(0x7fffffff)), frame(WINDOW, 0, 0, int32(0x7fffffff))],
-  (random) => [begin, damaged(random, Buffer.concat([call(random, 1), frame(DATA, 1, 1, message(random))]))],
+  (random) => [begin, corrupted(random, Buffer.concat([call(random, 1), frame(DATA, 1, 1, message(random))]))],
   () => [text('POST /milena HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\n12345')],
 ]; // prettier-ignore
 
@@ -151,7 +151,7 @@ const HTTP = [
   },
   () => [text('GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n'.repeat(200))],
   () => [begin],
-  (random) => [damaged(random, text('GET /metrics HTTP/1.1\r\nHost: localhost\r\nAccept: */*\r\nConnection: keep-alive\r\n\r\n'))],
+  (random) => [corrupted(random, text('GET /metrics HTTP/1.1\r\nHost: localhost\r\nAccept: */*\r\nConnection: keep-alive\r\n\r\n'))],
 ]; // prettier-ignore
 
 const zkConnect = Buffer.concat([int32(44), int32(0), int32(0), int32(0), int32(10_000), Buffer.alloc(8), int32(16), Buffer.alloc(16)]); // prettier-ignore
@@ -160,7 +160,7 @@ const ZOOKEEPER = [
   (random) => [random.bytes(1 + random.below(2000))],
   (random) => [int32(random.pick(LIES)), random.bytes(random.below(3000))],
   (random) => [text(random.pick(['ruok', 'srvr', 'stat', 'mntr', 'isro', 'conf', 'envi', 'dump', 'wchp', 'kill', 'zzzz']))],
-  (random) => [damaged(random, zkConnect)],
+  (random) => [corrupted(random, zkConnect)],
   () => [zkConnect],
   (random) => [zkConnect, sized(Buffer.concat([int32(1), int32(random.below(110)), lyingBody(random)]))],
   (random) => [zkConnect, ...Array.from({ length: 50 }, (_, at) => sized(Buffer.concat([int32(at), int32(random.below(20)), int32(1), text('/'), lyingBody(random)])))],

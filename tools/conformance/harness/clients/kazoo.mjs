@@ -20,11 +20,11 @@ export async function startKazoo(hosts, { timeoutMs = 6_000 } = {}) {
     kill: () => child.kill('SIGKILL'),
   };
   const waiting = new Map();
-  let said = '';
+  let output = '';
   let next = 0;
 
   child.stdin.on('error', () => {}); // the process exited, so requests will time out
-  child.stderr.on('data', (chunk) => (said = (said + chunk).slice(-3_000)));
+  child.stderr.on('data', (chunk) => (output = (output + chunk).slice(-3_000)));
   createInterface({ input: child.stdout }).on('line', (text) => {
     const line = JSON.parse(text);
     if (line.id !== undefined) waiting.get(line.id)?.(line);
@@ -39,7 +39,7 @@ export async function startKazoo(hosts, { timeoutMs = 6_000 } = {}) {
     child.stdin.write(`${JSON.stringify({ id, op, path, watch })}\n`);
     return new Promise((resolve, reject) => {
       const late = () =>
-        reject(new Error(`kazoo did not respond to ${op} ${path ?? ''} in ${responseTimeoutMs} ms\n${said}`));
+        reject(new Error(`kazoo did not respond to ${op} ${path ?? ''} in ${responseTimeoutMs} ms\n${output}`));
       const timer = setTimeout(late, responseTimeoutMs);
       waiting.set(id, (line) => (clearTimeout(timer), waiting.delete(id), resolve(line)));
     });
@@ -53,7 +53,7 @@ export async function startKazoo(hosts, { timeoutMs = 6_000 } = {}) {
   }
 
   await until('kazoo to connect', 20_000, () => {
-    if (child.exitCode !== null) throw new Error(`kazoo ended: ${said}`);
+    if (child.exitCode !== null) throw new Error(`kazoo ended: ${output}`);
     return session.connections.includes('CONNECTED');
   });
   return session;

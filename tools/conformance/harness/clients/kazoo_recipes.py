@@ -1,6 +1,6 @@
 """kazoo's recipes, each used by several sessions at once, until stdin ends: `kazoo_recipes.py HOSTS`.
 
-Prints one line of JSON: how often each was done, what was wrong, and how long the slowest step took. Whoever holds a lock or
+Prints one line of JSON: how often each was done, what was wrong, and how long the slowest step took. A client that holds a lock or
 leads adds one to a znode without checking its version: when two do at a time, or a write comes late, the sum is too small.
 """
 import json
@@ -132,12 +132,12 @@ def queue(client, number):
 
 
 def is_consumed(client, name):
-    """Whoever read the names before an entry was deleted may lock its name for a moment, as if it were still there."""
+    """A client that read the names before an entry was deleted may lock its name for a moment, as if it were still there."""
     return client.retry(client.exists, "/recipes/queue/entries/" + name) is None
 
 
 def take(client, queue):
-    """Takes an entry; one that nobody is told of because a connection broke stays taken until its session ends."""
+    """Takes an entry; one whose response was lost with the connection stays taken until its session ends."""
     try:
         entry = queue.get(timeout=1)
     except ConnectionLoss:
@@ -189,7 +189,7 @@ def check(client):
     if lost:
         complaints.append("queue: %d entries are lost" % len(lost))
     if set(consumed) - put - unknown:
-        complaints.append("queue: there were entries that nobody put")
+        complaints.append("queue: there were entries that no client put")
 
 
 first = connect()

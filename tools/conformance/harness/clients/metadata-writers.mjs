@@ -25,10 +25,10 @@ const unknown = /UNKNOWN_TOPIC_OR_PARTITION|does not host this topic/;
 const invalid = /INVALID_REPLICATION_FACTOR|[Rr]eplication.factor/;
 
 /** All messages of an error and its causes. */
-function said(error) {
+function detailsOf(error) {
   if (error === undefined || error === null) return '';
-  const own = `${error.name} ${error.type ?? ''} ${error.code ?? ''} ${error.message}${error instanceof AdminError ? error.said : ''}`;
-  return [own, ...(error.errors ?? []).map(said), said(error.cause)].join(' ');
+  const own = `${error.name} ${error.type ?? ''} ${error.code ?? ''} ${error.message}${error instanceof AdminError ? error.details : ''}`;
+  return [own, ...(error.errors ?? []).map(detailsOf), detailsOf(error.cause)].join(' ');
 }
 
 function kafkaAdmin(bootstrap) {
@@ -122,7 +122,7 @@ class Writer {
   async #life(serial) {
     const topic = `${this.name}-${serial}`;
     const value = (step) => `${3_600_000 + serial * 10 + step}`;
-    if (serial % 5 === 4) await this.#mustRefuse(`${topic}-refused`, value(0));
+    if (serial % 5 === 4) await this.#expectRejection(`${topic}-rejected`, value(0));
     if (!(await this.#insist(topic, exists, () => this.admin.create(topic, value(0), replicas)))) return;
     this.present.set(topic, value(0));
     if (!(await this.#insist(topic, undefined, () => this.admin.alter(topic, value(1))))) return;
@@ -143,7 +143,7 @@ class Writer {
         this.acknowledged += 1;
         return true;
       } catch (error) {
-        const text = said(error);
+        const text = detailsOf(error);
         if (tries > 0 && done?.test(text)) return true;
         const code = retriable.exec(text)?.[0];
         if (code === undefined) {
@@ -160,12 +160,12 @@ class Writer {
     return false;
   }
 
-  async #mustRefuse(topic, value) {
+  async #expectRejection(topic, value) {
     this.absent.add(topic);
     for (let tries = 0; tries < triesMax; tries += 1) {
-      const text = await this.admin.create(topic, value, 99).then(() => 'created', said);
+      const text = await this.admin.create(topic, value, 99).then(() => 'created', detailsOf);
       if (invalid.test(text)) return;
-      if (!retriable.test(text)) return void this.failures.push(`${topic} should have been refused, but: ${text}`);
+      if (!retriable.test(text)) return void this.failures.push(`${topic} should have been rejected, but: ${text}`);
       await delay(pauseMs);
     }
   }
@@ -199,7 +199,7 @@ export function brokenPromises(writers, records) {
     for (const [topic, value] of present)
       if (!topics.has(topic)) broken.push(`${topic} was acknowledged and is gone`);
       else if (retention.get(topic) !== value) broken.push(`${topic} has ${retention.get(topic)}, not ${value}`);
-    for (const topic of absent) if (topics.has(topic)) broken.push(`${topic} was deleted or refused and is there`);
+    for (const topic of absent) if (topics.has(topic)) broken.push(`${topic} was deleted or rejected and is there`);
   }
   return broken;
 }

@@ -37,7 +37,7 @@ async function bundle() {
   return import(outfile);
 }
 
-/** Loads `callTo`, `CREATOR_ACL`, `pipelineCalls` and `open`, whose sessions record their events in `told`. */
+/** Loads `callTo`, `CREATOR_ACL`, `pipelineCalls` and `open`, whose sessions record their events in `events`. */
 export async function loadMilenaClient() {
   const { callTo, CREATOR_ACL, pipelineCalls, ...libs } = await loadLibs();
   const platform = {
@@ -49,18 +49,18 @@ export async function loadMilenaClient() {
 
   /** `digest` is `user:password`; the rest are options of `openZookeeperSession`. */
   function open(address, /** @type {{ digest?: string, [option: string]: unknown }} */ { digest, ...options } = {}) {
-    const told = [];
+    const events = [];
     const session = libs.openZookeeperSession({
       platform,
       connector: libs.createPacketConnector(),
       address: libs.parseConnectString(address).value,
       timeoutMs: 18_000,
       credentials: digest === undefined ? [] : [{ scheme: 'digest', credentials: Buffer.from(digest) }],
-      onWatchEvent: ({ type, path }) => told.push(`${type} ${path}`),
-      onEnded: (why) => told.push(why),
+      onWatchEvent: ({ type, path }) => events.push(`${type} ${path}`),
+      onEnded: (why) => events.push(why),
       ...options,
     });
-    return { session, told, request: (call) => session.request(call) };
+    return { session, events, request: (call) => session.request(call) };
   }
   return { callTo, CREATOR_ACL, pipelineCalls, open };
 }

@@ -33,7 +33,7 @@ function record(index, below) {
   return Buffer.concat([Buffer.from([body.length * 2]), body]);
 }
 
-function damage(bytes, below, from = 0) {
+function corrupt(bytes, below, from = 0) {
   for (let times = below(3); times > 0 && bytes.length > from; times -= 1) {
     bytes[from + below(bytes.length - from)] = below(2) === 0 ? below(16) : below(256);
   }
@@ -44,7 +44,7 @@ function mutatedBatch(below) {
   const count = 1 + below(3);
   const codec = below(codecs.length);
   const plain = Buffer.concat(Array.from({ length: count }, (_, index) => record(index, below)));
-  damage(plain, below);
+  corrupt(plain, below);
   const header = Buffer.alloc(headerBytes);
   header.writeInt32BE(-1, 12);
   header.writeInt8(2, 16);
@@ -55,7 +55,7 @@ function mutatedBatch(below) {
   header.fill(0xff, 43, 57);
   header.writeInt32BE(count, 57);
   const batch = Buffer.concat([header, codecs[codec](plain)]);
-  if (below(2) === 0) damage(batch, below, below(4) === 0 ? 21 : headerBytes);
+  if (below(2) === 0) corrupt(batch, below, below(4) === 0 ? 21 : headerBytes);
   batch.writeInt32BE(batch.length - 12, 8);
   batch.writeUInt32BE(crc32.crc32c(batch.subarray(21)), 17);
   return batch;

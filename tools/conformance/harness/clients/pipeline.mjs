@@ -21,12 +21,12 @@ export async function startPipeline({ bootstrap, input, output, group, id, recor
   });
   const args = [join(import.meta.dirname, 'pipeline.py'), ...options.flatMap(([name, value]) => [`--${name}`, value])];
   const child = spawn(python(), args, { stdio: ['ignore', 'pipe', 'pipe'] });
-  const said = { stdout: '', stderr: '' };
-  for (const name of ['stdout', 'stderr']) child[name].on('data', (chunk) => (said[name] += chunk));
-  const describe = () => `${id} ${child.exitCode === null ? 'runs' : 'ended'}: ${said.stderr.slice(-1500)}`;
+  const printed = { stdout: '', stderr: '' };
+  for (const name of ['stdout', 'stderr']) child[name].on('data', (chunk) => (printed[name] += chunk));
+  const describe = () => `${id} ${child.exitCode === null ? 'runs' : 'ended'}: ${printed.stderr.slice(-1500)}`;
   await until(`pipeline ${id} to start`, 60_000, () => {
     expect(child.exitCode === null, describe());
-    return said.stdout.includes('started');
+    return printed.stdout.includes('started');
   });
   return {
     describe,
@@ -34,7 +34,7 @@ export async function startPipeline({ bootstrap, input, output, group, id, recor
       child.kill('SIGTERM');
       await until(`pipeline ${id} to end`, 90_000, () => child.exitCode !== null);
       expect(child.exitCode === 0, describe());
-      return JSON.parse(said.stdout.trim().split('\n').at(-1) ?? '');
+      return JSON.parse(printed.stdout.trim().split('\n').at(-1) ?? '');
     },
     kill: () => child.kill('SIGKILL'),
   };

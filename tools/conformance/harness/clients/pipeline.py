@@ -1,8 +1,8 @@
 """Reads one topic and writes another in transactions, offsets included, through librdkafka (confluent-kafka).
 
 Every record of --input is written to --output once, as it is. Now and then what a transaction would write is marked `aborted`
-and the transaction is aborted, then done again rightly: nobody who reads committed transactions may see a mark. Ends on
-SIGTERM, with a line of JSON that tells how many transactions were committed and aborted.
+and the transaction is aborted, then done again correctly: no read_committed consumer may see a mark. Ends on
+SIGTERM, with a line of JSON that reports how many transactions were committed and aborted.
 """
 import argparse
 import json

@@ -11,7 +11,7 @@ const pauseMs = { min: 100, max: 300 };
 const pauseAfterUnknownMs = 1_000;
 
 /** Errors of writes that were certainly not carried out. */
-const refusals = new Set([
+const rejections = new Set([
   'NOT_CONTROLLER',
   'BROKER_NOT_AVAILABLE',
   'LEADER_NOT_AVAILABLE',
@@ -44,9 +44,9 @@ async function call(gateway, method, request) {
  */
 function outcomeOf({ body, reason, didNothing }, outputs) {
   if (body !== undefined) return { output: outputs.done(body) };
-  const output = outputs.refused?.[reason ?? ''];
+  const output = outputs.rejected?.[reason ?? ''];
   if (output !== undefined) return { output };
-  return { output: undefined, didNothing: didNothing === true || refusals.has(reason ?? ''), reason };
+  return { output: undefined, didNothing: didNothing === true || rejections.has(reason ?? ''), reason };
 }
 
 /** A topic name: created, deleted and described. */
@@ -58,19 +58,19 @@ export function topicKey(name, { readConsistency }) {
       const topic = { name: resource, partitionCount: 1, replicationFactor: 1 };
       return outcomeOf(await call(gateway, 'TopicService/CreateTopic', { topic }), {
         done: (body) => ({ type: 'created', topicId: body.topic.uid }),
-        refused: { TOPIC_ALREADY_EXISTS: { type: 'exists' } },
+        rejected: { TOPIC_ALREADY_EXISTS: { type: 'exists' } },
       });
     },
     async delete(gateway) {
       return outcomeOf(await call(gateway, 'TopicService/DeleteTopic', { name: resource }), {
         done: () => ({ type: 'deleted', topicId: undefined }),
-        refused: missing,
+        rejected: missing,
       });
     },
     async describe(gateway) {
       return outcomeOf(await call(gateway, 'TopicService/GetTopic', { name: resource, readConsistency }), {
         done: (body) => ({ type: 'described', topicId: body.topic.uid }),
-        refused: missing,
+        rejected: missing,
       });
     },
   };
@@ -90,12 +90,12 @@ export function configKey(topic, key, { initial, readConsistency, read }) {
   const name = `topics/${topic}/configs/${key}`;
   const reads = {
     async topic(gateway) {
-      const told = await call(gateway, 'TopicService/GetTopic', { name: `topics/${topic}`, readConsistency });
-      return outcomeOf(told, { done: (body) => ({ type: 'read', value: body.topic.configs[key] }) });
+      const response = await call(gateway, 'TopicService/GetTopic', { name: `topics/${topic}`, readConsistency });
+      return outcomeOf(response, { done: (body) => ({ type: 'read', value: body.topic.configs[key] }) });
     },
     async config(gateway) {
-      const told = await call(gateway, 'TopicService/GetTopicConfig', { name, readConsistency });
-      return outcomeOf(told, { done: (body) => ({ type: 'read', value: body.config.value }) });
+      const response = await call(gateway, 'TopicService/GetTopicConfig', { name, readConsistency });
+      return outcomeOf(response, { done: (body) => ({ type: 'read', value: body.config.value }) });
     },
   };
   return {
@@ -106,8 +106,8 @@ export function configKey(topic, key, { initial, readConsistency, read }) {
     async perform(input, gateway) {
       if (input.type === 'read') return reads[read](gateway);
       const alterations = [{ key, operation: 'OPERATION_SET', value: input.value }];
-      const told = await call(gateway, 'TopicService/UpdateTopicConfigs', { name: `topics/${topic}`, alterations });
-      return outcomeOf(told, { done: () => ({ type: 'written' }) });
+      const response = await call(gateway, 'TopicService/UpdateTopicConfigs', { name: `topics/${topic}`, alterations });
+      return outcomeOf(response, { done: () => ({ type: 'written' }) });
     },
   };
 }

@@ -15,11 +15,11 @@ export function startShareMember({ bootstrap, topic, group }) {
   const child = spawn('java', [...java, program, bootstrap, topic, group], { stdio: ['ignore', 'pipe', 'pipe'] });
   const member = {
     events: /** @type {{ what: string, atMs: number, deliveries: number, value: string }[]} */ ([]),
-    said: '',
+    output: '',
     stop,
     kill: () => child.kill('SIGKILL'),
   };
-  const complain = (line) => (member.said = `${member.said}${line}\n`.slice(-3_000));
+  const complain = (line) => (member.output = `${member.output}${line}\n`.slice(-3_000));
   createInterface({ input: child.stderr }).on('line', complain);
   createInterface({ input: child.stdout }).on('line', (line) => {
     const [, what, atMs, deliveries, value] = words.exec(line) ?? [];
@@ -30,7 +30,7 @@ export function startShareMember({ bootstrap, topic, group }) {
   async function stop() {
     child.kill('SIGTERM');
     await until('a member of a share group to end', endsWithinMs, () => child.exitCode !== null);
-    expect(child.exitCode === 0 || child.exitCode === 143, `a member ended with ${child.exitCode}:\n${member.said}`);
+    expect(child.exitCode === 0 || child.exitCode === 143, `a member ended with ${child.exitCode}:\n${member.output}`);
   }
 
   return member;

@@ -14,12 +14,12 @@ export function startWordCounter({ bootstrap, protocol, application, directory }
   const child = spawn('java', [...java, bootstrap, protocol, application, directory], { stdio: 'pipe' });
   const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
   let state = '';
-  let said = '';
+  let output = '';
   child.stdin.on('error', () => {}); // the process exited; its stderr has the reason
   createInterface({ input: child.stdout }).on('line', (line) => (state = line));
-  child.stderr.on('data', (chunk) => (said = `${said}${chunk}`.slice(-shownChars)));
+  child.stderr.on('data', (chunk) => (output = `${output}${chunk}`.slice(-shownChars)));
   return {
-    describe: () => `${state} ${child.exitCode ?? child.signalCode ?? ''}\n${said}`,
+    describe: () => `${state} ${child.exitCode ?? child.signalCode ?? ''}\n${output}`,
     /** Resolves when the instance has restored all its tasks and is RUNNING. */
     isRunning: () =>
       until('Kafka Streams to run', 120_000, () => {

@@ -28,10 +28,10 @@ export const startCuratorRecipes = (hosts) =>
  */
 function start(command, args) {
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'] });
-  let said = '';
+  let output = '';
   let complaint = '';
   child.stdin.on('error', () => {}); // the process exited; its stderr has the reason
-  child.stdout.on('data', (chunk) => (said += chunk));
+  child.stdout.on('data', (chunk) => (output += chunk));
   child.stderr.on('data', (chunk) => (complaint = `${complaint}${chunk}`.slice(-shownChars)));
   const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
   return {
@@ -41,7 +41,7 @@ function start(command, args) {
         throw withDetails(error, complaint);
       });
       if (child.exitCode !== 0) throw new Error(`${command} ended with ${child.exitCode}\n${complaint}`);
-      return JSON.parse(said);
+      return JSON.parse(output);
     },
     kill: () => child.kill('SIGKILL'),
   };

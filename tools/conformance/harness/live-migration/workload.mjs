@@ -83,7 +83,7 @@ export async function startWorkload(cluster) {
       load.describe(),
       pipeline.describe(),
       `the group has ${received().length} records`,
-      ...members.map(({ said }) => said),
+      ...members.map(({ output }) => output),
     ].join('\n');
 
   /** Waits until the group has every record that is acknowledged by now, and some more. */

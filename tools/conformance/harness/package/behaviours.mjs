@@ -107,7 +107,7 @@ export const behaviours = {
       await the.has(['a', 'b']);
     },
   ),
-  'is refused': {
+  'is rejected': {
     'a record that is too large for its topic': async ({ call, write, kafka, topic }) => {
       await kafka.createTopics({ [`${topic}.small`]: { config: { 'max.message.bytes': 100 } } });
       await assert.rejects(write(['x'.repeat(200)], { topic: `${topic}.small` }));

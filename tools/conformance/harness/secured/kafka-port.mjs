@@ -55,8 +55,8 @@ export async function wrongSecrets(fixture) {
     [(await issuer.token('mallory')).replace(/\..*\./, `.${claims}.`), /not valid.*signature/],
     [canary(), /not valid/],
   ];
-  for (const [token, told] of tokens)
-    await expectRejection(fixture, () => kafkajs({ ...ways.OAUTHBEARER, token }), told);
+  for (const [token, expected] of tokens)
+    await expectRejection(fixture, () => kafkajs({ ...ways.OAUTHBEARER, token }), expected);
   await issuer.rotate();
   await kafkajs({ ...ways.OAUTHBEARER, token: await issuer.token('alice') });
   await expectRejection(fixture, () => kafkajs(ways.OAUTHBEARER), /not valid.*key/);

@@ -60,7 +60,7 @@ export async function secretsByRequests({ node, directory, ways, canary, seen })
   seen.configuration = await javaTool(admin, 'kafka-configs', '--describe --broker 1 --all');
 }
 
-export async function nowhereTold(fixture) {
+export async function nothingLeaked(fixture) {
   const { node, directory, issuer, canary, canaries, seen, audit } = fixture;
   const command = async (...args) => (await run(process.execPath, [milena, ...args])).stdout;
   for (const secret of [directory.admin['sasl.password'], ...issuer.issued.map((token) => token.slice(-40))])

@@ -19,16 +19,16 @@ function respond(challenge, { password = users.ann, ...changes }) {
     qop: 'auth',
   };
   /** @type {Record<string, string | undefined>} */
-  const said = {
+  const fields = {
     ...usual,
     nonce: capture(/nonce="(.*?)"/, challenge),
     'digest-uri': 'zookeeper/zk-sasl-md5',
     ...changes,
   };
-  const { username, realm, nonce, nc, cnonce, qop = 'auth', authzid, 'digest-uri': uri } = said;
+  const { username, realm, nonce, nc, cnonce, qop = 'auth', authzid, 'digest-uri': uri } = fields;
   const key = hex(md5(`${username}:${realm}:`, password), `:${nonce}:${cnonce}`, authzid ? `:${authzid}` : '');
   const proof = (method) => hex(`${key}:${nonce}:${nc}:${cnonce}:${qop}:${hex(`${method}:${uri}`)}`);
-  const directives = Object.entries({ ...said, response: proof('AUTHENTICATE') }).filter(
+  const directives = Object.entries({ ...fields, response: proof('AUTHENTICATE') }).filter(
     ([, text]) => text !== undefined,
   );
   return { text: directives.map(([name, text]) => `${name}="${text}"`).join(','), rspauth: `rspauth=${proof('')}` };
@@ -46,7 +46,7 @@ const only = (scheme, id) => [{ permissions: 31, scheme, id }];
 const trying = (changes, spoil) => async (session) => [await logIn(session, changes, spoil)];
 
 /** Scenarios that return the responses to compare. The result of a final `whoAmI`, or the disconnect, is appended. */
-const stories = {
+const scenarios = {
   'a login, and znodes for the user alone': async (session) => [
     await logIn(session),
     await session.request('create', { path: '/named', acl: only('sasl', 'ann') }),
@@ -94,15 +94,15 @@ const comparable = (response) =>
 
 /** Runs every scenario against the server at `address` and returns the responses by scenario. */
 export async function runSaslExchanges(address) {
-  const told = {};
-  for (const [name, story] of Object.entries(stories)) {
+  const results = {};
+  for (const [name, scenario] of Object.entries(scenarios)) {
     const session = new ZookeeperSession(address);
     await session.begin();
-    const responses = [...(await story(session)), await session.request('whoAmI')];
-    told[name] = JSON.parse(JSON.stringify(responses.map(comparable), inOrder));
+    const responses = [...(await scenario(session)), await session.request('whoAmI')];
+    results[name] = JSON.parse(JSON.stringify(responses.map(comparable), inOrder));
     session.drop();
   }
-  return told;
+  return results;
 }
 
 /** Sorts the identities of a connection, whose order ZooKeeper does not guarantee. */

@@ -6,7 +6,7 @@ import { KEPT_DIRECTORY, META_PROPERTIES, nodeDirectories, readAdoption } from '
 import type { PlannedNode } from '../plan/adoption-plan';
 
 /** Markers in a partition directory that Kafka would ignore, serving the replica as if it were intact. */
-const DAMAGE_MARKERS = ['missing-records', 'sync-failed'];
+const CORRUPTION_MARKERS = ['missing-records', 'sync-failed'];
 
 /** Yields the reasons why the directories of an adopted node cannot go back to Kafka as they are. */
 export function* directoryBlockers(disk: Disk, planId: string, node: PlannedNode): Iterable<string> {
@@ -23,7 +23,7 @@ export function* directoryBlockers(disk: Disk, planId: string, node: PlannedNode
       yield `${directory} was not shut down cleanly; start Milena, wait until all replicas are in sync, and stop it with SIGTERM`;
     }
     for (const name of disk.list(directory).filter((each) => disk.isDirectory(`${directory}/${each}`))) {
-      const marker = DAMAGE_MARKERS.find((each) => disk.exists(`${directory}/${name}/${each}`));
+      const marker = CORRUPTION_MARKERS.find((each) => disk.exists(`${directory}/${name}/${each}`));
       if (marker === undefined || /-(delete|stray)$/.test(name)) continue;
       yield `${directory}/${name} is marked ${marker}; start Milena and wait until the replica is in sync`;
     }

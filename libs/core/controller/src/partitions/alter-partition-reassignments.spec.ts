@@ -45,7 +45,7 @@ describe('alterPartitionReassignments', () => {
   it.each([
     ['is in sync beside one who stays', { leader: 1, isr: [1, 3] }, 'NONE'],
     ['alone is eligible', { elr: [3], lastKnownElr: [1] }, 'INVALID_REPLICA_ASSIGNMENT'],
-    ['led last, and nobody is eligible', { lastKnownElr: [3] }, 'INVALID_REPLICA_ASSIGNMENT'],
+    ['led last, and no replica is eligible', { lastKnownElr: [3] }, 'INVALID_REPLICA_ASSIGNMENT'],
     ['is known to have no more than the others', {}, 'NONE'],
   ])('validates a cancellation that removes a replica which %s', (_name, state, error) => {
     const adding = { leader: NO_NODE, isr: [], addingReplicas: [3], ...state };

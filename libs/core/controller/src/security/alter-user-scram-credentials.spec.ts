@@ -39,7 +39,7 @@ describe('alterUserScramCredentials', () => {
     ['so many that logins cost much', { upsertions: [credential('a', 16_385)] }, { a: 'UNACCEPTABLE_CREDENTIAL' }],
     ['to remove what is not there', { deletions: [removal('a')] }, { a: 'RESOURCE_NOT_FOUND' }],
     [
-      'a user named twice, and nobody else',
+      'a user named twice, and no other user',
       { upsertions: [credential('a'), credential('b')], deletions: [removal('a')] },
       { a: 'DUPLICATE_RESOURCE', b: 'NONE' },
     ],

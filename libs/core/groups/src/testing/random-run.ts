@@ -176,7 +176,7 @@ export class RandomRun {
       this.#onResponse(client);
       const error = response.topics[0]?.partitions[0]?.error ?? 'NONE';
       if (error !== 'NONE') {
-        if (error === 'ILLEGAL_GENERATION') this.marks.add('commit of an old generation refused');
+        if (error === 'ILLEGAL_GENERATION') this.marks.add('commit of an old generation rejected');
         return this.#onError(client, error);
       }
       this.marks.add('commit accepted');
@@ -193,7 +193,7 @@ export class RandomRun {
         topics: [{ topic: 't', partitions: [partition] }],
       });
       const offset = topics[0]?.partitions[0]?.offset ?? -1;
-      if (offset < acknowledged) this.violations.push(`G3/G4: ${acknowledged} was acknowledged, ${offset} is told`);
+      if (offset < acknowledged) this.violations.push(`G3/G4: ${acknowledged} was acknowledged, ${offset} is returned`);
     }
   }
 

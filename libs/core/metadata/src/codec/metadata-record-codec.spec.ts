@@ -151,9 +151,9 @@ describe('metadata records', () => {
     ['another frame version', [2, 20, 0], MalformedInput],
     ['nothing', [], MalformedInput],
     ['a message cut short', [1, 2, 0, 0x0a, 0x05, 0x61], MalformedInput],
-    ['a leader recovery state nobody knows', [1, 5, 0, 0x40, 0x07], MalformedInput],
-    ['a mechanism nobody knows', [1, 22, 0, 0x10, 0x07], MalformedInput],
-    ['a quota of a kind nobody knows', [1, 14, 0, 0x0a, 0x03, 0x0a, 0x01, 0x61], MalformedInput],
+    ['an unknown leader recovery state', [1, 5, 0, 0x40, 0x07], MalformedInput],
+    ['an unknown mechanism', [1, 22, 0, 0x10, 0x07], MalformedInput],
+    ['a quota of an unknown kind', [1, 14, 0, 0x0a, 0x03, 0x0a, 0x01, 0x61], MalformedInput],
     ['a negative broker epoch', [1, 7, 0, 0x10, ...Array<number>(9).fill(0xff), 0x01], MalformedInput],
   ])('reject %s', (_what, bytes, error) => {
     expect(() => decodeMetadataRecord(Buffer.from(bytes))).toThrow(error);

@@ -16,6 +16,6 @@ export function startedQuorum({ values, settleMs, ...options }: StartedQuorumOpt
   if (values !== undefined) cluster.leader?.append(values);
   cluster.run(settleMs);
   const { leader } = cluster;
-  if (leader?.id !== 3) throw new Error(`node ${leader?.id ?? 'nobody'} leads, and specs expect 3`);
+  if (leader?.id !== 3) throw new Error(`node ${leader?.id ?? 'none'} leads, and specs expect 3`);
   return cluster;
 }

@@ -31,7 +31,7 @@ export interface TestClusterOptions {
   readonly observer?: NodeObserver;
 }
 
-const NOBODY: NodeObserver = { effects: () => undefined, received: () => undefined, responses: () => undefined };
+const NO_OBSERVER: NodeObserver = { effects: () => undefined, received: () => undefined, responses: () => undefined };
 
 /** Creates the voter set 1 to `count`: static, or with directory ids for `checkpoint`. */
 export function testVoters(count: number, how: 'static' | 'checkpoint' = 'static'): VoterSet {
@@ -79,7 +79,7 @@ export class TestCluster {
         this.events,
         this.network,
         this.random.fork(`node ${id}`),
-        options.observer ?? NOBODY,
+        options.observer ?? NO_OBSERVER,
       );
       this.nodes.set(id, node);
     }

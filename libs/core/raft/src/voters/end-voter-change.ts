@@ -2,7 +2,7 @@ import type { RaftContext } from '../raft-context';
 import type { VoterChangeError } from './voter-change-error';
 import type { Leader, VoterChange } from '../roles/leader';
 
-/** Sends the response to a voter change request. `refused` is the error, or undefined on success. */
+/** Sends the response to a voter change request. `rejected` is the error, or undefined on success. */
 export function respondToVoterChange(
   context: RaftContext,
   { requestId, request }: Pick<VoterChange, 'requestId' | 'request'>,

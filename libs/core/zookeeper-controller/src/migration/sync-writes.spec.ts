@@ -114,13 +114,13 @@ describe('syncWrites', () => {
   });
 
   it('repairs znodes that a tool has corrupted, rewritten or deleted', () => {
-    const damage = fc.tuple(fc.nat(), fc.constantFrom('corrupt', 'rewrite', 'delete'));
+    const corruption = fc.tuple(fc.nat(), fc.constantFrom('corrupt', 'rewrite', 'delete'));
     fc.assert(
-      fc.property(happenings(20), fc.array(damage, { minLength: 1, maxLength: 6 }), (events, damages) => {
+      fc.property(happenings(20), fc.array(corruption, { minLength: 1, maxLength: 6 }), (events, corruptions) => {
         const migration = withTopic();
         for (const event of events) migration.commit(event);
         migration.sync();
-        for (const [pick, how] of damages) {
+        for (const [pick, how] of corruptions) {
           const found = migration.store.found();
           const paths = CLUSTER_SUBTREES.flatMap((root) => [...found.subtree(root)]).filter(
             (path) => !PERSISTENT_PATHS.includes(path) && !path.startsWith('/brokers/ids'),

@@ -61,7 +61,7 @@ export class ScenarioClients {
 
   #client(who: string): ScenarioClient {
     const client = this.#clients.get(who);
-    if (client === undefined) throw new Error(`nobody is called ${who}`);
+    if (client === undefined) throw new Error(`unknown client ${who}`);
     return client;
   }
 

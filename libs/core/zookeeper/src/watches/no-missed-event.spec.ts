@@ -34,10 +34,10 @@ class Client {
   #lastZxid = 0;
   #shim: Shim | undefined;
   #isWatching = { ids: false, broker: false };
-  toldCount = 0;
+  eventCount = 0;
 
   reported({ path }: WatchEvent): void {
-    this.toldCount += 1;
+    this.eventCount += 1;
     if (path === IDS) this.#isWatching.ids = false;
     else this.#isWatching.broker = false;
   }
@@ -131,7 +131,7 @@ describe('a client that moves between shims and re-reads only on watch events', 
         const { tree } = shims[0];
         expect(client.ids).toEqual(tree.find(IDS)?.childNames());
         expect(client.broker).toBe(tree.find(BROKER)?.history.created.zxid);
-        expect(client.toldCount).toBeLessThanOrEqual(2 * written.length);
+        expect(client.eventCount).toBeLessThanOrEqual(2 * written.length);
       }),
       { seed: 1, numRuns: 300 },
     );

@@ -13,7 +13,7 @@ export interface FramingSubject {
 }
 
 const VALID_FRAMES = `\0\0\0\x05first\0\0\0\x012\0\0\0\x30${'3'.repeat(0x30)}`;
-const REFUSED = 'refused';
+const REJECTED = 'rejected';
 
 /** Fuzzes a frame decoder: mutated frames, split into random chunks, must decode exactly as they do in one piece. */
 export function fuzzFraming({ preface = Buffer.alloc(0), isAllowed, open }: FramingSubject): Promise<void> {
@@ -21,12 +21,12 @@ export function fuzzFraming({ preface = Buffer.alloc(0), isAllowed, open }: Fram
     const seen: string[] = [];
     const push = open(
       (frame) => seen.push(frame.toString('hex')),
-      () => seen.at(-1) === REFUSED || seen.push(REFUSED),
+      () => seen.at(-1) === REJECTED || seen.push(REJECTED),
     );
     const stream = Buffer.concat([preface, bytes]);
     for (let at = 0; at < stream.length;) push(stream.subarray(at, (at += 1 + random.below(stream.length))));
     if (seen.join() !== framesIn(bytes, isAllowed).join()) throw new Error(`what came out is ${seen.join()}`);
-    return seen.at(-1) !== REFUSED;
+    return seen.at(-1) !== REJECTED;
   });
 }
 
@@ -34,7 +34,7 @@ function framesIn(bytes: Buffer, isAllowed: FramingSubject['isAllowed']): readon
   const frames: string[] = [];
   for (let at = 0; at + 4 <= bytes.length;) {
     const length = bytes.readUInt32BE(at);
-    if (!isAllowed(length)) return [...frames, REFUSED];
+    if (!isAllowed(length)) return [...frames, REJECTED];
     at += 4 + length;
     if (at <= bytes.length) frames.push(bytes.toString('hex', at - length, at));
   }

@@ -95,7 +95,7 @@ describe('virtual time', () => {
     const later = new Promise<string>((resolve) => void time.timers.after(70, () => resolve('done')));
     expect(await time.resolve(later)).toBe('done');
     await expect(time.resolve(new Promise(() => {}), 1000)).rejects.toThrow('did not settle');
-    await expect(time.resolve(Promise.reject(new Error('refused')))).rejects.toThrow('refused');
+    await expect(time.resolve(Promise.reject(new Error('rejected')))).rejects.toThrow('rejected');
   });
 
   it('rejects concurrent runs', async () => {

@@ -6,7 +6,7 @@ import { AlterPartitionChecker } from './alter-partition-checker';
 
 const STATE = { leaderEpoch: 0, partitionEpoch: 3, leaderRecoveryState: 'RECOVERED' } as const;
 const ACCEPTED = success({ ...STATE, leader: 1, isr: [1, 2] });
-const REFUSED = failure('INELIGIBLE_REPLICA', '');
+const REJECTED = failure('INELIGIBLE_REPLICA', '');
 
 interface Exchange {
   readonly result: AlterPartitionResponse['topics'][number]['partitions'][number]['result'];
@@ -17,17 +17,17 @@ interface Exchange {
 }
 
 it.each<[string, readonly Exchange[], string | undefined]>([
-  ['a request that is sent again after its rejection', [{ result: REFUSED }, { result: ACCEPTED }], undefined],
-  ['a copy from before the rejection', [{ result: REFUSED }, { result: ACCEPTED, sentMs: -1 }], 'P9'],
+  ['a request that is sent again after its rejection', [{ result: REJECTED }, { result: ACCEPTED }], undefined],
+  ['a copy from before the rejection', [{ result: REJECTED }, { result: ACCEPTED, sentMs: -1 }], 'P9'],
   [
     'a new proposal that is in flight while one with a stale broker epoch is rejected',
     [
-      { result: REFUSED, brokerEpoch: 10 },
+      { result: REJECTED, brokerEpoch: 10 },
       { result: ACCEPTED, sentMs: -1 },
     ],
     undefined,
   ],
-  ['a stale broker epoch that is rejected', [{ result: REFUSED, brokerEpoch: 10 }], undefined],
+  ['a stale broker epoch that is rejected', [{ result: REJECTED, brokerEpoch: 10 }], undefined],
   ['a stale broker epoch that is accepted', [{ result: ACCEPTED, brokerEpoch: 10 }], 'P13'],
 ])('checks %s', (_name, responses, broken) => {
   const world = createWorld(1);

@@ -79,7 +79,7 @@ export class AlterPartitionFaults {
     await this.#pause(this.#random.below(this.#random.chance(0.5) ? LITTLE_LATE_MS_MAX : LATE_MS_MAX));
     const outcome = await this.#deliver(sent, network);
     if (outcome.ok)
-      world.mark(isAccepted(outcome.value) ? 'a late proposal was accepted' : 'a late proposal was refused');
+      world.mark(isAccepted(outcome.value) ? 'a late proposal was accepted' : 'a late proposal was rejected');
     return outcome;
   }
 

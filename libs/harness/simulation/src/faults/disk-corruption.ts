@@ -92,7 +92,7 @@ export class DiskCorruption {
     this.#hasLoaded = true;
     if (!this.#isCorrupt) return;
     this.#isCorrupt = false;
-    this.world.mark('a node started on a damaged disk');
+    this.world.mark('a node started on a corrupt disk');
   }
 
   /**
@@ -107,7 +107,7 @@ export class DiskCorruption {
     if (!isThere || !isTyped || !(error as Error).message.includes(METADATA_DIRECTORY)) return false;
     const isVote = error instanceof UnusableQuorumState;
     if (this.#hasLoaded) this.world.mark('a process met what had rotted under it');
-    else this.world.mark(isVote ? 'a damaged quorum-state was refused' : 'a damaged log was refused');
+    else this.world.mark(isVote ? 'a corrupt quorum-state was rejected' : 'a corrupt log was rejected');
     this.#needsReplacement = !this.#hasLoaded;
     return true;
   }

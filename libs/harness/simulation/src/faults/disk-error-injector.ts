@@ -132,7 +132,7 @@ export class DiskErrorInjector {
     if (cause !== undefined) this.world.mark(`a process ended for ${cause}`);
     this.world.logger.info('process exited after an injected disk fault', {
       host: this.machine.host,
-      told: cause,
+      cause,
       error,
     });
     // After a disk error an operator reboots the machine, because its page cache cannot be trusted.

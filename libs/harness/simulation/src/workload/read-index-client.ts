@@ -37,7 +37,7 @@ export class ReadIndexClient {
     channel.close();
     if (!response.ok) return undefined;
     const { error, readIndex } = readIndexRpc.decodeResponse(response.value);
-    if (error === 'REQUEST_TIMED_OUT') world.mark('a leader could not tell a reader in time that it leads');
+    if (error === 'REQUEST_TIMED_OUT') world.mark('a leader could not confirm its leadership to a reader in time');
     if (error === 'NOT_LEADER_OR_FOLLOWER' && this.#trusted === endpoint.host) this.#trusted = undefined;
     if (readIndex === undefined) return undefined;
     this.#trusted = endpoint.host;

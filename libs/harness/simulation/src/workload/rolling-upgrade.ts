@@ -167,7 +167,7 @@ export class RollingUpgrade {
       });
       if (!outcome.hasResponse) continue;
       if (outcome.response.result.ok) next += 1;
-      else world.mark('a level was refused because some node did not know it');
+      else world.mark('a level was rejected because some node did not know it');
     }
   }
 

@@ -208,7 +208,7 @@ export class VoterOperator {
 
   async #replace(node: ControllerNode | ObserverNode): Promise<void> {
     const { world } = this.options;
-    if (node.machine.decay.needsReplacement) world.mark('a refused disk was replaced');
+    if (node.machine.decay.needsReplacement) world.mark('a rejected disk was replaced');
     world.note(`replace the disk of ${node.machine.host}`);
     await node.replaceDisk();
   }

@@ -71,7 +71,7 @@ describe('an authorization header with a token', () => {
     return fuzz(`Bearer ${signed}.${signature}`, async (bytes) => {
       const header = bytes.toString('latin1');
       const outcome = await logins.authenticateHeader(header, { remoteAddress: '10.0.0.1:1', image: () => emptyImage });
-      if ('user' in outcome && !header.includes(`${signed}.`)) throw new Error('what nobody has signed was let in');
+      if ('user' in outcome && !header.includes(`${signed}.`)) throw new Error('an unsigned token was accepted');
       return 'user' in outcome;
     });
   });

@@ -46,7 +46,7 @@ export class FakeQuorum {
   /** The voters that `describe` reports. */
   voterIds: readonly number[] = [];
   /** The error with which a kraft.version upgrade fails, if any. */
-  kraftRefusal: Failure | undefined;
+  kraftRejection: Failure | undefined;
   nextOffset = 0;
   #committed = 0;
   /** Offset of the first batch. */
@@ -177,7 +177,7 @@ export class FakeMetadataLog implements MetadataLog {
   }
 
   upgradeKraftVersion({ version, validateOnly }: Parameters<MetadataLog['upgradeKraftVersion']>[0]): Result<void> {
-    if (this.quorum.kraftRefusal !== undefined) return { ok: false, error: this.quorum.kraftRefusal };
+    if (this.quorum.kraftRejection !== undefined) return { ok: false, error: this.quorum.kraftRejection };
     if (!validateOnly) this.quorum.kraftVersion = version;
     return success(undefined);
   }

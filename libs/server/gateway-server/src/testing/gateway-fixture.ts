@@ -145,7 +145,7 @@ export class GatewayFixture {
 
   #unary(method: string, bytes: Uint8Array, trace: TraceContext | undefined): Promise<UnaryOutcome> {
     const handler = this.#controller.get(method);
-    const response = handler?.(bytes, trace) ?? failure('NOT_CONTROLLER', 'nobody leads');
+    const response = handler?.(bytes, trace) ?? failure('NOT_CONTROLLER', 'no active controller');
     if (response.ok) return Promise.resolve({ ok: true, value: response.value });
     const { error } = response;
     return Promise.resolve({ ok: false, error: { reason: 'status', failure: error, message: error.message } });

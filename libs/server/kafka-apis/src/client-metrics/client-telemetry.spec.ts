@@ -73,7 +73,7 @@ describe('PushTelemetry', () => {
   it.each([
     ['no id', { clientInstanceId: ZERO_UUID }, 'INVALID_REQUEST'],
     ['an unknown codec', { compressionType: 9 }, 'UNSUPPORTED_COMPRESSION_TYPE'],
-    ['damaged bytes', { compressionType: 4, metrics: Buffer.from('no zstd') }, 'INVALID_RECORD'],
+    ['corrupt bytes', { compressionType: 4, metrics: Buffer.from('no zstd') }, 'INVALID_RECORD'],
     ['no metrics at all', { metrics: Buffer.from([0x0a, 0x7f]) }, 'INVALID_RECORD'],
     ['too much', { metrics: Buffer.alloc(1024 * 1024 + 1) }, 'TELEMETRY_TOO_LARGE'],
   ])('is rejected with %s', async (_what, more, error) => {

@@ -104,7 +104,7 @@ describe('DeleteGroups', () => {
     const broker = new FakeBroker();
     broker.shares = {
       groups: {
-        heartbeat: () => Promise.reject(new Error('nobody joins')),
+        heartbeat: () => Promise.reject(new Error('unexpected heartbeat')),
         deleteGroups: (ids) =>
           Promise.resolve(ids.map((groupId) => ({ groupId, error: groupId === 'g' ? 'NON_EMPTY_GROUP' : 'NONE' }))),
       },

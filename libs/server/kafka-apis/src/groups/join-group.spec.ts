@@ -13,7 +13,7 @@ const REQUEST = {
   protocols: [{ name: 'range', metadata: Buffer.from('m') }],
   reason: 'first',
 };
-const REFUSED: JoinGroupResponse = {
+const REJECTED: JoinGroupResponse = {
   error: 'MEMBER_ID_REQUIRED',
   generationId: -1,
   leader: '',
@@ -22,7 +22,7 @@ const REFUSED: JoinGroupResponse = {
   members: [],
 };
 
-function broker(response: JoinGroupResponse = REFUSED) {
+function broker(response: JoinGroupResponse = REJECTED) {
   const fake = new FakeBroker();
   const requested: JoinGroupRequest[] = [];
   fake.groups = {

@@ -160,7 +160,7 @@ describe('Fetch', () => {
       'FETCH_SESSION_ID_NOT_FOUND',
     ],
     ['an incremental fetch without a session', { sessionId: 0, sessionEpoch: 3 }, 'FETCH_SESSION_ID_NOT_FOUND'],
-    ['an isolation level nobody knows', { isolationLevel: 2 }, 'INVALID_REQUEST'],
+    ['an unknown isolation level', { isolationLevel: 2 }, 'INVALID_REQUEST'],
   ] as const)('rejects %s', async (_name, session, error) => {
     const broker = new FakeBroker();
     const response = await broker.call(fetch, 11, request([], session));

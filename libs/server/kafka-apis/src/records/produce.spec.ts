@@ -146,7 +146,7 @@ describe('Produce', () => {
       entries.map((entry) => ({
         ...appended(entry, -1),
         error: 'INVALID_RECORD',
-        message: 'refused',
+        message: 'rejected',
         rejectedRecords,
       }));
     const { responses } = await broker.call(produce, 8, request());

@@ -7,7 +7,7 @@ import { FakeBroker } from '../testing/fake-broker';
 const logins = {
   mechanisms: ['NONE'],
   sessionMs: () => 0,
-  begin: () => () => Promise.resolve({ rejection: 'nobody' }),
+  begin: () => () => Promise.resolve({ rejection: 'unknown user' }),
 };
 const REQUESTS: readonly (readonly [Api, object])[] = [
   [apiVersions, { clientSoftwareName: 'name', clientSoftwareVersion: '1' }],

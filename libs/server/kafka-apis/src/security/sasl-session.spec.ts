@@ -6,7 +6,7 @@ import { FakeBroker } from '../testing/fake-broker';
 /** A broker whose SASL mechanism accepts any user name, by default for one second. */
 function fixture({ sessionMs = 1_000, outcome }: { sessionMs?: number; outcome?: () => SaslStep } = {}) {
   const step = (user: string) =>
-    Promise.resolve(outcome?.() ?? (user === '' ? { rejection: 'nobody' } : { reply: '', proven: { user } }));
+    Promise.resolve(outcome?.() ?? (user === '' ? { rejection: 'unknown user' } : { reply: '', proven: { user } }));
   const broker = new FakeBroker(
     {},
     { logins: () => ({ mechanisms: ['NAME'], sessionMs: () => sessionMs, begin: () => step }) },

@@ -171,7 +171,7 @@ export class FakeBroker {
   };
   onProducers: BrokerContext['replicaManager']['producers'] = () => success([]);
   onController: (method: string, request: Uint8Array) => UnaryOutcome = () => {
-    return { ok: false, error: { reason: 'refused', message: 'nobody listens' } };
+    return { ok: false, error: { reason: 'refused', message: 'connection refused' } };
   };
   /** Scripts the responses of the quorum leader. */
   onQuorum: (method: string, request: Uint8Array) => Result<Uint8Array> = () =>
@@ -351,7 +351,7 @@ export class FakeBroker {
         respond(this.onFetch(request));
       },
       writeMarkers: () => {
-        throw new Error('nobody writes markers here');
+        throw new Error('unexpected WriteTxnMarkers');
       },
       deleteRecords: (deletion) => {
         this.deletions.push(deletion);

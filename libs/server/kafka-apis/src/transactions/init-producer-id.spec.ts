@@ -46,7 +46,7 @@ describe('InitProducerId', () => {
     ['an empty transactional id', { transactionalId: '' }, 'INVALID_REQUEST'],
     ['a timeout above the largest', { transactionTimeoutMs: 900_001 }, 'INVALID_TRANSACTION_TIMEOUT'],
     ['no timeout', { transactionTimeoutMs: 0 }, 'INVALID_TRANSACTION_TIMEOUT'],
-    ['an epoch of nobody', { producerEpoch: 3 }, 'INVALID_REQUEST'],
+    ['an epoch without a producer id', { producerEpoch: 3 }, 'INVALID_REQUEST'],
   ] as const)('rejects %s', async (_name, difference, error) => {
     const request = { transactionalId: 'orders', transactionTimeoutMs: 60_000, ...difference };
     const response = await new FakeBroker().call(initProducerId, 4, request);

@@ -108,9 +108,9 @@ export function createCommitDelivery(options: CommitDeliveryOptions): CommitDeli
     },
     close() {
       // If a listener callback is running, its progress is closed when the callback returns.
-      const isTelling = state === 'running' || state === 'changed while running';
+      const isDelivering = state === 'running' || state === 'changed while running';
       state = 'closed';
-      if (!isTelling) for (const progress of progresses) progress.close();
+      if (!isDelivering) for (const progress of progresses) progress.close();
     },
   };
 }

@@ -173,7 +173,7 @@ describe('snapshots that a node writes', () => {
       *onSnapshot({ batches }) {
         for (const { records } of batches()) {
           reported.push(`${records[0]?.[0]}`);
-          if (reported.length === 1) cluster.time.timers.after(0, () => reported.push('somebody else'));
+          if (reported.length === 1) cluster.time.timers.after(0, () => reported.push('other'));
           yield;
         }
       },
@@ -189,7 +189,7 @@ describe('snapshots that a node writes', () => {
     });
     await cluster.time.advance(50);
     const rest = large.slice(1).map((_, index) => `${index + 1}`);
-    expect(reported).toEqual(['0', 'somebody else', ...rest, 'leads', 'b']);
+    expect(reported).toEqual(['0', 'other', ...rest, 'leads', 'b']);
   });
 });
 

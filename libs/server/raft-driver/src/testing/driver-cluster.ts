@@ -296,7 +296,7 @@ export class DriverCluster {
   async snapshot(nodeId: number): Promise<{ readonly id: OffsetAndEpoch; readonly outcome: Result<void> }> {
     const { driver, listener } = this.node(nodeId);
     const last = listener.batches.at(-1);
-    if (last === undefined) throw new Error(`node ${nodeId} was told nothing`);
+    if (last === undefined) throw new Error(`node ${nodeId} received no event`);
     const id = { offset: addOffset(last.lastOffset, 1), epoch: last.epoch };
     const records = listener.values.map((value) => Buffer.from(value));
     return { id, outcome: await this.time.resolve(driver.createSnapshot(id, records)) };

@@ -1,4 +1,4 @@
-// Apache Kafka's Java clients, for the matrix of clients: does what it is told on stdin, JSON a line (README.md).
+// Apache Kafka's Java clients, for the matrix of clients: executes the JSON commands on stdin, one per line (README.md).
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;

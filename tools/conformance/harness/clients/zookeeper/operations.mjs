@@ -90,8 +90,8 @@ const usual = { data: 'x', acl: anyone, flags: 0, version: -1, watch: 0, type: 0
 
 function writeBody(name, body) {
   const fields = operations[name][1];
-  const said = Object.entries(usual).filter(([field]) => field in fields);
-  return record(fields).write({ ...Object.fromEntries(said), ...body });
+  const output = Object.entries(usual).filter(([field]) => field in fields);
+  return record(fields).write({ ...Object.fromEntries(output), ...body });
 }
 
 const requestHeader = record({ xid: int, type: int });

@@ -23,9 +23,9 @@ function record({ key = null, value = null, timestampDelta = 0, headers = [] }, 
  * unless `header` overrides them; `header.compress` transforms the encoded records.
  */
 export function recordBatch(records, /** @type {Record<string, any>} */ header = {}) {
-  const told = records.map((each) => (typeof each === 'string' ? { value: each } : each));
+  const normalized = records.map((each) => (typeof each === 'string' ? { value: each } : each));
   const { firstTimestamp = Date.now(), compress = (bytes) => bytes } = header;
-  const deltas = told.map(({ timestampDelta = 0 }) => timestampDelta);
+  const deltas = normalized.map(({ timestampDelta = 0 }) => timestampDelta);
   const says = {
     baseOffset: 0,
     partitionLeaderEpoch: -1,
@@ -48,7 +48,7 @@ export function recordBatch(records, /** @type {Record<string, any>} */ header =
   checked.writeInt16BE(says.producerEpoch, 30);
   checked.writeInt32BE(says.baseSequence, 32);
   checked.writeInt32BE(says.count, 36);
-  const body = Buffer.concat([checked, compress(Buffer.concat(told.map(record)))]);
+  const body = Buffer.concat([checked, compress(Buffer.concat(normalized.map(record)))]);
   const start = Buffer.alloc(21);
   start.writeBigInt64BE(BigInt(says.baseOffset), 0);
   start.writeInt32BE(body.length + 9, 8);

@@ -49,18 +49,18 @@ export class RecordingKafkaClient {
   /** Sends a request and records the response under the name `title` for the comparison. */
   async compare(title, api, version, body) {
     const response = await this.request(api, version, body);
-    this.keep(title, response);
+    this.record(title, response);
     return response;
   }
 
   /** Sends a request and records only the top-level error code. */
   async compareError(title, api, version, body) {
     const { ErrorCode, failure } = await this.request(api, version, body);
-    this.keep(title, failure ?? ErrorCode);
+    this.record(title, failure ?? ErrorCode);
   }
 
   /** Records any other value that both brokers must agree on. */
-  keep(title, value) {
+  record(title, value) {
     if (this.responses.has(title)) throw new Error(`two requests are named '${title}'`);
     this.responses.set(title, comparable(value, { run: this.run, members: this.#members }));
   }

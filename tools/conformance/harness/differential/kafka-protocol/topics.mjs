@@ -72,5 +72,5 @@ export function recordsTo(topic, records, { partition = 0, acks = -1 } = {}) {
 export async function store(broker, topic, records) {
   const { Topics } = await broker.request('Produce', 9, recordsTo(topic, records));
   const [{ ErrorCode }] = Topics[0].Partitions;
-  if (ErrorCode !== 0) throw new Error(`records for ${topic} were refused: ${ErrorCode}`);
+  if (ErrorCode !== 0) throw new Error(`records for ${topic} were rejected: ${ErrorCode}`);
 }

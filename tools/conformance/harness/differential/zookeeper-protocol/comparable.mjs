@@ -48,7 +48,7 @@ export class Comparable {
   }
 
   #owner(id) {
-    return this.#sessions.get(id) ?? 'somebody else';
+    return this.#sessions.get(id) ?? 'another session';
   }
 
   /** Describes a zxid by the request that produced it, or by the last change before it. */

@@ -13,7 +13,7 @@ export class RecordingZookeeperClient {
   #address;
   #branch;
   #comparable;
-  #kept = new Map();
+  #responses = new Map();
   #sessions = [];
 
   /** `run` separates this run's znodes from those of earlier runs on the same server. */
@@ -25,7 +25,7 @@ export class RecordingZookeeperClient {
 
   /** The responses to compare, by request name. */
   get responses() {
-    return new Map([...this.#kept].map(([title, response]) => [title, this.#comparable.of(response)]));
+    return new Map([...this.#responses].map(([title, response]) => [title, this.#comparable.of(response)]));
   }
 
   /**
@@ -48,14 +48,14 @@ export class RecordingZookeeperClient {
 
   /** Sends a four-letter word and records the response as transformed by `shown`. */
   async word(word, shown = (response) => response) {
-    this.keep(`word ${word}`, shown(await fourLetters(this.#address, word)));
+    this.record(`word ${word}`, shown(await fourLetters(this.#address, word)));
   }
 
   /** Records a value that both servers must agree on. A repeated name gets a number. */
-  keep(title, response) {
+  record(title, response) {
     let name = title;
-    for (let copy = 2; this.#kept.has(name); copy += 1) name = `${title} (${copy})`;
-    this.#kept.set(name, response);
+    for (let copy = 2; this.#responses.has(name); copy += 1) name = `${title} (${copy})`;
+    this.#responses.set(name, response);
     return name;
   }
 
@@ -103,7 +103,7 @@ class RecordingSession {
     const response = await this.#within(this.#session.begin(handshake));
     if (response.sessionId !== undefined) this.#server.name(this.#name, response.sessionId);
     const { sessionId, password, ...rest } = handshake;
-    this.#keep(requestName(sessionId === undefined ? 'begin' : 'take up', rest), response);
+    this.#record(requestName(sessionId === undefined ? 'begin' : 'take up', rest), response);
     return response;
   }
 
@@ -111,7 +111,7 @@ class RecordingSession {
   async request(operation, ...rest) {
     const body = typeof rest[0] === 'string' ? { path: rest[0], ...rest[1] } : (rest[0] ?? {});
     const response = await this.#within(this.#session.request(operation, this.#server.placed(body)));
-    const title = this.#keep(requestName(operation, body), response);
+    const title = this.#record(requestName(operation, body), response);
     if (isChange(operation, response)) this.#server.changed(title, response.zxid);
     return response;
   }
@@ -124,29 +124,29 @@ class RecordingSession {
   /** Waits for a watch event without sending a request, and records the events received. */
   async event() {
     await until('an event', eventWithinMs, () => this.#session.events.length > 0);
-    this.#keep('event', { events: this.#session.events.splice(0) });
+    this.#record('event', { events: this.#session.events.splice(0) });
   }
 
   /** Sends a packet of any content. */
   async packet(what, payload) {
     const response = await this.#within(this.#session.exchange(payload));
-    this.#keep(what, response);
+    this.#record(what, response);
     return response;
   }
 
   /** Sends bytes that need not be a packet. */
   async bytes(what, sent) {
-    this.#keep(what, await this.#within(this.#session.exchangeBytes(sent)));
+    this.#record(what, await this.#within(this.#session.exchangeBytes(sent)));
   }
 
   drop() {
     this.#session.drop();
   }
 
-  #keep(title, response) {
+  #record(title, response) {
     if (this.#isClosed) throw new Error(`cannot send '${title}': ${this.#name} had been closed`);
     this.#isClosed = response.closed === true;
-    return this.#server.keep(`${this.#name}: ${title}`, response);
+    return this.#server.record(`${this.#name}: ${title}`, response);
   }
 
   async #within(response) {

@@ -13,7 +13,7 @@ async function main(): Promise<void> {
   await producer.connect();
   const pay = () => producer.send({ topic: 'orders', messages: [{ key: 'a', value: 'paid' }] });
   {
-    using _refusal = await kafka.faults.error('Produce', 'MESSAGE_TOO_LARGE');
+    using _rejection = await kafka.faults.error('Produce', 'MESSAGE_TOO_LARGE');
     await assert.rejects(pay());
   }
   assert.deepEqual(await kafka.messages('orders'), []);

@@ -24,7 +24,7 @@ test('an injected error affects only its client and topic, until it is undone', 
   const kafka = await start();
   const fault = await kafka.faults.error('Produce', 'MESSAGE_TOO_LARGE', { clientId: 'shop', topic: 'orders' });
   const shop = await producerOf(t, kafka, { clientId: 'shop' });
-  await assert.rejects(shop.write('refused'), { type: 'MESSAGE_TOO_LARGE' });
+  await assert.rejects(shop.write('rejected'), { type: 'MESSAGE_TOO_LARGE' });
   await shop.write('elsewhere', 'other');
   await (await producerOf(t, kafka)).write('of another');
   await fault.undo();
@@ -162,7 +162,7 @@ test('a week passes: a group that was away has lost its offsets, and reads every
   }
 });
 
-test('two minutes pass: a transaction that held everybody up is aborted, and its producer fenced', async (t) => {
+test('two minutes pass: a transaction that blocked all consumers is aborted, and its producer fenced', async (t) => {
   const kafka = await start();
   const transaction = await (await producerOf(t, kafka, { transactionalId: 'shop', idempotent: true })).transaction();
   await transaction.send({ topic: 'orders', messages: [{ value: 'open' }] });

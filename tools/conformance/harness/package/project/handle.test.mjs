@@ -138,10 +138,10 @@ describe('a Kafka', () => {
   test('waits for a fault that a plain `using` undoes, and still reports its hits afterwards', async (t) => {
     (await kafka.faults.killBroker())[Symbol.for('Symbol.dispose')]();
     await kafka.produce('orders', { value: 'a' });
-    const refusal = await kafka.faults.error('Produce', 'NOT_ENOUGH_REPLICAS', { times: 1 });
+    const rejection = await kafka.faults.error('Produce', 'NOT_ENOUGH_REPLICAS', { times: 1 });
     await (await producerOf(t, kafka)).write('b');
-    await refusal.undo();
-    await refusal.hit();
+    await rejection.undo();
+    await rejection.hit();
   });
 
   test('delays the response to a fetch that was already waiting', async (t) => {
@@ -222,7 +222,7 @@ describe('a Kafka', () => {
     // @ts-expect-error not a duration, on purpose
     [() => kafka.clock.advance('a week'), /invalid duration/],
   ];
-  for (const [mistake, told] of mistakes) test(`says ${told}`, () => assert.rejects(mistake, told));
+  for (const [mistake, expected] of mistakes) test(`reports ${expected}`, () => assert.rejects(mistake, expected));
 });
 
 describe('a Kafka with SASL', () => {

@@ -14,7 +14,7 @@ const starts = Number(process.env.STARTS);
 async function launch(...args) {
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'], detached: true });
   const ended = once(child, 'exit').then(([code]) => code);
-  return { child, ended, said: String(await once(child.stdout, 'data')) };
+  return { child, ended, output: String(await once(child.stdout, 'data')) };
 }
 
 const script = (text) => launch('--input-type=module', '-e', text);
@@ -27,20 +27,20 @@ test('a process that forgets to stop it ends', async () => {
 
 test('the compile cache is written once, rebuilt when corrupt, and skipped when it cannot be written', async () => {
   const directory = 'node_modules/.cache/milena-kafka';
-  const kept = `${directory}/${process.versions.v8}-${process.arch}`;
+  const cacheFile = `${directory}/${process.versions.v8}-${process.arch}`;
   async function runAWhile() {
     const { ended } = await script(`${starting({})} setTimeout(() => 0, 2e3);`);
     assert.equal(await ended, 0);
   }
   rmSync(directory, { recursive: true, force: true });
   await runAWhile();
-  const first = readFileSync(kept);
+  const first = readFileSync(cacheFile);
   await runAWhile();
-  assert.ok(readFileSync(kept).equals(first), 'what was kept is not used');
-  const damaged = Buffer.from(first).fill(0xff, first.length >> 1);
-  writeFileSync(kept, damaged);
+  assert.ok(readFileSync(cacheFile).equals(first), 'the cache is not used');
+  const corrupted = Buffer.from(first).fill(0xff, first.length >> 1);
+  writeFileSync(cacheFile, corrupted);
   await runAWhile();
-  assert.ok(!readFileSync(kept).equals(damaged), 'what is damaged stays');
+  assert.ok(!readFileSync(cacheFile).equals(corrupted), 'the corrupt cache was not replaced');
   rmSync(directory, { recursive: true });
   writeFileSync(directory, 'in the way');
   await runAWhile();
@@ -50,13 +50,13 @@ test('the compile cache is written once, rebuilt when corrupt, and skipped when 
 test('kill -9 leaves no process, no port and no lock, 20 times', async () => {
   const dataDir = mkdtempSync('data-');
   for (let round = 0; round < 20; round += 1) {
-    const { child, ended, said } = await script(
+    const { child, ended, output } = await script(
       `${starting(round % 5 === 0 ? { dataDir } : {})} setInterval(() => 0, 1e3);`,
     );
     child.kill('SIGKILL');
     await ended;
     assert.throws(() => process.kill(-Number(child.pid), 0), { code: 'ESRCH' });
-    await assert.rejects(once(connect(Number(said.split(':')[1]), '127.0.0.1'), 'connect'), { code: 'ECONNREFUSED' });
+    await assert.rejects(once(connect(Number(output.split(':')[1]), '127.0.0.1'), 'connect'), { code: 'ECONNREFUSED' });
   }
 });
 
@@ -77,15 +77,21 @@ for (const developmentDefaults of [true, false])
     await (developmentDefaults ? emptied : assert.rejects(emptied, /Stable with a lag of 0 and 1 members/));
   });
 
-test('the command serves a seed until it is told to stop', async (t) => {
+test('the command serves a seed until it is stopped', async (t) => {
   writeFileSync(
     'topics.yaml',
     'topics:\n  empty:\n  orders:\n    messages:\n      - { key: a, value: { paid: true } }\n',
   );
-  const { child, ended, said } = await launch('node_modules/.bin/milena-kafka', '--port', '0', '--seed', 'topics.yaml');
+  const { child, ended, output } = await launch(
+    'node_modules/.bin/milena-kafka',
+    '--port',
+    '0',
+    '--seed',
+    'topics.yaml',
+  );
   t.after(() => child.kill());
   const first = Promise.withResolvers();
-  const consumer = await consumerOf(t, { brokers: said.match(/127\S+\d/) }, { work: first.resolve });
+  const consumer = await consumerOf(t, { brokers: output.match(/127\S+\d/) }, { work: first.resolve });
   await first.promise;
   await consumer.disconnect();
   child.kill('SIGINT');

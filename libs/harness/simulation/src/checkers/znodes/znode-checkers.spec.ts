@@ -76,167 +76,170 @@ const create = { kind: 'create', path: '/a', data: 'ann:1', isNumbered: false } 
 const exists = { of: 'existence', path: '/a', watch: true } as const;
 
 /** Test scenarios, each with the invariant that it violates, if any. */
-const SCENARIOS: readonly (readonly [name: string, verdict: string | undefined, story: (fixture: Fixture) => void])[] =
+const SCENARIOS: readonly (readonly [
+  name: string,
+  verdict: string | undefined,
+  scenario: (fixture: Fixture) => void,
+])[] = [
   [
-    [
-      'a write is acknowledged after it took effect',
-      undefined,
-      (fixture) => fixture.ann.written(create, 1, reply(fixture.make('/a'), { kind: 'path', path: '/a' })),
-    ],
-    [
-      'a write is acknowledged with the zxid of another write',
-      'Z1',
-      (fixture) => fixture.ann.written(create, 1, reply(fixture.make('/a', 'bob:1'), { kind: 'path', path: '/a' })),
-    ],
-    [
-      'a write is rejected for a false reason',
-      'Z1',
-      (fixture) => fixture.ann.written(create, 1, reply(1, { kind: 'error', error: 'NodeExists' })),
-    ],
-    [
-      'a write succeeds despite a version mismatch',
-      'Z1',
-      (fixture) => {
-        const committed = fixture.make('/a');
-        const zxid = fixture.change({ kind: 'data', path: '/a', data: Buffer.from('ann:2') });
-        fixture.ann.written({ kind: 'set', path: '/a', data: 'ann:2', version: 7 }, committed, reply(zxid, stat(zxid)));
-      },
-    ],
-    [
-      'a write takes effect twice',
-      'Z2',
-      (fixture) => {
-        fixture.make('/a');
-        fixture.change({ kind: 'data', path: '/a', data: Buffer.from('ann:1') });
-      },
-    ],
-    [
-      'a read shows what is there',
-      undefined,
-      (fixture) => fixture.ann.read(exists, 0, reply(fixture.make('/a'), stat(2))),
-    ],
-    ['a read shows what is not there', 'Z3', (fixture) => fixture.ann.read(exists, 0, reply(1, stat(1)))],
-    [
-      'a read is older than one before it',
-      'Z3',
-      (fixture) => {
-        fixture.ann.read(exists, 0, reply(fixture.make('/b'), NO_NODE));
-        fixture.ann.read(exists, 0, reply(1, NO_NODE));
-      },
-    ],
-    [
-      'a read after a sync is older than the sync',
-      'Z3',
-      (fixture) => fixture.ann.read(exists, fixture.make('/b'), reply(1, NO_NODE)),
-    ],
-    [
-      'an ephemeral znode is created for an ended session',
-      'Z4',
-      (fixture) => {
-        fixture.end();
-        fixture.make('/a', 'ann:1', SESSION);
-      },
-    ],
-    [
-      'an ephemeral znode is seen after the end of its session',
-      'Z3',
-      (fixture) => {
-        const made = fixture.make('/a', 'ann:1', SESSION);
-        fixture.ann.read(exists, 0, reply(fixture.end(), stat(made)));
-      },
-    ],
-    [
-      'a session ends while its client is connected',
-      'Z4',
-      (fixture) => {
-        fixture.checkers.sessionExpiry.packetReceived(SESSION, 0, 3_000);
-        fixture.end();
-      },
-    ],
-    [
-      'a session ends that its client closed',
-      undefined,
-      (fixture) => {
-        fixture.checkers.sessionExpiry.packetReceived(SESSION, 0, 3_000);
-        fixture.checkers.sessionExpiry.leaves(SESSION);
-        fixture.end();
-      },
-    ],
-    [
-      'a live session is reported as expired',
-      'Z4',
-      (fixture) => fixture.checkers.sessionExpiry.checkReportedExpiry(SESSION),
-    ],
-    [
-      'a watch fires once, before the change is seen',
-      undefined,
-      (fixture) => {
-        fixture.ann.read(exists, 0, reply(1, NO_NODE));
-        const zxid = fixture.make('/a');
-        fixture.ann.watches.checkEvent({ type: 'NodeCreated', path: '/a' });
-        fixture.ann.read({ ...exists, watch: false }, 0, reply(zxid, stat(zxid)));
-      },
-    ],
-    [
-      'a watch does not fire before the change is seen',
-      'Z5',
-      (fixture) => {
-        fixture.ann.read(exists, 0, reply(1, NO_NODE));
-        fixture.ann.sees({ zxid: fixture.make('/a') });
-      },
-    ],
-    [
-      'a watch fires twice',
-      'Z5',
-      (fixture) => {
-        fixture.ann.read(exists, 0, reply(1, NO_NODE));
-        fixture.make('/a');
-        fixture.ann.watches.checkEvent({ type: 'NodeCreated', path: '/a' });
-        fixture.ann.watches.checkEvent({ type: 'NodeCreated', path: '/a' });
-      },
-    ],
-    [
-      'a restored watch does not fire for a znode that was created and deleted',
-      undefined,
-      (fixture) => {
-        fixture.ann.read(exists, 0, reply(1, NO_NODE));
-        fixture.make('/a');
-        const zxid = fixture.change({ kind: 'delete', path: '/a' });
-        fixture.ann.watches.catchUp();
-        fixture.ann.watches.caughtUp(zxid);
-        fixture.ann.sees({ zxid });
-      },
-    ],
-    [
-      'a restored watch does not fire for a znode that was created',
-      'Z5',
-      (fixture) => {
-        fixture.ann.read(exists, 0, reply(1, NO_NODE));
-        const zxid = fixture.make('/a');
-        fixture.ann.watches.catchUp();
-        fixture.ann.watches.caughtUp(zxid);
-        fixture.ann.sees({ zxid });
-      },
-    ],
-    [
-      'a sequence number is reused',
-      'Z7',
-      (fixture) => {
-        fixture.make('/a/n-0000000003', 'ann:1');
-        fixture.change({ kind: 'delete', path: '/a/n-0000000003' });
-        fixture.make('/a/n-0000000003', 'ann:2');
-      },
-    ],
-    [
-      'sequence numbers restart under a re-created parent',
-      undefined,
-      (fixture) => {
-        fixture.make('/a/n-0000000003', 'ann:1');
-        fixture.change({ kind: 'delete', path: '/a/n-0000000003' }, { kind: 'delete', path: '/a' });
-        fixture.make('/a/n-0000000000', 'ann:2');
-      },
-    ],
-  ];
+    'a write is acknowledged after it took effect',
+    undefined,
+    (fixture) => fixture.ann.written(create, 1, reply(fixture.make('/a'), { kind: 'path', path: '/a' })),
+  ],
+  [
+    'a write is acknowledged with the zxid of another write',
+    'Z1',
+    (fixture) => fixture.ann.written(create, 1, reply(fixture.make('/a', 'bob:1'), { kind: 'path', path: '/a' })),
+  ],
+  [
+    'a write is rejected for a false reason',
+    'Z1',
+    (fixture) => fixture.ann.written(create, 1, reply(1, { kind: 'error', error: 'NodeExists' })),
+  ],
+  [
+    'a write succeeds despite a version mismatch',
+    'Z1',
+    (fixture) => {
+      const committed = fixture.make('/a');
+      const zxid = fixture.change({ kind: 'data', path: '/a', data: Buffer.from('ann:2') });
+      fixture.ann.written({ kind: 'set', path: '/a', data: 'ann:2', version: 7 }, committed, reply(zxid, stat(zxid)));
+    },
+  ],
+  [
+    'a write takes effect twice',
+    'Z2',
+    (fixture) => {
+      fixture.make('/a');
+      fixture.change({ kind: 'data', path: '/a', data: Buffer.from('ann:1') });
+    },
+  ],
+  [
+    'a read shows what is there',
+    undefined,
+    (fixture) => fixture.ann.read(exists, 0, reply(fixture.make('/a'), stat(2))),
+  ],
+  ['a read shows what is not there', 'Z3', (fixture) => fixture.ann.read(exists, 0, reply(1, stat(1)))],
+  [
+    'a read is older than one before it',
+    'Z3',
+    (fixture) => {
+      fixture.ann.read(exists, 0, reply(fixture.make('/b'), NO_NODE));
+      fixture.ann.read(exists, 0, reply(1, NO_NODE));
+    },
+  ],
+  [
+    'a read after a sync is older than the sync',
+    'Z3',
+    (fixture) => fixture.ann.read(exists, fixture.make('/b'), reply(1, NO_NODE)),
+  ],
+  [
+    'an ephemeral znode is created for an ended session',
+    'Z4',
+    (fixture) => {
+      fixture.end();
+      fixture.make('/a', 'ann:1', SESSION);
+    },
+  ],
+  [
+    'an ephemeral znode is seen after the end of its session',
+    'Z3',
+    (fixture) => {
+      const made = fixture.make('/a', 'ann:1', SESSION);
+      fixture.ann.read(exists, 0, reply(fixture.end(), stat(made)));
+    },
+  ],
+  [
+    'a session ends while its client is connected',
+    'Z4',
+    (fixture) => {
+      fixture.checkers.sessionExpiry.packetReceived(SESSION, 0, 3_000);
+      fixture.end();
+    },
+  ],
+  [
+    'a session ends that its client closed',
+    undefined,
+    (fixture) => {
+      fixture.checkers.sessionExpiry.packetReceived(SESSION, 0, 3_000);
+      fixture.checkers.sessionExpiry.leaves(SESSION);
+      fixture.end();
+    },
+  ],
+  [
+    'a live session is reported as expired',
+    'Z4',
+    (fixture) => fixture.checkers.sessionExpiry.checkReportedExpiry(SESSION),
+  ],
+  [
+    'a watch fires once, before the change is seen',
+    undefined,
+    (fixture) => {
+      fixture.ann.read(exists, 0, reply(1, NO_NODE));
+      const zxid = fixture.make('/a');
+      fixture.ann.watches.checkEvent({ type: 'NodeCreated', path: '/a' });
+      fixture.ann.read({ ...exists, watch: false }, 0, reply(zxid, stat(zxid)));
+    },
+  ],
+  [
+    'a watch does not fire before the change is seen',
+    'Z5',
+    (fixture) => {
+      fixture.ann.read(exists, 0, reply(1, NO_NODE));
+      fixture.ann.sees({ zxid: fixture.make('/a') });
+    },
+  ],
+  [
+    'a watch fires twice',
+    'Z5',
+    (fixture) => {
+      fixture.ann.read(exists, 0, reply(1, NO_NODE));
+      fixture.make('/a');
+      fixture.ann.watches.checkEvent({ type: 'NodeCreated', path: '/a' });
+      fixture.ann.watches.checkEvent({ type: 'NodeCreated', path: '/a' });
+    },
+  ],
+  [
+    'a restored watch does not fire for a znode that was created and deleted',
+    undefined,
+    (fixture) => {
+      fixture.ann.read(exists, 0, reply(1, NO_NODE));
+      fixture.make('/a');
+      const zxid = fixture.change({ kind: 'delete', path: '/a' });
+      fixture.ann.watches.catchUp();
+      fixture.ann.watches.caughtUp(zxid);
+      fixture.ann.sees({ zxid });
+    },
+  ],
+  [
+    'a restored watch does not fire for a znode that was created',
+    'Z5',
+    (fixture) => {
+      fixture.ann.read(exists, 0, reply(1, NO_NODE));
+      const zxid = fixture.make('/a');
+      fixture.ann.watches.catchUp();
+      fixture.ann.watches.caughtUp(zxid);
+      fixture.ann.sees({ zxid });
+    },
+  ],
+  [
+    'a sequence number is reused',
+    'Z7',
+    (fixture) => {
+      fixture.make('/a/n-0000000003', 'ann:1');
+      fixture.change({ kind: 'delete', path: '/a/n-0000000003' });
+      fixture.make('/a/n-0000000003', 'ann:2');
+    },
+  ],
+  [
+    'sequence numbers restart under a re-created parent',
+    undefined,
+    (fixture) => {
+      fixture.make('/a/n-0000000003', 'ann:1');
+      fixture.change({ kind: 'delete', path: '/a/n-0000000003' }, { kind: 'delete', path: '/a' });
+      fixture.make('/a/n-0000000000', 'ann:2');
+    },
+  ],
+];
 
 it.each(SCENARIOS)('%s: %s', (_name, verdict, scenario) => {
   const fixture = new Fixture();

@@ -11,7 +11,7 @@ export function plantInGroups(groups: Groups, bug: PortBug | undefined): Groups 
       return withMethods(groups, {
         consumerHeartbeat: (request) => groups.consumerHeartbeat({ ...request, owned: new Map() }),
       });
-    case 'whoever commits is a member':
+    case 'commits skip the membership check':
       return withMethods(groups, {
         async commitOffsets(request) {
           const { members } = await groups.describeConsumerGroup(request.groupId);

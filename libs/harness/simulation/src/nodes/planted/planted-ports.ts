@@ -22,18 +22,18 @@ export type PortBug =
   /** Requests from a broker's previous incarnation are accepted as if they had the current broker epoch. */
   | 'broker epochs are taken for current'
   /** Appended records are delivered as committed at once. */
-  | 'appends are told as committed'
+  | 'appends are reported as committed'
   /** A snapshot ends with the same record twice. */
   | 'snapshots hold their last record twice'
   /** The active controller is not notified that its node resigned as Raft leader. */
-  | 'resigning is not told'
+  | 'resigning is not reported'
   /** ZooKeeper sessions expire although a shim renews them. */
   | 'signs of life are not heeded'
   | 'versions of znodes are not compared'
   /** Sequence numbers continue from the highest existing child, not from the highest one ever created. */
   | 'numbers go on from the last znode that is there'
   /** Every broker restart is treated as following a clean shutdown. */
-  | 'restarts count as orderly'
+  | 'restarts count as clean shutdowns'
   /** Log recovery is skipped, as if the log directory had been closed cleanly. */
   | 'logs are not checked after a crash'
   /** The producer state in snapshot files is lost. */
@@ -64,10 +64,10 @@ export type PortBug =
   | 'failed share state writes are confirmed'
   | 'a release counts as an accept'
   | 'a reject counts as a release'
-  /** A member's partitions are assigned to others before it has been told to revoke them. */
+  /** A member's partitions are assigned to others before it has been notified to revoke them. */
   | 'members have let go of everything'
   /** OffsetCommit is accepted from any member id and with any epoch. */
-  | 'whoever commits is a member';
+  | 'commits skip the membership check';
 
 /** Plants a bug in the disk of a process's platform. */
 export function plantInPlatform(platform: Platform, bug: PortBug | undefined): Platform {
@@ -89,7 +89,7 @@ export function plantInPlatform(platform: Platform, bug: PortBug | undefined): P
 
 /** Plants a bug in the metadata log that a controller sees. */
 export function plantInMetadataLog(log: MetadataLog, bug: PortBug | undefined): MetadataLog {
-  if (bug === 'resigning is not told') {
+  if (bug === 'resigning is not reported') {
     return withMethods(log, {
       subscribe: (listener) => log.subscribe(withMethods(listener, { onResigned: () => undefined })),
     });
@@ -97,7 +97,7 @@ export function plantInMetadataLog(log: MetadataLog, bug: PortBug | undefined): 
   if (bug === 'snapshots hold their last record twice') {
     return withMethods(log, { createSnapshot: (id, records) => log.createSnapshot(id, endingTwice(records)) });
   }
-  return bug === 'appends are told as committed' ? committingAppends(log) : log;
+  return bug === 'appends are reported as committed' ? committingAppends(log) : log;
 }
 
 /** Retries a failed sync on a new descriptor, because the first one remembers the failure. */

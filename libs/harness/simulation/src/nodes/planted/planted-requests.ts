@@ -46,7 +46,7 @@ export function plantInServices(
         ...request,
         topics: request.topics.map((topic) => ({ ...topic, partitions: topic.partitions.map(withoutBrokerEpochs) })),
       }));
-    case 'restarts count as orderly':
+    case 'restarts count as clean shutdowns':
       return rewriting(host, registerBrokerRpc, (request) => {
         const previousBrokerEpoch = image()?.broker(request.brokerId)?.epoch ?? request.previousBrokerEpoch;
         return { ...request, previousBrokerEpoch };

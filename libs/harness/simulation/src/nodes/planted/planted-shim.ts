@@ -13,9 +13,9 @@ import { withMethods } from '../../with-methods';
  */
 export type ShimBug =
   /** Watches that are restored after a reconnect do not fire for changes made in the meantime. */
-  | 'what watches missed is not told'
+  | 'missed watch events are not sent'
   | 'events come behind the next reply'
-  | 'events are told twice'
+  | 'events are sent twice'
   | 'writes are acknowledged before the tree has them'
   | 'nothing was committed before a sync'
   /** A shim keeps serving clients while the active controller expires their sessions. */
@@ -36,14 +36,14 @@ const SLOW_MS = 30;
 /** Plants a bug in a shim's client connections. */
 export function plantInClients(accept: Accept, bug: ShimBug | undefined): Accept {
   switch (bug) {
-    case 'what watches missed is not told':
+    case 'missed watch events are not sent':
       return (channel) => {
         const client = accept(channel);
         return withMethods(client, { receive: (packet) => client.receive(withoutPast(packet)) });
       };
     case 'events come behind the next reply':
       return (channel) => accept(delayingEvents(channel));
-    case 'events are told twice':
+    case 'events are sent twice':
       return (channel) => accept(withMethods(channel, { send: (packet) => sendTwice(channel, packet) }));
     default:
       return accept;

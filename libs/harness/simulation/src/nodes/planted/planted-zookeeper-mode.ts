@@ -16,7 +16,7 @@ export type ZookeeperModeBug =
   | 'the epoch is not checked'
   /** Znodes are written without checking their version. */
   | 'writes have no condition'
-  | 'watches are not told'
+  | 'watch events are dropped'
   /** Of two LeaderAndIsr requests, the older one is applied last. */
   | 'the former leader comes last'
   /** StopReplica for a deleted topic arrives again and is applied to the new topic of the same name. */
@@ -29,13 +29,13 @@ const ANY_VERSION = -1;
 /** Plants a bug in a broker's connection to ZooKeeper. */
 export function plantInPackets(connector: PacketConnector, bug: ZookeeperModeBug | undefined): PacketConnector {
   const sent = bug === undefined ? undefined : SENT[bug];
-  if (sent === undefined && bug !== 'watches are not told') return connector;
+  if (sent === undefined && bug !== 'watch events are dropped') return connector;
   return {
     connect(endpoint, handlers) {
       const connection = connector.connect(endpoint, {
         onOpen: () => handlers.onOpen(),
         onPacket: (packet) => {
-          if (bug !== 'watches are not told' || packet.readInt32BE() !== EVENT_XID) handlers.onPacket(packet);
+          if (bug !== 'watch events are dropped' || packet.readInt32BE() !== EVENT_XID) handlers.onPacket(packet);
         },
         onClosed: (reason) => handlers.onClosed(reason),
       });

@@ -23,7 +23,7 @@ describe('a broker whose disk fills up', () => {
     const full = await setUp([1]);
     leave(full, 1, RESERVE - 1);
     await full.time.advance(LOOK_MS);
-    expect(await full.produced(1, ['refused'])).toMatchObject({
+    expect(await full.produced(1, ['rejected'])).toMatchObject({
       error: 'KAFKA_STORAGE_ERROR',
       message: 'The disk of the log directory is full.',
     });
@@ -40,7 +40,7 @@ describe('a broker whose disk fills up', () => {
   it('keeps running with intact logs when a write fails with ENOSPC', async () => {
     const full = await setUp([1]);
     full.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.log', times: 1 });
-    expect((await full.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
+    expect((await full.produced(1, ['rejected'])).error).toBe('KAFKA_STORAGE_ERROR');
     expect(await full.readable(1)).toEqual(['before']);
     await full.time.advance(LOOK_MS);
     expect((await full.produced(1, ['after'])).error).toBe('NONE');
@@ -52,14 +52,14 @@ describe('a broker whose disk fills up', () => {
     const full = await setUp([1], { 'index.interval.bytes': '1' });
     full.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.index', times: 1 });
     full.disk(1).fail({ operation: 'truncate', code: 'EIO', pathIncludes: '.log', times: 1 });
-    expect((await full.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
+    expect((await full.produced(1, ['rejected'])).error).toBe('KAFKA_STORAGE_ERROR');
     expect(full.broker(1).fatal).toEqual([expect.objectContaining({ code: 'EIO' })]);
   });
 
   it('stops instead of retrying when an fsync fails with ENOSPC, as on a thinly provisioned volume', async () => {
     const full = await setUp([1], { 'flush.messages': '1' });
     full.disk(1).fail({ operation: 'fdatasync', code: 'ENOSPC', pathIncludes: '.log', times: 1 });
-    expect((await full.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
+    expect((await full.produced(1, ['rejected'])).error).toBe('KAFKA_STORAGE_ERROR');
     expect(full.broker(1).fatal).toEqual([expect.objectContaining({ code: 'ENOSPC' })]);
   });
 
@@ -135,7 +135,7 @@ describe('a log directory that fails in a process with other roles', () => {
     await failing.time.advance(100);
     expect((await failing.produced(1, ['before'])).error).toBe('NONE');
     failing.disk(1).fail({ operation: 'pwrite', code: 'EROFS', pathIncludes: '.log' });
-    expect((await failing.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
+    expect((await failing.produced(1, ['rejected'])).error).toBe('KAFKA_STORAGE_ERROR');
     await failing.time.runUntil(() => failing.partition.leader === 2, 10_000);
     await failing.time.advance(100);
     expect((await failing.produced(2, ['after'])).error).toBe('NONE');

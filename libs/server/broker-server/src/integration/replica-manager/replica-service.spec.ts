@@ -48,7 +48,7 @@ function at(fetchOffset: number, currentLeaderEpoch = NO_EPOCH): { partitions: R
 /** A long-polling fetch, and what happens before the next one: time passes or a record is produced. */
 const step = fc.record({
   /** The fetch has a future leader epoch, so that its response can be identified by the error. */
-  isRefused: fc.boolean(),
+  isRejected: fc.boolean(),
   maxWaitMs: fc.constantFrom(0, 5, 500),
   pauseMs: fc.constantFrom(0, 0, 2, 20),
   produces: fc.boolean(),
@@ -60,7 +60,7 @@ describe("a follower's fetch stream", () => {
     let logEndOffset = 0;
     await fc.assert(
       fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 30 }), async (steps) => {
-        for (const { isRefused: isRejected, maxWaitMs, pauseMs, produces } of steps) {
+        for (const { isRejected, maxWaitMs, pauseMs, produces } of steps) {
           await fetch({ ...at(logEndOffset, isRejected ? 99 : NO_EPOCH), maxWaitMs }, pauseMs);
           if (!produces) continue;
           produce();
@@ -68,7 +68,7 @@ describe("a follower's fetch stream", () => {
         }
         await fixture.time.advance(600);
         const rejected = responses.splice(0).map(({ partitions }) => partitions[0]?.error === 'UNKNOWN_LEADER_EPOCH');
-        expect(rejected).toEqual(steps.map(({ isRefused: isRejected }) => isRejected));
+        expect(rejected).toEqual(steps.map(({ isRejected }) => isRejected));
       }),
       { seed: 15, numRuns: 30 },
     );

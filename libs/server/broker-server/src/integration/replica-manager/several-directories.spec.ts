@@ -110,7 +110,7 @@ describe('a failed log directory on a broker with several', () => {
     const brokers = await setUp([1, 2]);
     expect((await brokers.produced(1, ['before'])).error).toBe('NONE');
     brokers.disk(1).fail({ operation: 'pwrite', code: 'EIO', pathIncludes: '/b/' });
-    expect((await brokers.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
+    expect((await brokers.produced(1, ['rejected'])).error).toBe('KAFKA_STORAGE_ERROR');
     await brokers.time.runUntil(() => brokers.partition.leader === 2, 10_000);
     await brokers.time.advance(100);
     return brokers;
@@ -168,7 +168,7 @@ describe('a failed log directory on a broker with several', () => {
     await brokers.time.advance(100);
     expect(described(brokers, 1)).toEqual(['/data events', '/b', '/c']);
     brokers.disk(1).fail({ operation: 'pwrite', code: 'EIO', pathIncludes: '/data/' });
-    expect((await brokers.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
+    expect((await brokers.produced(1, ['rejected'])).error).toBe('KAFKA_STORAGE_ERROR');
     expect(brokers.broker(1).fatal).toHaveLength(1);
   });
 });

@@ -28,7 +28,7 @@ export async function sendRequests(broker) {
       const { failure, Results } = await send('CreateACLs', 3, {
         Creations: [{ ...aclOf('odd', sentences[0]), ...change }],
       });
-      broker.keep(`made with ${JSON.stringify(change)}`, failure ?? Results[0].ErrorCode);
+      broker.record(`made with ${JSON.stringify(change)}`, failure ?? Results[0].ErrorCode);
     }
     const own = { ...anyAcl, Principal: `User:${broker.named('filtered')}` };
     const sorted = (list) =>
@@ -37,7 +37,7 @@ export async function sendRequests(broker) {
         .sort()
         .join();
     for (const filter of filters)
-      broker.keep(
+      broker.record(
         `found by ${JSON.stringify(filter)}`,
         sorted((await send('DescribeACLs', 3, { ...own, ...filter })).Resources),
       );
@@ -47,7 +47,7 @@ export async function sendRequests(broker) {
         { ...own, ResourceType: 2 },
       ],
     });
-    broker.keep(
+    broker.record(
       'removed by two filters',
       Results.map(({ MatchingACLs }) => sorted(MatchingACLs)),
     );

@@ -50,6 +50,6 @@ export async function sendRequests(broker) {
   for (const [index, [name, sentences]] of grants.entries())
     await asUser(broker, `user-${index}`, sentences, async (send) => {
       for (const [api, version, body] of versioned)
-        broker.keep(`${api} ${version} with ${name}`, decided(await send(api, version, body)).join(' '));
+        broker.record(`${api} ${version} with ${name}`, decided(await send(api, version, body)).join(' '));
     });
 }

@@ -23,7 +23,7 @@ export async function sendRequests(broker) {
       const seen = topics.map(
         (topic) => Topics?.find(({ Topic }) => Topic === topic)?.AuthorizedOperations ?? 'unseen',
       );
-      broker.keep(`${index}, ${sentences.join('; ')}`, seen.join(' '));
+      broker.record(`${index}, ${sentences.join('; ')}`, seen.join(' '));
     });
   }
 }

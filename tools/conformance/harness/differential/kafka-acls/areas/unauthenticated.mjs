@@ -24,6 +24,6 @@ export async function sendRequests(broker) {
       outcomes.push(failure === undefined ? (ErrorCode ?? 'responded') : 'closed');
     }
     client.close();
-    broker.keep(name, outcomes.join(' '));
+    broker.record(name, outcomes.join(' '));
   }
 }

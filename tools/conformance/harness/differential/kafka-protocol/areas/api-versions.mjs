@@ -4,11 +4,11 @@ export async function sendRequests(broker) {
   for (const version of [0, 3, 4, 5]) {
     const response = await broker.request('ApiVersions', version, client);
     const { ApiKeys, SupportedFeatures, FinalizedFeatures, ...rest } = response;
-    broker.keep(`version ${version}`, rest);
+    broker.record(`version ${version}`, rest);
     if (version !== 4) continue;
-    broker.keep('table', ApiKeys);
-    broker.keep('supported features', SupportedFeatures);
-    broker.keep('finalized features', FinalizedFeatures);
+    broker.record('table', ApiKeys);
+    broker.record('supported features', SupportedFeatures);
+    broker.record('finalized features', FinalizedFeatures);
   }
   const versions = (title, version, more) => broker.compareError(title, 'ApiVersions', version, { ...client, ...more });
   await versions('an empty client name', 3, { ClientSoftwareName: '' });

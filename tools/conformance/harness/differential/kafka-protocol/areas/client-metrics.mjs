@@ -15,17 +15,17 @@ export async function sendRequests(broker) {
   const subscribe = async (title, ClientInstanceID) => {
     const response = await broker.request('GetTelemetrySubscriptions', 0, { ClientInstanceID });
     // The subscription ID differs between servers.
-    broker.keep(title, {
+    broker.record(title, {
       ...response,
       SubscriptionID: 'a number',
       RequestedMetrics: response.RequestedMetrics?.sort(),
     });
     return response;
   };
-  const nobody = Array(16).fill(0);
+  const noInstanceId = Array(16).fill(0);
   const push = (title, body) => broker.compare(title, 'PushTelemetry', 0, { Metrics: '', ...body });
 
-  const initial = await subscribe('nothing is wanted', nobody);
+  const initial = await subscribe('nothing is wanted', noInstanceId);
   await subscribe('requested again at once', initial.ClientInstanceID);
   await push('without an id', {});
   const own = { ClientInstanceID: initial.ClientInstanceID, SubscriptionID: initial.SubscriptionID };
@@ -35,20 +35,20 @@ export async function sendRequests(broker) {
   await push('after the last time', { ...own, Terminating: true });
 
   await set('some', { metrics: 'org.apache.kafka.consumer.,org.apache.kafka.producer.', 'interval.ms': '60000' });
-  await set('others', { metrics: '*', match: 'client_id=somebody-else' });
+  await set('others', { metrics: '*', match: 'client_id=other' });
   await new Promise((resolve) => setTimeout(resolve, 1_500)); // until the brokers have applied the config
-  const { ClientInstanceID, SubscriptionID } = await subscribe('some are wanted', nobody);
+  const { ClientInstanceID, SubscriptionID } = await subscribe('some are wanted', noInstanceId);
   await push('of another subscription', { ClientInstanceID, SubscriptionID: SubscriptionID ^ 1 });
   await subscribe('requested again after that', ClientInstanceID);
   for (const [title, body] of Object.entries({
     'an unknown codec': { CompressionType: 9, Metrics: 'AAAA' },
-    'damaged metrics': { CompressionType: 4, Metrics: 'AAAA' },
+    'corrupt metrics': { CompressionType: 4, Metrics: 'AAAA' },
     'too much': { Metrics: Buffer.alloc(1_048_577).toString('base64') },
   })) {
-    const client = await broker.request('GetTelemetrySubscriptions', 0, { ClientInstanceID: nobody });
+    const client = await broker.request('GetTelemetrySubscriptions', 0, { ClientInstanceID: noInstanceId });
     await push(title, { ClientInstanceID: client.ClientInstanceID, SubscriptionID: client.SubscriptionID, ...body });
   }
   await set('everything', { metrics: '*', match: 'client_id=raw-client' });
   await new Promise((resolve) => setTimeout(resolve, 1_500));
-  await subscribe('everything is wanted', nobody);
+  await subscribe('everything is wanted', noInstanceId);
 }

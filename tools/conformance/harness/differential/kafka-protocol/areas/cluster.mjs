@@ -21,7 +21,7 @@ export async function sendRequests(broker) {
     const response = await broker.request('DescribeQuorum', 2, { Topics: [{ Topic: topic, Partitions: requested }] });
     // Log offsets differ between servers.
     const errors = response.Topics?.flatMap(({ Partitions }) => Partitions.map(({ ErrorCode }) => ErrorCode));
-    broker.keep(title, { error: response.ErrorCode, errors });
+    broker.record(title, { error: response.ErrorCode, errors });
   };
   await quorum('quorum', '__cluster_metadata', 0);
   await quorum('quorum of another partition', '__cluster_metadata', 1);
@@ -44,7 +44,7 @@ async function logDirs(broker) {
   await describe('log directories: no partition', 4, [{ Topic: topic, Partitions: [] }]);
   await describe('log directories: one topic twice', 4, [...some, ...some]);
   const { Dirs } = await broker.request('DescribeLogDirs', 4, { Topics: null });
-  broker.keep(
+  broker.record(
     'log directories: all',
     Dirs.map(({ Topics }) => Topics.filter((each) => each.Topic === topic)),
   );

@@ -19,7 +19,7 @@ export async function sendRequests(broker) {
   await beat('an unknown member', { MemberID: 'x', MemberEpoch: 2 });
   await beat('an unknown member leaves', { MemberID: 'x', MemberEpoch: -1 });
   await beat('joined again', reads);
-  await beat('everything said again', { ...reads, MemberEpoch: 2, Topics: [{ TopicID: topicId, Partitions: [0, 1] }] });
+  await beat('all fields sent again', { ...reads, MemberEpoch: 2, Topics: [{ TopicID: topicId, Partitions: [0, 1] }] });
   await described(broker, group);
   await offsets(broker, { group, topic });
   await classicRequests(broker, group);

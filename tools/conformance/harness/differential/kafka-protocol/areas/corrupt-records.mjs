@@ -8,7 +8,7 @@ const gzip = 1;
 const yearMs = 365 * 24 * 3_600_000;
 
 /** Corrupt record batches by name. Each goes to its own topic, so that an accepted one cannot affect the next. */
-const damages = {
+const corruptions = {
   'no bytes': Buffer.alloc(0),
   'cut by a byte': good.subarray(0, -1),
   'cut in the header': good.subarray(0, 30),
@@ -32,8 +32,8 @@ const damages = {
 };
 
 export async function sendRequests(broker) {
-  const { topic } = await newTopic(broker, 'damaged', { partitions: Object.keys(damages).length });
-  for (const [partition, [title, bytes]] of Object.entries(damages).entries())
+  const { topic } = await newTopic(broker, 'corrupt', { partitions: Object.keys(corruptions).length });
+  for (const [partition, [title, bytes]] of Object.entries(corruptions).entries())
     await broker.compare(title, 'Produce', 9, recordsTo(topic, bytes, { partition }));
 
   const produce = (title, version, body) => broker.compare(title, 'Produce', version, body);

@@ -20,11 +20,11 @@ async function everyVersion(broker, api, body) {
   for (let version = 0; ; version += 1) {
     const response = await broker.request(api, version, body);
     const { failure, ErrorCode } = response;
-    broker.keep(`${api} ${version}`, ofItself.includes(api) ? (failure ?? ErrorCode) : response);
-    const isRefused = failure !== undefined || (api === 'ApiVersions' && ErrorCode === unsupportedVersion);
+    broker.record(`${api} ${version}`, ofItself.includes(api) ? (failure ?? ErrorCode) : response);
+    const isRejected = failure !== undefined || (api === 'ApiVersions' && ErrorCode === unsupportedVersion);
     // Wait for a working connection: after a rejected request Kafka sometimes closes the next connection too.
     if (failure !== undefined) await until('another connection', 10_000, () => isResponding(broker));
-    if (isRefused && (isServed || version >= firstVersionMax)) return;
-    isServed ||= !isRefused;
+    if (isRejected && (isServed || version >= firstVersionMax)) return;
+    isServed ||= !isRejected;
   }
 }

@@ -20,11 +20,11 @@ export async function sendRequests(broker) {
       Topics: Object.entries(offsets).flatMap(([Topic, offset]) => fetching({ Topic }, offset).Topics),
       ForgottenTopics: forgotten.map((Topic) => ({ Topic, Partitions: [0] })),
     });
-    const told = (response.Topics ?? []).flatMap(({ Topic, Partitions }) =>
+    const partitions = (response.Topics ?? []).flatMap(({ Topic, Partitions }) =>
       Partitions.map((each) => `${Topic} ${each.ErrorCode} ${each.HighWatermark} ${(each.RecordBatches ?? '').length}`),
     );
     const id = response.SessionID === 0 ? 'none' : response.SessionID === session ? 'the same' : 'new';
-    broker.keep(title, { error: response.ErrorCode, id, told });
+    broker.record(title, { error: response.ErrorCode, id, partitions });
     if (id === 'new') session = response.SessionID;
   };
   await fetch('begun', 0, { [one]: 1 });

@@ -24,7 +24,7 @@ export async function sendRequests(broker) {
     for (const { Partitions } of response.Topics ?? [])
       // The timestamps in the batches differ between servers, so only the size is compared.
       for (const each of Partitions) each.RecordBatches = Buffer.from(each.RecordBatches ?? '', 'base64').length;
-    broker.keep(title, response);
+    broker.record(title, response);
   };
   await fetch('from the start', 0);
   await fetch('from the middle of a batch', 4);
@@ -52,7 +52,7 @@ export async function sendRequests(broker) {
 
   const started = performance.now();
   await fetch('waiting at the end', end, { MaxWaitMillis: 300, MinBytes: 1 });
-  broker.keep('waited', performance.now() - started > 250);
+  broker.record('waited', performance.now() - started > 250);
   await deleted(broker, topic, fetch);
 }
 

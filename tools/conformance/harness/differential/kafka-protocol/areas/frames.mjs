@@ -44,9 +44,9 @@ const frames = {
   'flexible, a length of six bytes': frame(heartbeat, 4, `${noClient} 00 818080808000 00000001 02 78 00 00`),
   'a header that should have tags': frame(heartbeat, 4, `${noClient} ${plain}`),
   'a version below 0': frame(heartbeat, -1, `${noClient} ${plain}`),
-  'a version nobody has': frame(heartbeat, 99, `${noClient} ${plain}`),
+  'an unknown version': frame(heartbeat, 99, `${noClient} ${plain}`),
   'an api below 0': frame(-1, 0, noClient),
-  'an api nobody has': frame(999, 0, noClient),
+  'an unknown api': frame(999, 0, noClient),
   'a list of length -2': frame(metadata, 1, `${noClient} fffffffe`),
   'a list longer than the frame': frame(metadata, 1, `${noClient} 7fffffff`),
   'a flag of 2': frame(describeCluster, 0, `${noClient} 00 02 00`, 13).subarray(0, 9),
@@ -63,7 +63,7 @@ const versions = {
   'versions, first with a body': frame(apiVersions, 0, `${noClient} 0000`),
   'versions, without a client name': frame(apiVersions, 3, `${noClient} 00`),
   'versions, a version below 0': frame(apiVersions, -1, noClient),
-  'versions, a version nobody has': frame(apiVersions, 99, `${noClient} 00 0000`),
+  'versions, an unknown version': frame(apiVersions, 99, `${noClient} 00 0000`),
 };
 const errorDigits = 12;
 
@@ -73,8 +73,8 @@ const notForClients = [4, 5, 6, 7, 52, 53, 54, 55, 56, 58, 59, 62, 63, 67, 70, 7
 export async function sendRequests(broker) {
   const responses = (named) =>
     Promise.all(Object.entries(named).map(async ([name, frame]) => [name, await exchange(broker.address, frame)]));
-  for (const [title, response] of await responses(frames)) broker.keep(title, response);
-  for (const [title, response] of await responses(versions)) broker.keep(title, response.slice(0, errorDigits));
+  for (const [title, response] of await responses(frames)) broker.record(title, response);
+  for (const [title, response] of await responses(versions)) broker.record(title, response.slice(0, errorDigits));
   const inner = notForClients.map((key) => [`api ${key}`, frame(key, 0, `${noClient} 0000000000000000`)]);
-  for (const [title, response] of await responses(Object.fromEntries(inner))) broker.keep(title, response);
+  for (const [title, response] of await responses(Object.fromEntries(inner))) broker.record(title, response);
 }

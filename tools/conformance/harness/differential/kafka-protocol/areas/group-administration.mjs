@@ -15,7 +15,7 @@ export async function sendRequests(broker) {
     const response = await broker.request('ListGroups', version, filters);
     // Ignore the groups of other areas.
     response.Groups = response.Groups?.filter(({ Group }) => Group === group) ?? null;
-    broker.keep(title, response);
+    broker.record(title, response);
   };
   for (const version of [0, 3, 4, 5]) await list(`listed in version ${version}`, version, {});
   await list('listed by state', 5, { StatesFilter: ['stable'] });

@@ -22,7 +22,7 @@ export async function sendRequests(broker) {
       const { ErrorCode } = await send(group, intruder);
       const { Groups } = await broker.request('ListGroups', 5, {});
       const types = Groups.filter(({ Group }) => Group === group).map(({ GroupType }) => GroupType);
-      broker.keep(`${request} to ${type} group`, { ErrorCode, types: types.join() });
+      broker.record(`${request} to ${type} group`, { ErrorCode, types: types.join() });
       // A later area lists the streams groups.
       for (const member of [owner, intruder]) await requests['streams heartbeat'](group, member, -1);
       await broker.request('DeleteGroups', 2, { Groups: [group] });

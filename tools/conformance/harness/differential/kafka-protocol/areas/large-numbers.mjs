@@ -37,7 +37,7 @@ async function timestamps(broker, createTimeTopic) {
   for (const [name, batch] of Object.entries(batches)) {
     await broker.compare(`${name} with LogAppendTime`, 'Produce', 9, recordsTo(topic, batch));
     const { Topics } = await broker.request('Produce', 9, recordsTo(createTimeTopic, batch));
-    broker.keep(`${name} with CreateTime`, Topics[0].Partitions[0].ErrorCode);
+    broker.record(`${name} with CreateTime`, Topics[0].Partitions[0].ErrorCode);
   }
   await broker.compare('first record with LogAppendTime', 'ListOffsets', 8, offsetOf(topic, 0));
 }

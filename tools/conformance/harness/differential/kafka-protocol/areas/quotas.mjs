@@ -16,7 +16,7 @@ export async function sendRequests(broker) {
   await alter('a client', { 'client-id': app }, [limit('producer_byte_rate', 3000)]);
   await alter('an address', { ip: '10.1.2.3' }, [limit('connection_creation_rate', 5)]);
   await alter('only validated', user, [limit('consumer_byte_rate', 1)], { ValidateOnly: true });
-  await refused(alter, user, limit);
+  await invalidRequests(alter, user, limit);
   await described(broker, { alice, app });
   await alter('removed', user, [{ Key: 'request_percentage', Remove: true }]);
   await alter('removed again', user, [{ Key: 'request_percentage', Remove: true }]);
@@ -26,7 +26,7 @@ export async function sendRequests(broker) {
   await broker.compare('one entity twice', 'AlterClientQuotas', 1, { Entries: [entry, entry] });
 }
 
-async function refused(alter, user, limit) {
+async function invalidRequests(alter, user, limit) {
   const rate = [limit('producer_byte_rate', 1000)];
   await alter('nobody', {}, rate);
   await alter('an unknown kind', { group: 'x' }, rate);
@@ -51,7 +51,7 @@ async function described(broker, { alice, app }) {
       const names = Entity.map(({ Type, Name }) => `${Type}=${Name}`).sort();
       return { Name: names.join(), Values: Object.fromEntries(Values.map(({ Key, Value }) => [Key, Value])) };
     });
-    broker.keep(`described: ${whom}`, { ...response, Entries: entries ?? null });
+    broker.record(`described: ${whom}`, { ...response, Entries: entries ?? null });
   };
   const component = (EntityType, MatchType, Match = null) => ({ EntityType, MatchType, Match });
   await describe('everything of a user', [component('user', exact, alice)]);

@@ -35,7 +35,7 @@ async function coordinators({ broker, group, topicId }) {
   const uuid = textOf(topicId);
   const find = async (title, version, key) => {
     const body = { CoordinatorType: shared, CoordinatorKeys: [key] };
-    broker.keep(title, (await broker.request('FindCoordinator', version, body)).Coordinators[0].ErrorCode);
+    broker.record(title, (await broker.request('FindCoordinator', version, body)).Coordinators[0].ErrorCode);
   };
   await until('a coordinator of shared partitions', 30_000, async () => {
     const body = { CoordinatorType: shared, CoordinatorKeys: [`${group}:${uuid}:0`] };
@@ -105,9 +105,9 @@ async function records({ broker, group, topicId }) {
     const partition = response.Topics?.[0]?.Partitions[0];
     // The bytes carry the time at which they were stored.
     if (partition !== undefined) partition.Records = partition.Records.length;
-    broker.keep(title, response);
+    broker.record(title, response);
   };
-  const said = (from, to, ...AcknowledgeTypes) => [{ FirstOffset: from, LastOffset: to, AcknowledgeTypes }];
+  const acknowledging = (from, to, ...AcknowledgeTypes) => [{ FirstOffset: from, LastOffset: to, AcknowledgeTypes }];
   const acknowledge = (title, epoch, batches, more) =>
     broker.compare(title, 'ShareAcknowledge', 2, {
       GroupID: group,
@@ -117,9 +117,12 @@ async function records({ broker, group, topicId }) {
       ...more,
     });
   await fetch('fetched without a session', { ShareSessionEpoch: 3, Topics: partition([]) });
-  await acknowledge('acknowledged without a session', 3, said(0, 0, 1));
-  await acknowledge('acknowledged to begin with', 0, said(0, 0, 1));
-  await fetch('fetched nothing, with words about records', { ShareSessionEpoch: 0, Topics: partition(said(0, 0, 1)) });
+  await acknowledge('acknowledged without a session', 3, acknowledging(0, 0, 1));
+  await acknowledge('acknowledged to begin with', 0, acknowledging(0, 0, 1));
+  await fetch('fetched nothing, with words about records', {
+    ShareSessionEpoch: 0,
+    Topics: partition(acknowledging(0, 0, 1)),
+  });
   await broker.request('ShareFetch', 2, {
     ...requested,
     MemberID: second,
@@ -132,23 +135,23 @@ async function records({ broker, group, topicId }) {
     GroupID: group,
     MemberID: second,
     ShareSessionEpoch: -1,
-    Topics: partition(said(0, 0, 2)),
+    Topics: partition(acknowledging(0, 0, 2)),
   });
   await fetch('fetched', { ShareSessionEpoch: 0, Topics: partition([]) });
   await fetch('fetched in an old epoch', { ShareSessionEpoch: 5 });
-  await acknowledge('accepted', 1, said(0, 0, 1));
-  await acknowledge('accepted again', 2, said(0, 0, 1));
-  await acknowledge('never given', 3, said(4, 4, 1));
-  await acknowledge('more than given', 4, said(1, 9, 1));
-  await acknowledge('backwards', 5, said(3, 1, 1));
-  await acknowledge('too few types', 6, said(1, 3, 1, 1));
-  await acknowledge('an unknown type', 7, said(1, 1, 9));
-  await acknowledge('released and accepted', 8, said(1, 3, 2, 1, 1));
-  await acknowledge('a renewal that is not called one', 9, said(1, 1, 4));
+  await acknowledge('accepted', 1, acknowledging(0, 0, 1));
+  await acknowledge('accepted again', 2, acknowledging(0, 0, 1));
+  await acknowledge('never given', 3, acknowledging(4, 4, 1));
+  await acknowledge('more than given', 4, acknowledging(1, 9, 1));
+  await acknowledge('backwards', 5, acknowledging(3, 1, 1));
+  await acknowledge('too few types', 6, acknowledging(1, 3, 1, 1));
+  await acknowledge('an unknown type', 7, acknowledging(1, 1, 9));
+  await acknowledge('released and accepted', 8, acknowledging(1, 3, 2, 1, 1));
+  await acknowledge('a renewal that is not called one', 9, acknowledging(1, 1, 4));
   await fetch('fetched the released one and the rest', { ShareSessionEpoch: 10 });
-  await acknowledge('renewed', 11, said(1, 1, 4), { IsRenewAck: true });
-  await acknowledge('rejected', 12, said(1, 1, 3));
-  await fetch('fetched with a word', { ShareSessionEpoch: 13, Topics: partition(said(4, 5, 1)) });
+  await acknowledge('renewed', 11, acknowledging(1, 1, 4), { IsRenewAck: true });
+  await acknowledge('rejected', 12, acknowledging(1, 1, 3));
+  await fetch('fetched with a word', { ShareSessionEpoch: 13, Topics: partition(acknowledging(4, 5, 1)) });
   await broker.compare('an unknown topic', 'ShareFetch', 2, {
     ...requested,
     MemberID: second,

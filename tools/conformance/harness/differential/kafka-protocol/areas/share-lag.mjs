@@ -22,9 +22,9 @@ export async function sendRequests(broker) {
   });
   await store(broker, topic, recordBatch(['a']));
   const consumeAll = await shareConsumer(broker, { GroupID, topic, topicId });
-  broker.keep('after a record', await consumeAll());
+  broker.record('after a record', await consumeAll());
   await abortTransaction(broker, topic);
-  broker.keep('after an aborted record and its marker', await consumeAll());
+  broker.record('after an aborted record and its marker', await consumeAll());
 }
 
 /** Joins the group. Returns a function that accepts all records, and fails unless the lag reaches 0. */

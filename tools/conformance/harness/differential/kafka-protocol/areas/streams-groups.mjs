@@ -149,7 +149,7 @@ async function topologies(broker, topic) {
       subtopology('0', { RepartitionSourceTopics: [internal(words)], RepartitionSinkTopics: [kept] }),
       subtopology('1', { RepartitionSourceTopics: [internal(kept)], RepartitionSinkTopics: [words] }),
     ],
-    'a repartition topic that nobody writes to': [
+    'a repartition topic without a producer': [
       subtopology('0', { SourceTopics: [topic], RepartitionSourceTopics: [internal(words)] }),
     ],
     'internal topics missing': [

@@ -9,7 +9,7 @@ const placedOn = (...replicas) => ({
 const withConfig = (name, value) => ({ ...defaults, Configs: [{ Name: name, Value: value }] });
 
 /** Invalid topic definitions by name. The topic name is valid unless it is what the entry tests. */
-const refusals = {
+const rejections = {
   'no partitions': { ...defaults, NumPartitions: 0 },
   'fewer than no partitions': { ...defaults, NumPartitions: -2 },
   'five replicas on one broker': { ...defaults, ReplicationFactor: 5 },
@@ -37,11 +37,11 @@ export async function sendRequests(broker) {
   ) => {
     const response = await broker.request('CreateTopics', 7, { TimeoutMillis: 8_000, Topics: topics, ...more });
     if (!withConfigs) for (const topic of response.Topics ?? []) delete topic.Configs;
-    broker.keep(title, response);
+    broker.record(title, response);
   };
   for (const name of names) await create(`named '${name.slice(0, 10)}'`, [{ Topic: name, ...defaults }]);
-  for (const [index, [title, topic]] of Object.entries(refusals).entries())
-    await create(title, [{ Topic: broker.named(`refused${index}`), ...topic }]);
+  for (const [index, [title, topic]] of Object.entries(rejections).entries())
+    await create(title, [{ Topic: broker.named(`rejected${index}`), ...topic }]);
 
   await create('defaults of the broker', [{ Topic: broker.named('d'), NumPartitions: -1, ReplicationFactor: -1 }]);
   await create('placed by hand', [{ Topic: broker.named('placed'), ...placedOn([1, 1], [0, 1]) }]);
@@ -59,5 +59,5 @@ export async function sendRequests(broker) {
   const { topic } = await newTopic(broker, 'a.b');
   await create('there already', [{ Topic: topic, ...defaults }]);
   await create('there already, only validated', [{ Topic: topic, ...defaults }], { ValidateOnly: true });
-  await create('told from another by _ for .', [{ Topic: topic.replace('.', '_'), ...defaults }]);
+  await create('differs from another only by _ for .', [{ Topic: topic.replace('.', '_'), ...defaults }]);
 }

@@ -26,7 +26,7 @@ class Transactional {
       const { ErrorCode, ...rest } = await this.broker.request('InitProducerID', 4, body);
       return onItsWay.includes(ErrorCode) || ErrorCode === concurrent ? false : { ErrorCode, ...rest };
     });
-    if (title !== undefined) this.broker.keep(title, response);
+    if (title !== undefined) this.broker.record(title, response);
     if (response.ErrorCode === 0)
       this.producer = { ProducerID: response.ProducerID, ProducerEpoch: response.ProducerEpoch };
     return response;
@@ -43,7 +43,7 @@ class Transactional {
       const given = await this.broker.request(api, version, body);
       return JSON.stringify(given).includes(`"ErrorCode":${concurrent}`) ? false : given;
     });
-    this.broker.keep(title, response);
+    this.broker.record(title, response);
     return response;
   }
 
@@ -120,7 +120,7 @@ async function before(broker, topic) {
   const old = new Transactional(broker, 'before');
   await old.init();
   await old.produce('written without being added', 9, topic, 0);
-  await old.compare('added: a topic nobody knows', 'AddPartitionsToTxn', 3, {
+  await old.compare('added: an unknown topic', 'AddPartitionsToTxn', 3, {
     Topics: [...place(topic, 0).Topics, ...place(broker.named('none'), 0).Topics],
   });
   await old.compare('added: a partition that does not exist', 'AddPartitionsToTxn', 3, place(topic, 0, 99));
@@ -177,7 +177,7 @@ async function offsets(broker, topic) {
   await moving.init('a producer after its offsets');
   await fetched('offsets after all', true);
   await moving.compare('offsets in another epoch', 'TxnOffsetCommit', 3, { ...at(4), ProducerEpoch: 0 });
-  await moving.compare('offsets of a generation nobody knows', 'TxnOffsetCommit', 5, {
+  await moving.compare('offsets of an unknown generation', 'TxnOffsetCommit', 5, {
     ...at(4),
     Generation: 7,
     MemberID: 'm',
@@ -197,7 +197,7 @@ async function hanging(broker, topic) {
   const marker = { ...open.producer, Committed: false, CoordinatorEpoch: 0, ...place(topic, 0) };
   const write = (title, version, more) =>
     broker.compare(title, 'WriteTxnMarkers', version, { Markers: [{ ...marker, ...more }] });
-  await write('ended: a topic nobody knows', 1, place(broker.named('none'), 0));
+  await write('ended: an unknown topic', 1, place(broker.named('none'), 0));
   await write('ended in the epoch before', 1, { ProducerEpoch: 0 });
   await write('ended by a former coordinator', 1, { CoordinatorEpoch: -1 });
   await write('ended', 1);
@@ -215,7 +215,7 @@ export async function sendRequests(broker) {
   await hanging(broker, topic);
   const read = await broker.request('Fetch', 12, fetching({ Topic: topic }, 0, { IsolationLevel: 1 }));
   for (const each of read.Topics[0].Partitions) each.RecordBatches = Buffer.from(each.RecordBatches, 'base64').length;
-  broker.keep('read with what was aborted', read);
+  broker.record('read with what was aborted', read);
   await offsets(broker, topic);
   const plain = new Transactional(broker, 'plain');
   await plain.init();

@@ -14,7 +14,7 @@ const lists = {
   'a digest that is none': [entry(31, 'digest', 'ann')],
   'a digest with three parts': [entry(31, 'digest', 'a:b:c')],
   auth: [entry(31, 'auth', '')],
-  'auth with an id': [entry(3, 'auth', 'whoever')],
+  'auth with an id': [entry(3, 'auth', 'ignored')],
   address: [entry(31, 'ip', '127.0.0.1')],
   'a range': [entry(31, 'ip', '127.0.0.0/8')],
   'another range': [entry(31, 'ip', '10.0.0.0/8')],

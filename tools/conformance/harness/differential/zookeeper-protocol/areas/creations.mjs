@@ -13,7 +13,7 @@ export async function sendRequests(server) {
     await a.request('getChildren2', `~/${kind}`);
   }
   await sequences(a);
-  await refused(a);
+  await invalidRequests(a);
 }
 
 async function sequences(a) {
@@ -37,7 +37,7 @@ async function sequences(a) {
   await a.request('exists', '~/s/plain');
 }
 
-async function refused(a) {
+async function invalidRequests(a) {
   await a.request('create', '~/none/x');
   await a.request('create', '~/none/x-', { flags: 2 });
   await a.request('create', '~/e', { flags: 1 });

@@ -7,11 +7,11 @@ export async function sendRequests(server) {
     await server.session(`${timeoutMs} ms`, { timeoutMs });
   for (const readOnly of [0, 1]) await server.session(`read-only ${readOnly}`, { readOnly });
   await server.session('protocol 1', { protocol: 1 });
-  await server.session('a zxid nobody has seen', { zxid: 2 ** 62 });
+  await server.session('an unknown zxid', { zxid: 2 ** 62 });
   await server.session('a zxid below 0', { zxid: -5 });
   await server.session('a short password', { password: Buffer.alloc(3) });
   await server.session('no password', { password: null });
-  await server.session('an id nobody has', { sessionId: 77, password: wrong });
+  await server.session('an unknown id', { sessionId: 77, password: wrong });
   await server.session('an id below 0', { sessionId: -77, password: wrong });
   await takenUp(server, a);
   await stolen(server, a);

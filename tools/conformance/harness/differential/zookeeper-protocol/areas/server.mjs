@@ -18,12 +18,12 @@ export async function sendRequests(server) {
   await a.request('whoAmI');
   for (const word of words.filter((each) => known.includes(each))) await server.word(word);
   for (const [word, names] of Object.entries(named)) await server.word(word, (response) => response.match(names));
-  await forNobody(server);
+  await withoutSession(server);
   await a.request('closeSession');
 }
 
 /** Operations that a client may not send, alone or at all. Each has its own session, which the server may close. */
-async function forNobody(server) {
+async function withoutSession(server) {
   const bodies = { check: {}, 'check of no znode': { path: '~/none' }, 'check of a version': { version: 7 } };
   for (const [name, body] of Object.entries(bodies)) await (await server.session(name)).request('check', '~', body);
   const exists = { steps: [['exists', { path: '~' }]] };
