@@ -67,7 +67,7 @@ static int by_value(const void *left, const void *right) {
   return difference < 0 ? -1 : difference > 0;
 }
 
-// Has the topic made and its leaders found: left to itself the library may ask for them a second later, which is no broker's time.
+// Has the topic made and its leaders found: left to itself the library may request them a second later, which is no broker's time.
 static rd_kafka_topic_t *find_leaders(rd_kafka_t *client, const char *name) {
   rd_kafka_topic_t *topic = rd_kafka_topic_new(client, name, NULL);
   for (int64_t began = now_us(); now_us() - began < GIVE_UP_AFTER_US; rd_kafka_poll(client, 5)) {
@@ -98,7 +98,7 @@ static void sleep_until(int64_t due_us) {
 
 static _Atomic int is_pacing = 0;
 
-// A paced producer takes acknowledgements on a second thread, because rd_kafka_poll waits only whole milliseconds.
+// A rate-limited producer takes acknowledgements on a second thread, because rd_kafka_poll waits only whole milliseconds.
 static void *poll_while_pacing(void *client) {
   while (is_pacing) rd_kafka_poll(client, 5);
   return NULL;
@@ -173,8 +173,8 @@ static void consume(rd_kafka_t *client, const char *topic, int partitions, int64
     if (rd_kafka_consume_start_queue(handle, partition, RD_KAFKA_OFFSET_BEGINNING, queue) == -1)
       fail("consume", rd_kafka_err2str(rd_kafka_last_error()));
   rd_kafka_message_t *messages[BATCH];
-  int64_t records = 0, bytes = 0, began = 0, asked = now_us(), last = 0;
-  while (records < count && now_us() - asked < GIVE_UP_AFTER_US) {
+  int64_t records = 0, bytes = 0, began = 0, subscribed = now_us(), last = 0;
+  while (records < count && now_us() - subscribed < GIVE_UP_AFTER_US) {
     ssize_t got = rd_kafka_consume_batch_queue(queue, 100, messages, BATCH);
     for (ssize_t index = 0; index < got; index += 1) {
       if (!messages[index]->err) {

@@ -4,9 +4,9 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createTopicsRpc } from '@milena/cluster-protocol';
+import { createActiveControllerChannel } from '@milena/controller-client';
 import { createNodePlatform } from '@milena/platform-node';
 import { noMeter, noTracer, silentLogger } from '@milena/platform';
-import { createActiveControllerChannel } from '@milena/raft-driver';
 import { createGrpcConnector } from '@milena/rpc';
 import { startObserver } from './observer.mjs';
 import { GrpcCaller } from './grpc-caller.mjs';

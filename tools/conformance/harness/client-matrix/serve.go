@@ -1,4 +1,4 @@
-// Package matrix has a Go client do what it is told on stdin, JSON a line, and answers on stdout (README.md).
+// Package matrix makes a Go client execute the JSON commands on stdin, one per line, and responds on stdout (README.md).
 package matrix
 
 import (
@@ -39,25 +39,25 @@ type Request struct {
 // Actions has a function for everything in README.md.
 type Actions map[string]func(Request) (any, error)
 
-// Serve answers until stdin ends.
+// Serve executes commands until stdin ends.
 func Serve(actions Actions) error {
 	lines := bufio.NewScanner(os.Stdin)
 	lines.Buffer(nil, 1<<24)
-	answers := json.NewEncoder(os.Stdout)
+	responses := json.NewEncoder(os.Stdout)
 	for lines.Scan() {
 		var request Request
 		if err := json.Unmarshal(lines.Bytes(), &request); err != nil {
 			return err
 		}
 		result, err := actions[request.Action](request)
-		answer := map[string]any{"result": result}
+		response := map[string]any{"result": result}
 		var missing Missing
 		if errors.As(err, &missing) {
-			answer = map[string]any{"missing": missing.Error()}
+			response = map[string]any{"missing": missing.Error()}
 		} else if err != nil {
-			answer = map[string]any{"error": err.Error()}
+			response = map[string]any{"error": err.Error()}
 		}
-		if err := answers.Encode(answer); err != nil {
+		if err := responses.Encode(response); err != nil {
 			return err
 		}
 	}
@@ -87,7 +87,7 @@ func (member *Member) Read(value []byte) {
 	member.values = append(member.values, string(value))
 }
 
-// State is the answer to `member`.
+// State is the response to `member`.
 func (member *Member) State() (any, error) {
 	member.mutex.Lock()
 	defer member.mutex.Unlock()

@@ -40,7 +40,7 @@ async function call(gateway, method, request) {
 
 /**
  * The outcome of a call: an output, or else whether the call certainly had no effect.
- * @param {{ response?: unknown, reason?: string, didNothing?: boolean }} response
+ * @param {{ body?: unknown, reason?: string, didNothing?: boolean }} response
  */
 function outcomeOf({ body, reason, didNothing }, outputs) {
   if (body !== undefined) return { output: outputs.done(body) };

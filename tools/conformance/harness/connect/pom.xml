@@ -1,5 +1,5 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
-  <!-- Kafka Connect with its connectors for files, to judge our brokers. Never part of the product. -->
+  <!-- Kafka Connect with its connectors for files, to test our brokers. Never part of the product. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>milena</groupId>
   <artifactId>connect</artifactId>

@@ -4,9 +4,9 @@
  *
  *   full PREFIX   Files whose path begins with PREFIX cannot grow: half of a write fits, and going on behind it fails with ENOSPC.
  *                 Writing over what is there goes well.
- *   sync PREFIX   A sync of such a file or folder fails once in each process, with EIO. Those after it succeed, as on Linux:
+ *   sync PREFIX   A sync of such a file or directory fails once in each process, with EIO. Those after it succeed, as on Linux:
  *                 pages that could not be written count as clean, and what they held is gone once they leave memory.
- *   hang PREFIX   A sync of such a file or folder waits until the rule is removed.
+ *   hang PREFIX   A sync of such a file or directory waits until the rule is removed.
  *   halt PREFIX   A write to such a file waits until the rule is removed, as when the kernel throttles a process with dirty pages.
  *
  * Each failure, each call that begins to wait, and each sync of such a file after the failed one, is a line of FAILING_DISK.report:

@@ -1,5 +1,5 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
-  <!-- Apache Flink with its connector to Kafka from the published jars, to judge our brokers. Never part of the product. -->
+  <!-- Apache Flink with its connector to Kafka from the published jars, to test our brokers. Never part of the product. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>milena</groupId>
   <artifactId>flink</artifactId>

@@ -1,5 +1,5 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
-  <!-- Kafka Streams from its published jars, to judge our brokers. Never part of the product. -->
+  <!-- Kafka Streams from its published jars, to test our brokers. Never part of the product. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>milena</groupId>
   <artifactId>kafka-streams</artifactId>

@@ -1,5 +1,5 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
-  <!-- Apache Kafka's own tools, from its published jars, to judge our files and processes. Never part of the product. -->
+  <!-- Apache Kafka's own tools, from its published jars, to test our files and processes. Never part of the product. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>milena</groupId>
   <artifactId>kafka-tools</artifactId>

@@ -12,25 +12,25 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// lostAnswer says why there was none: "closed" or "timeout".
-type lostAnswer string
+// lostResponse is the reason why no response arrived: "closed" or "timeout".
+type lostResponse string
 
-func (lost lostAnswer) Error() string { return string(lost) }
+func (lost lostResponse) Error() string { return string(lost) }
 
 const (
 	apiVersionsKey     = 18
 	unsupportedVersion = 35
 )
 
-// connection dials when it is first needed, and again after an answer was lost.
+// connection dials when it is first needed, and again after a response was lost.
 type connection struct {
 	address     string
 	socket      net.Conn
 	correlation int32
 }
 
-// ask sends one request and waits for its response.
-func (c *connection) ask(request kmsg.Request, timeout time.Duration) (kmsg.Response, error) {
+// roundTrip sends one request and waits for its response.
+func (c *connection) roundTrip(request kmsg.Request, timeout time.Duration) (kmsg.Response, error) {
 	if c.socket == nil {
 		if err := c.dial(timeout); err != nil {
 			return nil, err
@@ -41,9 +41,9 @@ func (c *connection) ask(request kmsg.Request, timeout time.Duration) (kmsg.Resp
 		c.socket.Close()
 		c.socket = nil
 		if errors.Is(err, os.ErrDeadlineExceeded) {
-			return nil, lostAnswer("timeout")
+			return nil, lostResponse("timeout")
 		}
-		return nil, lostAnswer("closed")
+		return nil, lostResponse("closed")
 	}
 	return decode(request, frame)
 }
@@ -71,7 +71,7 @@ func decode(request kmsg.Request, frame []byte) (kmsg.Response, error) {
 	response := request.ResponseKind()
 	response.SetVersion(request.GetVersion())
 	if response.Key() == apiVersionsKey && len(frame) >= 6 && binary.BigEndian.Uint16(frame[4:]) == unsupportedVersion {
-		response.SetVersion(0) // a broker that does not know the version answers in the first one (KIP-511)
+		response.SetVersion(0) // a broker that does not know the version responds in the first one (KIP-511)
 	}
 	headerBytes := 4
 	if response.IsFlexible() && response.Key() != apiVersionsKey {

@@ -41,13 +41,13 @@ func (c *connection) dial(timeout time.Duration) (err error) {
 }
 
 func (c *connection) authenticate(mechanism sasl.Mechanism, timeout time.Duration) error {
-	if _, err := c.ask(&kmsg.SASLHandshakeRequest{Version: 1, Mechanism: mechanism.Name()}, timeout); err != nil {
+	if _, err := c.roundTrip(&kmsg.SASLHandshakeRequest{Version: 1, Mechanism: mechanism.Name()}, timeout); err != nil {
 		return err
 	}
 	session, message, err := mechanism.Authenticate(context.Background(), c.address)
 	for isDone := false; err == nil && !isDone; {
 		var response kmsg.Response
-		if response, err = c.ask(&kmsg.SASLAuthenticateRequest{SASLAuthBytes: message}, timeout); err != nil {
+		if response, err = c.roundTrip(&kmsg.SASLAuthenticateRequest{SASLAuthBytes: message}, timeout); err != nil {
 			return err
 		}
 		challenge := response.(*kmsg.SASLAuthenticateResponse)

@@ -1,5 +1,5 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
-  <!-- Apache ZooKeeper's own command line (zkCli.sh runs its ZooKeeperMain), its server, and Curator's recipes, to judge the
+  <!-- Apache ZooKeeper's own command line (zkCli.sh runs its ZooKeeperMain), its server, and Curator's recipes, to test the
        shim. Never part of the product. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>milena</groupId>
