@@ -18,17 +18,17 @@ const ABORT_PARSING = -1;
  * the requests that it rejects. Only the parser can skip the rest of a read, so this uses its private API. If a Node
  * version lacks that API, there is no limit.
  */
-export function limitPipelining(server: Server, unansweredMax: number): void {
-  const unanswered = new WeakMap<Socket, number>();
+export function limitPipelining(server: Server, pendingMax: number): void {
+  const pending = new WeakMap<Socket, number>();
   const count = (socket: Socket, difference: number): void => {
-    unanswered.set(socket, (unanswered.get(socket) ?? 0) + difference);
+    pending.set(socket, (pending.get(socket) ?? 0) + difference);
   };
   server.on('connection', (socket: Parsed) => {
     const { parser } = socket;
     const onIncoming = parser?.onIncoming;
     if (!parser || onIncoming === undefined) return;
     parser.onIncoming = (request, keepsAlive) =>
-      (unanswered.get(socket) ?? 0) < unansweredMax ? onIncoming(request, keepsAlive) : ABORT_PARSING;
+      (pending.get(socket) ?? 0) < pendingMax ? onIncoming(request, keepsAlive) : ABORT_PARSING;
   });
   server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
     count(socket, 1);

@@ -46,13 +46,13 @@ def main():
             producer.produce(args.topic, value=VALUE, on_delivery=callback)
             count += 1
         producer.poll(0.0005)
-    unanswered = producer.flush(90)
+    pending = producer.flush(90)
     took.sort()
 
     def percentile(share):
         return round(took[min(len(took) - 1, int(len(took) * share))], 2) if took else None
 
-    summary = {"sent": count, "failed": len(failures) + unanswered, "errors": sorted(set(failures))}
+    summary = {"sent": count, "failed": len(failures) + pending, "errors": sorted(set(failures))}
     print(json.dumps({**summary, "p50": percentile(0.5), "p99": percentile(0.99), "max": percentile(1)}))
 
 
