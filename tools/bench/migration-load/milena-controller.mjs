@@ -6,13 +6,19 @@ import { capture } from '../../conformance/harness/process.mjs';
 import { loadSource } from '../../generate/load-source.mjs';
 import { GrpcCaller } from '../outside/grpc-caller.mjs';
 
-const { announceZkBrokerRpc, describeReplicaLogsRpc } = await loadSource('libs/core/cluster-protocol/src/index.ts');
+const { announceZkBrokerRpc, brokerAdminRpcs } = await loadSource('libs/core/cluster-protocol/src/index.ts');
 
 /** Starts the inter-broker listener of all stub brokers. It responds only to the controller's reachability probe. */
 export async function startStubListener() {
   const server = new Server();
   const bytes = (value) => value;
-  server.register(describeReplicaLogsRpc.method, (_, respond) => respond(null, Buffer.alloc(0)), bytes, bytes, 'unary');
+  server.register(
+    brokerAdminRpcs.describeReplicaLogs.method,
+    (_, respond) => respond(null, Buffer.alloc(0)),
+    bytes,
+    bytes,
+    'unary',
+  );
   const port = await promisify(server.bindAsync.bind(server))('127.0.0.1:0', ServerCredentials.createInsecure());
   return { port, stop: () => server.forceShutdown() };
 }

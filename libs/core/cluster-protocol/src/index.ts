@@ -1,4 +1,17 @@
 export type { Rpc } from './rpc';
+export type { Plain } from './admin/plain';
+export {
+  authorizerRpcs,
+  brokerAdminRpcs,
+  brokerNodeRpcs,
+  brokerRecordRpcs,
+  nodeRelayRpcs,
+  nodeRpcs,
+  THROUGHPUT_SAMPLE_SECONDS,
+  transactionAdminRpcs,
+  watchKey,
+} from './admin/services';
+export { outcomeFromWire, outcomeToWire } from './controller/wire-outcome';
 export { voteRpc } from './raft/vote-rpc';
 export { beginQuorumEpochRpc } from './raft/begin-quorum-epoch-rpc';
 export { endQuorumEpochRpc } from './raft/end-quorum-epoch-rpc';
@@ -7,14 +20,6 @@ export { FETCH_TRACES_MAX, type FetchTrace, type FetchTraces } from './raft/fetc
 export { fetchSnapshotRpc } from './raft/fetch-snapshot-rpc';
 export { describeQuorumRpc } from './raft/describe-quorum-rpc';
 export { describeHistoryRpc, readHistoryRpc, readHistorySnapshotRpc, type RetainedHistory } from './raft/history-rpcs';
-export {
-  listShimClientsRpc,
-  listShimWatchesRpc,
-  watchKey,
-  type ShimWatch,
-  type WatchPage,
-  type WatchQuery,
-} from './node/shim-rpcs';
 export { readIndexRpc } from './raft/read-index-rpc';
 export { describeReplicaRpc } from './raft/describe-replica-rpc';
 export { confirmUnformattedRpc, type UnformattedController } from './raft/confirm-unformatted-rpc';
@@ -59,55 +64,6 @@ export { alterUserScramCredentialsRpc } from './controller/alter-user-scram-cred
 export { updateFeaturesRpc } from './controller/update-features-rpc';
 export { alterConfigsRpc } from './controller/alter-configs-rpc';
 export { incrementalAlterConfigsRpc } from './controller/incremental-alter-configs-rpc';
-export {
-  listGroupsRpc,
-  type BrokerListedGroup,
-  type BrokerListGroupsRequest,
-  type BrokerListGroupsResponse,
-} from './broker/list-groups-rpc';
-export {
-  describeGroupRpc,
-  type BrokerDescribeGroupResponse,
-  type BrokerGroupMember,
-} from './broker/describe-group-rpc';
-export { deleteGroupRpc, type BrokerDeleteGroupResponse } from './broker/delete-group-rpc';
-export {
-  batchGetGroupOffsetsRpc,
-  listGroupOffsetsRpc,
-  type BrokerGroupOffset,
-  type BrokerListGroupOffsetsRequest,
-  type BrokerListGroupOffsetsResponse,
-} from './broker/list-group-offsets-rpc';
-export { commitGroupOffsetsRpc, type BrokerCommitGroupOffsetsRequest } from './broker/commit-group-offsets-rpc';
-export { deleteGroupOffsetsRpc, type BrokerDeleteGroupOffsetsRequest } from './broker/delete-group-offsets-rpc';
-export { findOffsetsRpc, type FindOffsetsRequest, type FindOffsetsResponse } from './broker/find-offsets-rpc';
-export type { PartitionOffset } from './broker/partition-offset';
-export type { ReplicaLogState } from './broker/replica-log-wire';
-export { discardCorruptRecordsRpc, type DiscardCorruptRecordsRequest } from './broker/discard-corrupt-records-rpc';
-export {
-  readChecksumsRpc,
-  type BatchChecksum,
-  type ReadChecksumsRequest,
-  type ReplicaChecksums,
-} from './broker/read-checksums-rpc';
-export { listReplicaLogsRpc } from './broker/list-replica-logs-rpc';
-export { describeReplicaLogsRpc } from './broker/describe-replica-logs-rpc';
-export { getReplicationConfigRpc, type ReplicationConfig } from './broker/get-replication-config-rpc';
-export {
-  listTopicConfigsRpc,
-  type BrokerListTopicConfigsResponse,
-  type BrokerTopicConfig,
-} from './broker/list-topic-configs-rpc';
-export {
-  advanceLogStartsRpc,
-  appendBatchesRpc,
-  getLogRangesRpc,
-  readBatchesRpc,
-  type LogRange,
-  type PartitionResults,
-  type StoredBatches,
-  type TopicAccess,
-} from './broker/record-rpcs';
 export { deleteShareStateRpc } from './share/delete-share-state-rpc';
 export { initializeShareStateRpc, type InitializeShareState } from './share/initialize-share-state-rpc';
 export { readShareStateRpc, type ReadShareState, type PersistedShareState } from './share/read-share-state-rpc';
@@ -116,39 +72,4 @@ export { writeLettersRpc, type DeadLetterBatch } from './share/write-letters-rpc
 export { writeShareStateRpc, type WriteShareState } from './share/write-share-state-rpc';
 export { addPartitionsRpc, type AddTransactionPartitions } from './transaction/add-partitions-rpc';
 export { writeMarkersRpc, type TxnMarkerEntry } from './transaction/write-markers-rpc';
-export { getAuthorizerConfigRpc } from './broker/get-authorizer-config-rpc';
-export {
-  describeTransactionRpc,
-  listTransactionsRpc,
-  type CoordinatedTransaction,
-  type ListTransactionsRequest,
-} from './transaction-admin/coordinator-rpcs';
-export {
-  abortTransactionRpc,
-  listOpenTransactionsRpc,
-  listProducersRpc,
-  type ListOpenTransactionsRequest,
-  type ListProducersRequest,
-  type PartitionProducer,
-} from './transaction-admin/producer-rpcs';
 export { alterAclsRpc } from './controller/alter-acls-rpc';
-export {
-  getThroughputRpc,
-  THROUGHPUT_SAMPLE_SECONDS,
-  type BrokerThroughput,
-  type Throughput,
-  type ThroughputTopics,
-} from './broker/get-throughput-rpc';
-export { getTopicSizesRpc, type BrokerTopicSize } from './broker/get-topic-sizes-rpc';
-export { listConfigsRpc, type BrokerConfigEntry } from './broker/list-configs-rpc';
-export {
-  deleteStrayDirectoriesRpc,
-  listStrayDirectoriesRpc,
-  type BrokerStrayDirectory,
-} from './broker/stray-directory-rpcs';
-export { listLogDirectoriesRpc, type BrokerLogDirectory } from './broker/list-log-directories-rpc';
-export { attachNodeRpc, listAttachedNodesRpc, type NodeRoles } from './node/attach-node-rpc';
-export { callBrokerNodeRpc, relayNodeCallRpc, type NodeCall } from './node/call-node-rpc';
-export { getDiagnosticsRpc, type NodeDiagnostics } from './node/get-diagnostics-rpc';
-export { getNodeRpc, type NodeInfo } from './node/get-node-rpc';
-export { setLogLevelRpc } from './node/set-log-level-rpc';

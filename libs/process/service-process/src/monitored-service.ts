@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { AllowedHosts } from '@milena/authentication';
-import { getDiagnosticsRpc } from '@milena/cluster-protocol';
+import { nodeRpcs } from '@milena/cluster-protocol';
 import type { NodeConfig } from '@milena/config';
 import { endpointText, MILENA_VERSION, success, type Endpoint } from '@milena/model';
 import { LocalNode } from '@milena/node-service';
@@ -63,7 +63,7 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
     () => security.certificateExpiries(),
   );
   const nodeService = createLocalNode(config, telemetry);
-  nodeService.handle(getDiagnosticsRpc, async () => success(await nodeDiagnostics(config.server, telemetry)));
+  nodeService.handle(nodeRpcs.getDiagnostics, async () => success(await nodeDiagnostics(config.server, telemetry)));
   const createService = (): Service => create({ config, security, nodeService, outputs, onFatal, monitor });
   // A broker or controller can be created only from formatted storage. Until then, the formatter takes its place.
   const formatter = createAutoFormatter(config, security, outputs.logger);

@@ -1,5 +1,6 @@
-import type { NodeDiagnostics } from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
 import { describeGivenConfigEntries, type ServerConfig } from '@milena/config-schema';
+import type { GetDiagnosticsResponse } from '@milena/proto/node/node';
 import type { ServiceTelemetry } from '@milena/telemetry';
 
 /** A node's response may have 1,000,000 bytes. The metrics get what the other fields leave of this. */
@@ -10,7 +11,7 @@ const VALUE_CHARACTERS_MAX = 2_000;
 export async function nodeDiagnostics(
   server: ServerConfig,
   telemetry: Pick<ServiceTelemetry, 'recentWarnings' | 'metricTexts'>,
-): Promise<NodeDiagnostics> {
+): Promise<Plain<GetDiagnosticsResponse>> {
   const configs = describeGivenConfigEntries(server).map((entry) => ({
     ...entry,
     // Kafka does not treat URLs as sensitive, but one may have a password or a token.
@@ -28,7 +29,7 @@ export async function nodeDiagnostics(
 function boundedMetrics(
   families: readonly string[],
   bytesMax: number,
-): Pick<NodeDiagnostics, 'metrics' | 'omittedMetrics'> {
+): Pick<Plain<GetDiagnosticsResponse>, 'metrics' | 'omittedMetrics'> {
   const omitted = families.toSorted((left, right) => right.length - left.length);
   let bytes = 0;
   for (let smallest = omitted.at(-1); smallest !== undefined; smallest = omitted.at(-1)) {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { listShimClientsRpc, listShimWatchesRpc } from '@milena/cluster-protocol';
+import { nodeRpcs } from '@milena/cluster-protocol';
 import { ConnectionAdmission } from '@milena/connection-admission';
 import {
   createActiveControllerChannel,
@@ -90,8 +90,10 @@ export class ZookeeperProcess {
         }),
       onFollowing: (isFollowing) => this.#health.setServing(OVERALL_HEALTH, isFollowing),
     });
-    options.nodeService?.handle(listShimClientsRpc, (sessions) => success(this.#server.clientAddresses(sessions)));
-    options.nodeService?.handle(listShimWatchesRpc, (query) => this.#server.listWatches(query));
+    options.nodeService?.handle(nodeRpcs.listShimClients, ({ sessions }) =>
+      success({ addresses: this.#server.clientAddresses(sessions) }),
+    );
+    options.nodeService?.handle(nodeRpcs.listShimWatches, (query) => this.#server.listWatches(query));
     const admission = new ConnectionAdmission({
       listener: 'ZOOKEEPER',
       limits: clientLimits(config),

@@ -276,7 +276,7 @@ export class BrokerServer {
     serveBrokerAdmin(serviceHost, {
       broker: this.context,
       replicaLogs: this.#replicas.logs,
-      throughput: (topics) => this.#replicas.throughput.read(topics),
+      throughput: (request) => this.#replicas.throughput.read(request),
       strays: new BrokerStrays(this.#replicas.directories, this.options.platform.timers),
       scrubber: this.scrubber,
       isReady: () => this.ready,

@@ -1,5 +1,5 @@
 import { BrokerPeers, type BrokerConfig } from '@milena/broker-lifecycle';
-import { getReplicationConfigRpc, readIndexRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, readIndexRpc } from '@milena/cluster-protocol';
 import { inconclusiveRestartCheck, restartCheck, type RestartCheck } from '@milena/controller';
 import { observeQuorum, type QuorumLeaderChannel } from '@milena/controller-client';
 import { readyBrokers, type MetadataFollower } from '@milena/metadata-follower';
@@ -36,7 +36,7 @@ export class RestartChecker {
     const fetchTimeoutMs = config.server.number('controller.quorum.fetch.timeout.ms');
     const [ready, members] = await Promise.all([
       readyBrokers(follower.image, (id) =>
-        this.#peers.call(id, getReplicationConfigRpc, {}, { timeoutMs: STEP_TIMEOUT_MS }),
+        this.#peers.call(id, brokerAdminRpcs.getReplicationConfig, {}, { timeoutMs: STEP_TIMEOUT_MS }),
       ),
       quorum && observeQuorum({ platform, quorum, nodeId, fetchTimeoutMs }),
     ]);

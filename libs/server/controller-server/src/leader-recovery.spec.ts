@@ -1,11 +1,12 @@
 import {
+  brokerAdminRpcs,
   createTopicsRpc,
-  describeReplicaLogsRpc,
   electLeadersRpc,
   incrementalAlterConfigsRpc,
-  type ReplicaLogState,
+  type Plain,
 } from '@milena/cluster-protocol';
 import { offset, success } from '@milena/model';
+import type { ReplicaLog } from '@milena/proto/broker/broker_admin';
 import { id, SESSION_TIMEOUT_MS, TestCluster, topicRequest } from './testing/test-cluster';
 
 const COMPARED = 'kafka_controller_controllerstats_electionsbycomparison_total';
@@ -36,18 +37,19 @@ async function afterPowerFailure(flushMessages: string, ends: Readonly<Record<nu
 /** Starts a broker after an unclean shutdown, with a log that ends at `endOffset`. */
 async function restart(cluster: TestCluster, brokerId: number, endOffset: number): Promise<void> {
   await cluster.startBroker(101, brokerId, { incarnationId: id(50 + brokerId) });
-  cluster.brokers.get(brokerId)!.port.unary(describeReplicaLogsRpc.method, (bytes) => {
-    const { partitions } = describeReplicaLogsRpc.decodeRequest(bytes);
-    const logs = partitions.map((topicPartition): ReplicaLogState => ({
+  cluster.brokers.get(brokerId)!.port.unary(brokerAdminRpcs.describeReplicaLogs.method, (bytes) => {
+    const { partitions } = brokerAdminRpcs.describeReplicaLogs.decodeRequest(bytes);
+    const logs = partitions.map((topicPartition): Plain<ReplicaLog> => ({
       topicPartition,
       logStartOffset: offset(0),
       logEndOffset: offset(endOffset),
       highWatermark: offset(0),
-      sizeInBytes: 0,
+      sizeBytes: 0,
+      epochStarts: [],
       isLeader: false,
       lastEpoch: 0,
     }));
-    return Promise.resolve(success(describeReplicaLogsRpc.encodeResponse({ logs })));
+    return Promise.resolve(success(brokerAdminRpcs.describeReplicaLogs.encodeResponse({ logs })));
   });
 }
 

@@ -1,7 +1,8 @@
-import { describeReplicaLogsRpc, type ReplicaLogState } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import type { ReplicaLogEnd } from '@milena/controller';
 import { interBrokerListener, type MetadataImage } from '@milena/metadata';
 import { topicPartitionName, type TopicPartition } from '@milena/model';
+import type { ReplicaLog } from '@milena/proto/broker/broker_admin';
 import type { ActingController } from './acting-controller';
 import { CONTROLLER_LIMITS } from './controller-server-options';
 
@@ -27,7 +28,7 @@ export async function requestReplicaLogs(
   const request = async (brokerId: number): Promise<void> => {
     const partitions = comparisons.filter((comparison) => comparison.brokerIds.includes(brokerId));
     for (const log of await logsOfBroker(controller, brokerId, partitions)) {
-      const { topicPartition, lastEpoch, logEndOffset: endOffset, epochStarts = [] } = log;
+      const { topicPartition, lastEpoch, logEndOffset: endOffset, epochStarts } = log;
       if (lastEpoch === undefined) continue;
       const name = topicPartitionName(topicPartition);
       reported.set(name, [...(reported.get(name) ?? []), { brokerId, lastEpoch, endOffset, epochStarts }]);
@@ -49,21 +50,25 @@ async function logsOfBroker(
   { latestImage, options: { connector, config } }: ActingController,
   brokerId: number,
   partitions: readonly TopicPartition[],
-): Promise<readonly ReplicaLogState[]> {
+): Promise<readonly Plain<ReplicaLog>[]> {
   const listenerName = config.server.string('inter.broker.listener.name');
   const broker = latestImage.broker(brokerId);
   const listener = broker && interBrokerListener(broker, listenerName);
   if (listener === undefined) return [];
   const { recoveredAtOnceMax, recoveryCallTimeoutMs: timeoutMs } = CONTROLLER_LIMITS;
   const channel = connector.connect({ host: listener.host, port: listener.port }, 'recovery');
-  const logs: ReplicaLogState[] = [];
+  const logs: Plain<ReplicaLog>[] = [];
   for (let from = 0; from < partitions.length; from += recoveredAtOnceMax) {
     const request = { partitions: partitions.slice(from, from + recoveredAtOnceMax) };
-    const outcome = await channel.unary(describeReplicaLogsRpc.method, describeReplicaLogsRpc.encodeRequest(request), {
-      timeoutMs,
-    });
+    const outcome = await channel.unary(
+      brokerAdminRpcs.describeReplicaLogs.method,
+      brokerAdminRpcs.describeReplicaLogs.encodeRequest(request),
+      {
+        timeoutMs,
+      },
+    );
     if (!outcome.ok) break;
-    logs.push(...describeReplicaLogsRpc.decodeResponse(outcome.value).logs);
+    logs.push(...brokerAdminRpcs.describeReplicaLogs.decodeResponse(outcome.value).logs);
   }
   channel.close();
   return logs;

@@ -1,4 +1,4 @@
-import { listTopicConfigsRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import { ReadConsistency } from '@milena/proto';
 import { broker, GatewayFixture, served, topic } from './testing/gateway-fixture';
@@ -63,7 +63,7 @@ describe('a read', () => {
   it('of configs also makes the broker catch up, unless it may be stale', async () => {
     const fixture = await GatewayFixture.with([broker(1), ...topic('orders', 1, [1])]);
     const requested: number[] = [];
-    const handler = served(listTopicConfigsRpc, ({ metadataEnd }) => {
+    const handler = served(brokerAdminRpcs.listTopicConfigs, ({ metadataEnd }) => {
       requested.push(metadataEnd);
       return success({ configs: [] });
     });

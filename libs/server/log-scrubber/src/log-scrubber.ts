@@ -1,20 +1,21 @@
 import { BrokerPeers, isServerConfigChanged, serverConfigLayers, type BrokerConfig } from '@milena/broker-lifecycle';
-import {
-  readRangeRpc,
-  type DiscardCorruptRecordsRequest,
-  type ReadChecksumsRequest,
-  type ReplicaChecksums,
-} from '@milena/cluster-protocol';
+import { readRangeRpc, type Plain } from '@milena/cluster-protocol';
 import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
-import type { CopySource, DiscardedRange } from '@milena/log-store';
+import type { CopySource } from '@milena/log-store';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
-import { failure, minOffset, success, type Offset, type Result, type Uuid } from '@milena/model';
+import { failure, minOffset, offset, success, type Offset, type Result, type Uuid } from '@milena/model';
 import type { Connector, Counter, ServiceHost } from '@milena/platform';
+import type {
+  DiscardCorruptRecordsRequest,
+  DiscardCorruptRecordsResponse,
+  ReadChecksumsRequest,
+  ReadChecksumsResponse,
+} from '@milena/proto/broker/replica_checksums';
 import { Throttler, type Partition } from '@milena/replica-manager';
 import { BackgroundScan } from './background-scan';
 import { CorruptionTracker, type CorruptRangeStatus } from './corruption-tracker';
 import { RepairQueue } from './repair-queue';
-import { replicaChecksums } from './replica-checksums';
+import { rangeMessage, replicaChecksums } from './replica-checksums';
 import { resignLeadership, type ResignOptions } from './resign-leadership';
 import { isOnline, type ScrubberContext } from './scrubber-context';
 
@@ -94,13 +95,17 @@ export class LogScrubber {
   }
 
   /** Checks the next part of a replica for `milena topic verify`, rate-limited, and repairs what is corrupt. */
-  async readChecksums({ topicId, partition, from }: ReadChecksumsRequest): Promise<Result<ReplicaChecksums>> {
+  async readChecksums({
+    topicId,
+    partition,
+    startOffset,
+  }: Plain<ReadChecksumsRequest>): Promise<Result<Plain<ReadChecksumsResponse>>> {
     const found = this.#find(topicId, partition);
     if (!found.ok) return found;
-    const part = await replicaChecksums(found.value, from, this.#verifyThrottler.pause);
+    const part = await replicaChecksums(found.value, startOffset, this.#verifyThrottler.pause);
     if (!part.ok) return part;
-    this.#verifiedBytes.add(part.value.bytes);
-    if (part.value.corruptRanges.length > 0) this.suspect(found.value, part.value.segmentBaseOffset);
+    this.#verifiedBytes.add(part.value.checkedBytes);
+    if (part.value.corruptRanges.length > 0) this.suspect(found.value, offset(part.value.segmentBaseOffset));
     return part;
   }
 
@@ -109,12 +114,20 @@ export class LogScrubber {
     topicId,
     partition,
     validateOnly,
-  }: DiscardCorruptRecordsRequest): Promise<Result<readonly DiscardedRange[]>> {
+  }: Plain<DiscardCorruptRecordsRequest>): Promise<Result<Plain<DiscardCorruptRecordsResponse>>> {
     const found = this.#find(topicId, partition);
     if (!found.ok) return found;
     // Fenced brokers count too: their replicas may have the last copy.
     const sources = this.#otherReplicas(found.value).map((id) => this.#source(found.value, id));
-    return this.#repairs.discard(found.value, { sources, validateOnly });
+    const discarded = await this.#repairs.discard(found.value, { sources, validateOnly });
+    if (!discarded.ok) return discarded;
+    const ranges = discarded.value.map((range) => ({
+      ...rangeMessage(range),
+      corruptBytes: range.bytes,
+      reason: range.reason,
+      lost: range.lost.map(rangeMessage),
+    }));
+    return success({ ranges });
   }
 
   /** Cancels scans and repairs, and resolves when they have stopped. */

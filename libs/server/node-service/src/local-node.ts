@@ -1,17 +1,12 @@
 import { MalformedInput } from '@milena/bytes';
-import {
-  callBrokerNodeRpc,
-  getNodeRpc,
-  setLogLevelRpc,
-  type NodeCall,
-  type NodeInfo,
-  type Rpc,
-} from '@milena/cluster-protocol';
+import { brokerNodeRpcs, nodeRpcs, type Plain, type Rpc } from '@milena/cluster-protocol';
 import { failure, LOG_LEVELS, success, type LogLevel, type Result } from '@milena/model';
 import type { Logger, ServiceHost } from '@milena/platform';
+import type { CallNodeRequest, CallNodeResponse } from '@milena/proto/node/call_node';
+import type { GetNodeResponse } from '@milena/proto/node/node';
 
 export interface LocalNodeOptions {
-  readonly identity: Omit<NodeInfo, 'logLevel'>;
+  readonly identity: Omit<Plain<GetNodeResponse>, 'logLevel'>;
   /** The setting that the node's logger reads for every line. */
   readonly logging: { level: LogLevel };
   readonly logger: Logger;
@@ -24,11 +19,11 @@ export class LocalNode {
 
   constructor(private readonly options: LocalNodeOptions) {
     this.identity = options.identity;
-    this.handle(getNodeRpc, () => success({ ...this.identity, logLevel: this.logLevel }));
-    this.handle(setLogLevelRpc, ({ logLevel, principal }) => {
+    this.handle(nodeRpcs.getNode, () => success({ ...this.identity, logLevel: this.logLevel }));
+    this.handle(nodeRpcs.setLogLevel, ({ logLevel, principal }) => {
       const previous = this.logLevel;
       this.setLogLevel(logLevel, principal);
-      return success(previous);
+      return success({ previousLogLevel: previous });
     });
   }
 
@@ -62,14 +57,15 @@ export class LocalNode {
    * Handles a call and returns the encoded response. Fails with RESOURCE_NOT_FOUND if the call is for another node, with
    * UNSUPPORTED_VERSION if this node lacks the method, and with INVALID_REQUEST if the request is malformed.
    */
-  async call({ nodeId, method, request }: NodeCall): Promise<Result<Uint8Array>> {
+  async call({ nodeId, method, request }: Plain<CallNodeRequest>): Promise<Result<Plain<CallNodeResponse>>> {
     const { nodeId: ownId, roles, version } = this.identity;
     if (nodeId !== ownId) return failure('RESOURCE_NOT_FOUND', `node ${ownId} runs at the address of node ${nodeId}`);
     const handler = this.#handlers.get(method);
     if (handler === undefined)
       return failure('UNSUPPORTED_VERSION', `node ${ownId} (${roles.join()}, ${version}) does not serve ${method}`);
     try {
-      return await handler(request);
+      const response = await handler(request);
+      return response.ok ? success({ response: response.value }) : response;
     } catch (error) {
       if (!(error instanceof MalformedInput)) throw error;
       return failure('INVALID_REQUEST', error.message);
@@ -78,9 +74,9 @@ export class LocalNode {
 
   /** Serves the node service on a broker's inter-broker listener. Call it before the listener starts. */
   serveOnBroker(host: ServiceHost): void {
-    host.unary(callBrokerNodeRpc.method, async (bytes) => {
-      const response = await this.call(callBrokerNodeRpc.decodeRequest(bytes));
-      return response.ok ? success(callBrokerNodeRpc.encodeResponse(response.value)) : response;
+    host.unary(brokerNodeRpcs.callNode.method, async (bytes) => {
+      const response = await this.call(brokerNodeRpcs.callNode.decodeRequest(bytes));
+      return response.ok ? success(brokerNodeRpcs.callNode.encodeResponse(response.value)) : response;
     });
   }
 }

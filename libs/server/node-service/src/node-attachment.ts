@@ -1,11 +1,13 @@
-import { attachNodeRpc } from '@milena/cluster-protocol';
-import { endpointText, failure, type Endpoint, type Result } from '@milena/model';
+import { nodeRelayRpcs, outcomeToWire, type Plain } from '@milena/cluster-protocol';
+import { endpointText, failure, success, type Endpoint, type Result } from '@milena/model';
 import type { Channel, ChannelStream, Connector, Platform, Timer } from '@milena/platform';
+import type { CallNodeResponse } from '@milena/proto/node/call_node';
 import type { LocalNode } from './local-node';
 
 const BACKOFF_MS = { min: 100, max: 5_000 };
 /** A controller accepts messages of 4 MiB or more. A larger one would end the stream. */
 const RESPONSE_BYTES_MAX = 3 * 1024 * 1024;
+const NO_BYTES = new Uint8Array();
 
 export interface NodeAttachmentOptions {
   readonly node: LocalNode;
@@ -34,7 +36,7 @@ export class NodeAttachment {
     const startMs = platform.clock.monotonicMs();
     const channel = connector.connect(endpoint, 'node');
     this.#channel = channel;
-    const stream = channel.openStream(attachNodeRpc.method, {
+    const stream = channel.openStream(nodeRelayRpcs.attachNode.method, {
       onMessage: (bytes) => this.#serve(stream, bytes),
       onClosed: (problem) => {
         channel.close();
@@ -46,7 +48,13 @@ export class NodeAttachment {
         this.#retry();
       },
     });
-    stream.send(attachNodeRpc.encodeRequest({ node: node.identity }));
+    stream.send(
+      nodeRelayRpcs.attachNode.encodeRequest({
+        node: node.identity,
+        callId: 0,
+        ...resultFields(success({ response: NO_BYTES })),
+      }),
+    );
   }
 
   stop(): void {
@@ -63,14 +71,20 @@ export class NodeAttachment {
 
   #serve(stream: ChannelStream, bytes: Uint8Array): void {
     const { node } = this.options;
-    const { callId, method, request } = attachNodeRpc.decodeResponse(bytes);
+    const { callId, method, request } = nodeRelayRpcs.attachNode.decodeResponse(bytes);
     void node
       .call({ nodeId: node.identity.nodeId, method, request })
-      .then((result) => stream.send(attachNodeRpc.encodeRequest({ callId, result: withinLimit(result, method) })));
+      .then((result) =>
+        stream.send(nodeRelayRpcs.attachNode.encodeRequest({ callId, ...resultFields(withinLimit(result, method)) })),
+      );
   }
 }
 
-function withinLimit(result: Result<Uint8Array>, method: string): Result<Uint8Array> {
-  if (!result.ok || result.value.length <= RESPONSE_BYTES_MAX) return result;
+function resultFields(result: Result<Plain<CallNodeResponse>>) {
+  return { ...outcomeToWire(result), response: result.ok ? result.value.response : NO_BYTES };
+}
+
+function withinLimit(result: Result<Plain<CallNodeResponse>>, method: string): Result<Plain<CallNodeResponse>> {
+  if (!result.ok || result.value.response.length <= RESPONSE_BYTES_MAX) return result;
   return failure('MESSAGE_TOO_LARGE', `the response of ${method} exceeds ${RESPONSE_BYTES_MAX} bytes`);
 }

@@ -1,4 +1,4 @@
-import { getNodeRpc, listAttachedNodesRpc, relayNodeCallRpc, setLogLevelRpc, type Rpc } from '@milena/cluster-protocol';
+import { nodeRelayRpcs, nodeRpcs, type Rpc } from '@milena/cluster-protocol';
 import { success, type LogLevel } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import { createMemoryNetwork, createVirtualTime } from '@milena/platform/testing';
@@ -38,43 +38,47 @@ async function cluster() {
     return outcome.ok ? rpc.decodeResponse(outcome.value) : outcome.error.failure?.code;
   }
   async function call<Request, Response>(via: number, nodeId: number, rpc: Rpc<Request, Response>, request: Request) {
-    const response = await send(via, relayNodeCallRpc, {
+    const response = await send(via, nodeRelayRpcs.callNode, {
       nodeId,
       method: rpc.method,
       request: rpc.encodeRequest(request),
     });
-    return typeof response === 'object' ? rpc.decodeResponse(response) : response;
+    return typeof response === 'object' ? rpc.decodeResponse(response.response) : response;
   }
   return { time, relays, shim, attachment, send, call };
 }
 
 it('relays a call to an attached node, and handles a call for the controller itself', async () => {
   const { shim, call } = await cluster();
-  expect(await call(1, 7, setLogLevelRpc, { logLevel: 'debug', principal: 'User:ann' })).toBe('info');
+  expect(await call(1, 7, nodeRpcs.setLogLevel, { logLevel: 'debug', principal: 'User:ann' })).toEqual({
+    previousLogLevel: 'info',
+  });
   expect(shim.logLevel).toBe('debug');
-  expect(await call(1, 1, getNodeRpc, {})).toMatchObject({ nodeId: 1, logLevel: 'info' });
-  expect(await call(2, 7, getNodeRpc, {})).toBe('RESOURCE_NOT_FOUND');
+  expect(await call(1, 1, nodeRpcs.getNode, {})).toMatchObject({ nodeId: 1, logLevel: 'info' });
+  expect(await call(2, 7, nodeRpcs.getNode, {})).toBe('RESOURCE_NOT_FOUND');
 });
 
 it('attaches to the next controller when its controller stops, and disappears when it stops itself', async () => {
   const { time, relays, attachment, send } = await cluster();
   relays[0]!.stop();
   await time.advance(1_000);
-  expect(await send(1, listAttachedNodesRpc, {})).toEqual([]);
-  expect(await send(2, listAttachedNodesRpc, {})).toEqual([{ nodeId: 7, roles: ['zookeeper'] }]);
+  expect(await send(1, nodeRelayRpcs.listAttachedNodes, {})).toEqual({ nodes: [] });
+  expect(await send(2, nodeRelayRpcs.listAttachedNodes, {})).toEqual({ nodes: [{ nodeId: 7, roles: ['zookeeper'] }] });
   attachment.stop();
   await time.advance(20_000);
-  for (const id of [1, 2]) expect(await send(id, listAttachedNodesRpc, {})).toEqual([]);
+  for (const id of [1, 2]) expect(await send(id, nodeRelayRpcs.listAttachedNodes, {})).toEqual({ nodes: [] });
 });
 
 it('stays attached after an unknown method, a malformed request, an oversized response and a call that hangs', async () => {
   const { shim, call } = await cluster();
-  const other = { ...getNodeRpc, method: '/milena.node.v1.NodeService/Other' };
+  const other = { ...nodeRpcs.getNode, method: '/milena.node.v1.NodeService/Other' };
   expect(await call(1, 7, other, {})).toBe('UNSUPPORTED_VERSION');
-  expect(await call(1, 7, setLogLevelRpc, { logLevel: 'loud' as LogLevel, principal: '' })).toBe('INVALID_REQUEST');
+  expect(await call(1, 7, nodeRpcs.setLogLevel, { logLevel: 'loud' as LogLevel, principal: '' })).toBe(
+    'INVALID_REQUEST',
+  );
   shim.handle(other, () => success({ ...shim.identity, logLevel: 'x'.repeat(4 * 1024 * 1024) }));
   expect(await call(1, 7, other, {})).toBe('MESSAGE_TOO_LARGE');
   shim.handle(other, () => new Promise(() => undefined));
   expect(await call(1, 7, other, {})).toBe('REQUEST_TIMED_OUT');
-  expect(await call(1, 7, getNodeRpc, {})).toMatchObject({ nodeId: 7 });
+  expect(await call(1, 7, nodeRpcs.getNode, {})).toMatchObject({ nodeId: 7 });
 });

@@ -1,6 +1,7 @@
-import { listAttachedNodesRpc, attachNodeRpc, relayNodeCallRpc, type NodeCall } from '@milena/cluster-protocol';
+import { nodeRelayRpcs, type Plain } from '@milena/cluster-protocol';
 import { failure, success, type Result } from '@milena/model';
 import type { ChannelStream, ServiceHost, StreamHandlers, Timers } from '@milena/platform';
+import type { CallNodeRequest, CallNodeResponse } from '@milena/proto/node/call_node';
 import { AttachedStream } from './attached-stream';
 import type { LocalNode } from './local-node';
 
@@ -19,14 +20,14 @@ export class NodeRelay {
 
   constructor(private readonly options: NodeRelayOptions) {
     const { host } = options;
-    host.stream(attachNodeRpc.method, (stream) => this.#accept(stream));
-    host.unary(listAttachedNodesRpc.method, () => {
+    host.stream(nodeRelayRpcs.attachNode.method, (stream) => this.#accept(stream));
+    host.unary(nodeRelayRpcs.listAttachedNodes.method, () => {
       const nodes = [...this.#streams].flatMap(({ node }) => node ?? []);
-      return Promise.resolve(success(listAttachedNodesRpc.encodeResponse(nodes)));
+      return Promise.resolve(success(nodeRelayRpcs.listAttachedNodes.encodeResponse({ nodes })));
     });
-    host.unary(relayNodeCallRpc.method, async (bytes) => {
-      const response = await this.#call(relayNodeCallRpc.decodeRequest(bytes));
-      return response.ok ? success(relayNodeCallRpc.encodeResponse(response.value)) : response;
+    host.unary(nodeRelayRpcs.callNode.method, async (bytes) => {
+      const response = await this.#call(nodeRelayRpcs.callNode.decodeRequest(bytes));
+      return response.ok ? success(nodeRelayRpcs.callNode.encodeResponse(response.value)) : response;
     });
   }
 
@@ -35,7 +36,7 @@ export class NodeRelay {
     for (const attached of this.#streams) attached.stream.cancel();
   }
 
-  async #call(call: NodeCall): Promise<Result<Uint8Array>> {
+  async #call(call: Plain<CallNodeRequest>): Promise<Result<Plain<CallNodeResponse>>> {
     const { node: own } = this.options;
     if (call.nodeId === own.identity.nodeId) return own.call(call);
     // The older stream of a node that has attached again is dead, but may not have been closed yet.

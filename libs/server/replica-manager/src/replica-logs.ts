@@ -1,5 +1,6 @@
-import type { ReplicaLogState } from '@milena/cluster-protocol';
-import { offset, type Offset, type TopicPartition } from '@milena/model';
+import type { Plain } from '@milena/cluster-protocol';
+import { offset, type TopicPartition } from '@milena/model';
+import type { EpochStart, ReplicaLog } from '@milena/proto/broker/broker_admin';
 import type { HostedPartitions } from './partition/hosted-partitions';
 import type { Partition } from './partition/partition';
 
@@ -8,9 +9,9 @@ const EPOCH_STARTS_MAX = 16;
 /** Read-only view of this broker's replica logs, for the admin API. */
 export interface ReplicaLogs {
   /** Returns up to `limit` logs, sorted by topic and partition, starting after `after`. */
-  list(after: TopicPartition | undefined, limit: number): readonly ReplicaLogState[];
+  list(after: TopicPartition | undefined, limit: number): readonly Plain<ReplicaLog>[];
   /** Returns the state of one log with its latest leader epochs, or undefined if this broker has no such replica. */
-  find(topicPartition: TopicPartition): ReplicaLogState | undefined;
+  find(topicPartition: TopicPartition): Plain<ReplicaLog> | undefined;
 }
 
 export function createReplicaLogs(hosted: HostedPartitions): ReplicaLogs {
@@ -29,16 +30,25 @@ export function createReplicaLogs(hosted: HostedPartitions): ReplicaLogs {
   };
 }
 
-function logOf({ topicPartition, log, highWatermark, leaderState }: Partition): ReplicaLogState {
-  const { logStartOffset, logEndOffset, sizeInBytes } = log;
+function logOf({ topicPartition, log, highWatermark, leaderState }: Partition): Plain<ReplicaLog> {
+  const { logStartOffset, logEndOffset, sizeInBytes: sizeBytes } = log;
   // Not the log's latest epoch: a leader starts an epoch before it has a record in it.
   const lastEpoch = log.epochAt(offset(Math.max(logStartOffset, logEndOffset - 1)));
   const isLeader = leaderState !== undefined;
-  return { topicPartition, logStartOffset, logEndOffset, highWatermark, sizeInBytes, isLeader, lastEpoch };
+  return {
+    topicPartition,
+    logStartOffset,
+    logEndOffset,
+    highWatermark,
+    sizeBytes,
+    isLeader,
+    lastEpoch,
+    epochStarts: [],
+  };
 }
 
-function epochStartsOf({ log }: Partition): NonNullable<ReplicaLogState['epochStarts']> {
-  const starts: { epoch: number; startOffset: Offset }[] = [];
+function epochStartsOf({ log }: Partition): readonly Plain<EpochStart>[] {
+  const starts: Plain<EpochStart>[] = [];
   for (let end = log.logEndOffset; end > log.logStartOffset && starts.length < EPOCH_STARTS_MAX;) {
     const epoch = log.epochAt(offset(end - 1));
     if (epoch < 0) break;

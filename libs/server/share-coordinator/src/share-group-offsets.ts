@@ -1,5 +1,5 @@
 import type { BrokerPeers } from '@milena/broker-lifecycle';
-import { describeReplicaLogsRpc, type SharePartitionId, type PersistedShareState } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type PersistedShareState, type SharePartitionId } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import type { ErrorName, ReadableOffsets, Result, Uuid } from '@milena/model';
 import { shareLag, stateBatchesFromWire } from '@milena/share-partitions';
@@ -91,7 +91,9 @@ export class ShareGroupOffsets {
     const leader = topic?.partition(partition)?.leader;
     if (topic === undefined || leader === undefined) return undefined;
     const request = { partitions: [{ topic: topic.name, partition }] };
-    const response = await peers.call(leader, describeReplicaLogsRpc, request, { timeoutMs: LEADER_TIMEOUT_MS });
+    const response = await peers.call(leader, brokerAdminRpcs.describeReplicaLogs, request, {
+      timeoutMs: LEADER_TIMEOUT_MS,
+    });
     return response.ok ? response.value.logs.find(({ isLeader }) => isLeader) : undefined;
   }
 }

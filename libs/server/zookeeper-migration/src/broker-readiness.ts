@@ -1,4 +1,4 @@
-import { describeReplicaLogsRpc, type ZkBrokerAnnouncement } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type ZkBrokerAnnouncement } from '@milena/cluster-protocol';
 import type { RegisterBrokerRecord } from '@milena/metadata';
 import type { MigrationFacts } from '@milena/zookeeper-controller';
 import type { MigrationDriverOptions } from './migration-driver-options';
@@ -49,8 +49,10 @@ export class BrokerReadiness {
     const listener = broker.listeners.find(({ name }) => name === server.string('inter.broker.listener.name'));
     if (listener === undefined) return false;
     const channel = connector.connect({ host: listener.host, port: listener.port }, 'control');
-    const request = describeReplicaLogsRpc.encodeRequest({ partitions: [] });
-    const outcome = await channel.unary(describeReplicaLogsRpc.method, request, { timeoutMs: PROBE_TIMEOUT_MS });
+    const request = brokerAdminRpcs.describeReplicaLogs.encodeRequest({ partitions: [] });
+    const outcome = await channel.unary(brokerAdminRpcs.describeReplicaLogs.method, request, {
+      timeoutMs: PROBE_TIMEOUT_MS,
+    });
     channel.close();
     if (!outcome.ok)
       platform.logger.warn('failed to reach a broker in ZooKeeper mode; the migration waits for it', {

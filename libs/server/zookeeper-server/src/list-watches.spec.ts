@@ -1,7 +1,8 @@
-import { watchKey, type WatchQuery } from '@milena/cluster-protocol';
+import { watchKey, type Plain } from '@milena/cluster-protocol';
 import { noZnodes } from '@milena/metadata';
 import { TimeSlicer } from '@milena/platform';
 import { createVirtualTime } from '@milena/platform/testing';
+import type { ListShimWatchesRequest } from '@milena/proto/node/shim';
 import { WatchRegistry } from '@milena/zookeeper';
 import { listWatches } from './list-watches';
 
@@ -13,7 +14,7 @@ for (const path of many) watches.tryAdd(one, 'data', path);
 watches.tryAdd(two, 'child', '/consumers-old');
 watches.tryAdd(two, 'data', '/brokers/topics/orders');
 
-async function paths(query: Partial<WatchQuery>): Promise<string[]> {
+async function paths(query: Partial<Plain<ListShimWatchesRequest>>): Promise<string[]> {
   const time = createVirtualTime();
   const found: string[] = [];
   for (let after = '', hasMore = true; hasMore;) {

@@ -1,6 +1,7 @@
-import { watchKey, type ShimWatch, type WatchPage, type WatchQuery } from '@milena/cluster-protocol';
+import { watchKey, type Plain } from '@milena/cluster-protocol';
 import type { ZnodeLookup } from '@milena/metadata';
 import type { TimeSlicer } from '@milena/platform';
+import type { ListShimWatchesRequest, ListShimWatchesResponse, ShimWatch } from '@milena/proto/node/shim';
 import { isPathVisible, sessionIdText, type WatchRegistry } from '@milena/zookeeper';
 
 /** A path must fit into a page token of the admin API. */
@@ -19,11 +20,11 @@ interface Watched {
  */
 export async function listWatches(
   { watches, znodes }: Watched,
-  query: WatchQuery,
+  query: Plain<ListShimWatchesRequest>,
   slicer: TimeSlicer,
-): Promise<WatchPage> {
+): Promise<Plain<ListShimWatchesResponse>> {
   const prefix = query.path === '/' ? '/' : `${query.path}/`;
-  const first = new Map<string, ShimWatch>();
+  const first = new Map<string, Plain<ShimWatch>>();
   let cutoff: string | undefined;
   const sorted = () => [...first].sort(([left], [right]) => (left < right ? -1 : 1));
   // Clients that keep setting watches again would otherwise extend the scan without end.

@@ -1,8 +1,9 @@
-import type { WatchPage, WatchQuery } from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
 import type { CallSeries, ControllerCalls } from '@milena/controller-client';
 import { noZnodes, type ZnodeEvent, type ZnodesImage } from '@milena/metadata';
 import { failure, invariant, success, type Result, type Steps } from '@milena/model';
 import { TimeSlicer, type Platform, type Timer, type TraceContext } from '@milena/platform';
+import type { ListShimWatchesRequest, ListShimWatchesResponse } from '@milena/proto/node/shim';
 import type { MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
 import {
   notWhitelisted,
@@ -155,7 +156,7 @@ export class ZookeeperServer {
   }
 
   /** Returns the first watches that match a query of the admin API. */
-  async listWatches(query: WatchQuery): Promise<Result<WatchPage>> {
+  async listWatches(query: Plain<ListShimWatchesRequest>): Promise<Result<Plain<ListShimWatchesResponse>>> {
     if (this.#watchScanCount >= WATCH_SCANS_MAX)
       return failure('THROTTLING_QUOTA_EXCEEDED', `this shim is already serving ${WATCH_SCANS_MAX} lists of watches`);
     this.#watchScanCount += 1;

@@ -1,8 +1,8 @@
 import {
   allocateProducerIdsRpc,
   alterPartitionRpc,
+  brokerAdminRpcs,
   brokerHeartbeatRpc,
-  describeReplicaLogsRpc,
   registerBrokerRpc,
   type Rpc,
 } from '@milena/cluster-protocol';
@@ -25,9 +25,10 @@ const EMPTY_LOG = {
   logStartOffset: offset(0),
   logEndOffset: offset(0),
   highWatermark: offset(0),
-  sizeInBytes: 0,
+  sizeBytes: 0,
   isLeader: false,
   lastEpoch: -1,
+  epochStarts: [],
 };
 
 /** An action of a fake broker, apart from regular heartbeats. Times are in virtual milliseconds. */
@@ -89,11 +90,11 @@ export class FakeBroker {
 
   start(): void {
     const { server } = this.options;
-    server.unary(describeReplicaLogsRpc.method, (bytes) => {
-      const logs = describeReplicaLogsRpc
+    server.unary(brokerAdminRpcs.describeReplicaLogs.method, (bytes) => {
+      const logs = brokerAdminRpcs.describeReplicaLogs
         .decodeRequest(bytes)
         .partitions.map((topicPartition) => ({ topicPartition, ...EMPTY_LOG }));
-      return Promise.resolve(success(describeReplicaLogsRpc.encodeResponse({ logs })));
+      return Promise.resolve(success(brokerAdminRpcs.describeReplicaLogs.encodeResponse({ logs })));
     });
     server.start();
     void this.#live();

@@ -1,19 +1,21 @@
-import type {
-  BrokerCommitGroupOffsetsRequest,
-  BrokerDeleteGroupOffsetsRequest,
-  BrokerDeleteGroupResponse,
-  BrokerDescribeGroupResponse,
-  BrokerGroupOffset,
-  BrokerListGroupOffsetsRequest,
-  BrokerListGroupOffsetsResponse,
-  BrokerListGroupsRequest,
-  BrokerListGroupsResponse,
-} from '@milena/cluster-protocol';
+import { outcomeToWire, type Plain } from '@milena/cluster-protocol';
 import type { GroupCoordinators } from '@milena/group-coordinator';
 import type { CommitOffsetsResponse } from '@milena/groups';
 import type { BrokerContext } from '@milena/kafka-apis';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
-import { NO_EPOCH, success, type ErrorName, type Result } from '@milena/model';
+import { errorCode, NO_EPOCH, success, type ErrorName, type Result } from '@milena/model';
+import type {
+  BatchGetGroupOffsetsResponse,
+  CommitGroupOffsetsRequest,
+  DeleteGroupOffsetsRequest,
+  DescribeGroupResponse,
+  GroupOffset,
+  ListGroupOffsetsRequest,
+  ListGroupOffsetsResponse,
+  ListGroupsRequest,
+  ListGroupsResponse,
+  OffsetsOfGroup,
+} from '@milena/proto/broker/broker_admin';
 import { compare } from '@milena/replica-manager';
 import {
   alterShareOffsets,
@@ -32,19 +34,19 @@ type Broker = Pick<BrokerContext, 'groups' | 'image' | 'shares'>;
 /** Lists up to `limit` of the groups that this broker coordinates, sorted by group id, starting after `after`. */
 export async function listGroups(
   groups: GroupCoordinators,
-  { after, limit, states }: BrokerListGroupsRequest,
-): Promise<Result<BrokerListGroupsResponse>> {
+  { after, limit, states }: Plain<ListGroupsRequest>,
+): Promise<Result<Plain<ListGroupsResponse>>> {
   const listed = await groups.listGroups({ states, types: [] });
   const behind = listed.groups
     .map((group) => ({ ...group, key: Buffer.from(group.groupId) }))
     .filter(({ key }) => after === '' || Buffer.compare(key, Buffer.from(after)) > 0)
     .sort((left, right) => Buffer.compare(left.key, right.key));
   const page = behind.slice(0, limit).map(({ key: _key, ...group }) => group);
-  return success({ error: listed.error, groups: page });
+  return success({ errorCode: errorCode(listed.error), groups: page });
 }
 
 /** Describes a group of any type. Returns GROUP_ID_NOT_FOUND if the group does not exist. */
-export async function describeGroup(broker: Broker, groupId: string): Promise<Result<BrokerDescribeGroupResponse>> {
+export async function describeGroup(broker: Broker, groupId: string): Promise<Result<Plain<DescribeGroupResponse>>> {
   const { error, state, protocolType, protocol, members } = await broker.groups.describeGroup(groupId);
   if (error !== 'NONE') return groupFailure(error, groupId);
   if (state === 'Dead') return describeConsumers(broker, groupId);
@@ -52,7 +54,7 @@ export async function describeGroup(broker: Broker, groupId: string): Promise<Re
 }
 
 /** Describes a KIP-848 consumer group, encoding subscriptions and assignments in the classic consumer protocol. */
-async function describeConsumers(broker: Broker, groupId: string): Promise<Result<BrokerDescribeGroupResponse>> {
+async function describeConsumers(broker: Broker, groupId: string): Promise<Result<Plain<DescribeGroupResponse>>> {
   const { groups, image } = broker;
   const { error, state, assignor, members } = await groups.describeConsumerGroup(groupId);
   if (error === 'GROUP_ID_NOT_FOUND') {
@@ -80,7 +82,7 @@ async function describeConsumers(broker: Broker, groupId: string): Promise<Resul
 async function describeStreams(
   groups: GroupCoordinators,
   groupId: string,
-): Promise<Result<BrokerDescribeGroupResponse>> {
+): Promise<Result<Plain<DescribeGroupResponse>>> {
   const { error, state, members } = await groups.describeStreamsGroup(groupId);
   if (error !== 'NONE') return groupFailure(error, groupId);
   return success({
@@ -100,7 +102,7 @@ async function describeStreams(
 }
 
 /** Deletes a group without members, with its offsets or its share state. */
-export async function deleteGroup({ shares }: Broker, groupId: string): Promise<Result<BrokerDeleteGroupResponse>> {
+export async function deleteGroup({ shares }: Broker, groupId: string): Promise<Result<object>> {
   const [deleted] = await shares.groups.deleteGroups([groupId]);
   const error = deleted?.error ?? 'UNKNOWN_SERVER_ERROR';
   return error === 'NONE' ? success({}) : groupFailure(error, groupId);
@@ -109,8 +111,8 @@ export async function deleteGroup({ shares }: Broker, groupId: string): Promise<
 /** Lists up to `limit` offsets of a group of any type, sorted by topic and partition, starting after `after`. */
 export async function listGroupOffsets(
   broker: Broker,
-  request: BrokerListGroupOffsetsRequest,
-): Promise<Result<BrokerListGroupOffsetsResponse>> {
+  request: Plain<ListGroupOffsetsRequest>,
+): Promise<Result<Plain<ListGroupOffsetsResponse>>> {
   // Describe first: an offset fetch does not distinguish an unknown group from a group without offsets.
   const described = await describeGroup(broker, request.groupId);
   if (!described.ok) return described;
@@ -122,24 +124,25 @@ export async function listGroupOffsets(
 export async function batchGetGroupOffsets(
   broker: Broker & Pick<BrokerContext, 'platform'>,
   groupIds: readonly string[],
-): Promise<Result<readonly Result<readonly BrokerGroupOffset[]>[]>> {
+): Promise<Result<Plain<BatchGetGroupOffsetsResponse>>> {
   const { clock } = broker.platform;
   const deadline = clock.monotonicMs() + BATCH.durationMs;
-  const results: Result<readonly BrokerGroupOffset[]>[] = [];
+  const groups: Plain<OffsetsOfGroup>[] = [];
   let count = 0;
   for (const groupId of groupIds) {
-    const offsets = await offsetsOf(broker, { groupId, limit: Infinity });
-    results.push(offsets.ok ? success(offsets.value.map((each) => ({ ...each, metadata: '' }))) : offsets);
-    count += offsets.ok ? offsets.value.length : 0;
+    const found = await offsetsOf(broker, { groupId, limit: Infinity });
+    const offsets = found.ok ? found.value.map((each) => ({ ...each, metadata: '' })) : [];
+    groups.push({ ...outcomeToWire(found), offsets });
+    count += offsets.length;
     if (count >= BATCH.offsetsMax || clock.monotonicMs() >= deadline) break;
   }
-  return success(results);
+  return success({ groups });
 }
 
 async function offsetsOf(
   broker: Broker,
-  request: BrokerListGroupOffsetsRequest,
-): Promise<Result<readonly BrokerGroupOffset[]>> {
+  request: Plain<ListGroupOffsetsRequest>,
+): Promise<Result<readonly Plain<GroupOffset>[]>> {
   const { groups } = broker;
   const { groupId, after, limit } = request;
   const share = await groups.describeShareGroup(groupId);
@@ -167,7 +170,7 @@ async function offsetsOf(
 /** Commits offsets without being a group member, as Kafka's admin client does. The group must be empty. */
 export async function commitGroupOffsets(
   broker: Broker,
-  request: BrokerCommitGroupOffsetsRequest,
+  request: Plain<CommitGroupOffsetsRequest>,
 ): Promise<Result<object>> {
   const { groups } = broker;
   const { groupId, topic, offsets } = request;
@@ -188,7 +191,7 @@ export async function commitGroupOffsets(
 /** Deletes a group's committed offsets for a topic to which no member is subscribed. */
 export async function deleteGroupOffsets(
   broker: Broker,
-  request: BrokerDeleteGroupOffsetsRequest,
+  request: Plain<DeleteGroupOffsetsRequest>,
 ): Promise<Result<object>> {
   const { groups } = broker;
   const { groupId, topic, partitions } = request;

@@ -1,7 +1,7 @@
 import type { TxnMarkerEntry } from '@milena/cluster-protocol';
-import { offset, producerId, success, timestampMs, type ErrorName } from '@milena/model';
+import { offset, producerId, success, timestampMs, type ErrorName, type TimestampMs } from '@milena/model';
 import { describeProducer, type ProducerEntry } from '@milena/replication';
-import { abortTransaction } from './admin-producers';
+import { abortTransaction, listProducers } from './admin-producers';
 
 const entry: ProducerEntry = {
   producerId: producerId(7),
@@ -11,7 +11,7 @@ const entry: ProducerEntry = {
   coordinatorEpoch: -1,
   currentTxnFirstOffset: offset(50),
 };
-const seen = { topic: 'orders', partition: 0, ...describeProducer(entry) };
+const seen = { topic: 'orders', partition: 0, ...describeProducer(entry), transactionStartOffset: 50 };
 
 async function abort(expected: typeof seen) {
   const markers: TxnMarkerEntry[] = [];
@@ -23,6 +23,13 @@ async function abort(expected: typeof seen) {
   return { result: await abortTransaction(broker, expected), markers };
 }
 
+it('lists a timestamp that int64 cannot hold as the largest safe integer', () => {
+  const replicas = { producers: () => success([{ ...entry, lastTimestamp: (2 ** 63) as TimestampMs }]) };
+  expect(listProducers(replicas, { topic: 'orders', partition: 0, after: -1, limit: 1 })).toMatchObject({
+    value: { producers: [{ lastTimestamp: Number.MAX_SAFE_INTEGER }] },
+  });
+});
+
 it('writes an abort marker that fences neither the producer nor its coordinator', async () => {
   expect(await abort(seen)).toMatchObject({
     result: { ok: true },
@@ -30,7 +37,7 @@ it('writes an abort marker that fences neither the producer nor its coordinator'
   });
 });
 
-it.each([{ producerEpoch: 1 }, { lastSequence: 3 }, { currentTxnStartOffset: 40 }])(
+it.each([{ producerEpoch: 1 }, { lastSequence: 3 }, { transactionStartOffset: 40 }])(
   'writes no marker if the producer has changed since %j',
   async (before) => {
     expect(await abort({ ...seen, ...before })).toMatchObject({

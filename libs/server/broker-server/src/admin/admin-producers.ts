@@ -1,4 +1,4 @@
-import type { ListOpenTransactionsRequest, ListProducersRequest, PartitionProducer } from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
 import type { BrokerContext } from '@milena/kafka-apis';
 import {
   errorInfo,
@@ -11,6 +11,13 @@ import {
   type TopicPartition,
 } from '@milena/model';
 import { sleep } from '@milena/platform';
+import type {
+  ListOpenTransactionsRequest,
+  ListOpenTransactionsResponse,
+  ListProducersRequest,
+  ListProducersResponse,
+  PartitionProducer,
+} from '@milena/proto/broker/transaction_admin';
 import { describeProducer } from '@milena/replication';
 
 /** Shorter than the timeout of the gateway's call, so that the gateway gets the broker's error. */
@@ -22,33 +29,33 @@ type Replicas = Pick<BrokerContext['replicaManager'], 'producers'>;
 
 export function listProducers(
   replicas: Replicas,
-  { after, limit, startOffset, ...topicPartition }: ListProducersRequest,
-): Result<readonly PartitionProducer[]> {
+  { after, limit, transactionStartOffset: start, ...topicPartition }: Plain<ListProducersRequest>,
+): Result<Plain<ListProducersResponse>> {
   const all = producersOf(replicas, topicPartition);
   if (!all.ok) return all;
   const wanted = all.value.filter(
-    (each) => each.producerId > after && (startOffset === undefined || each.currentTxnStartOffset === startOffset),
+    (each) => each.producerId > after && (start === undefined || each.transactionStartOffset === start),
   );
-  return success(wanted.sort((left, right) => left.producerId - right.producerId).slice(0, limit));
+  return success({ producers: wanted.sort((left, right) => left.producerId - right.producerId).slice(0, limit) });
 }
 
 export async function listOpenTransactions(
   { replicaManager, replicaLogs, config, platform }: BrokerContext,
-  { topic, limit, minIdleMs = config.server.number('transaction.max.timeout.ms') }: ListOpenTransactionsRequest,
-): Promise<Result<readonly PartitionProducer[]>> {
+  { topic, limit, minIdleMs = config.server.number('transaction.max.timeout.ms') }: Plain<ListOpenTransactionsRequest>,
+): Promise<Result<Plain<ListOpenTransactionsResponse>>> {
   // Clients choose timestamps, so 0 must also find a transaction whose records are in the future.
   const newestMs = minIdleMs === 0 ? Infinity : platform.clock.wallMs() - minIdleMs;
   const led = replicaLogs
     .list(undefined, Infinity)
     .filter(({ isLeader, topicPartition }) => isLeader && (topic === '' || topicPartition.topic === topic));
-  const open: PartitionProducer[] = [];
+  const open: Plain<PartitionProducer>[] = [];
   for (const [index, { topicPartition }] of led.entries()) {
     if ((index + 1) % SLICE_PARTITIONS === 0) await sleep(platform.timers, 0);
     const producers = producersOf(replicaManager, topicPartition);
     for (const each of producers.ok ? producers.value : [])
-      if (each.currentTxnStartOffset !== NO_OFFSET && each.lastTimestamp <= newestMs) open.push(each);
+      if (each.transactionStartOffset !== NO_OFFSET && each.lastTimestamp <= newestMs) open.push(each);
   }
-  return success(open.sort((left, right) => left.lastTimestamp - right.lastTimestamp).slice(0, limit));
+  return success({ producers: open.sort((left, right) => left.lastTimestamp - right.lastTimestamp).slice(0, limit) });
 }
 
 /**
@@ -61,11 +68,11 @@ export async function abortTransaction(
     readonly replicaManager: Replicas;
     readonly transactions: Pick<BrokerContext['transactions'], 'writeEnds'>;
   },
-  expected: PartitionProducer,
-): Promise<Result<null>> {
+  expected: Plain<PartitionProducer>,
+): Promise<Result<object>> {
   const producers = producersOf(broker.replicaManager, expected);
   if (!producers.ok) return producers;
-  const fields = ['producerId', 'producerEpoch', 'lastSequence', 'currentTxnStartOffset'] as const;
+  const fields = ['producerId', 'producerEpoch', 'lastSequence', 'transactionStartOffset'] as const;
   const current = producers.value.find((each) => fields.every((field) => each[field] === expected[field]));
   const subject = `the transaction of producer ${expected.producerId} in ${topicPartitionName(expected)}`;
   if (current === undefined)
@@ -81,12 +88,20 @@ export async function abortTransaction(
     partitions: [{ topic: current.topic, partitions: [current.partition] }],
   } as const;
   const [error = 'UNKNOWN_SERVER_ERROR'] = await broker.transactions.writeEnds([marker], MARKER_TIMEOUT_MS);
-  return error === 'NONE' ? success(null) : failure(error, `failed to abort ${subject}: ${errorInfo(error).text}`);
+  return error === 'NONE' ? success({}) : failure(error, `failed to abort ${subject}: ${errorInfo(error).text}`);
 }
 
-function producersOf(replicas: Replicas, { topic, partition }: TopicPartition): Result<PartitionProducer[]> {
+function producersOf(replicas: Replicas, { topic, partition }: TopicPartition): Result<Plain<PartitionProducer>[]> {
   const entries = replicas.producers({ topic, partition });
-  return entries.ok
-    ? success(entries.value.map((entry) => ({ topic, partition, ...describeProducer(entry) })))
-    : entries;
+  if (!entries.ok) return entries;
+  return success(
+    entries.value.map(describeProducer).map(({ currentTxnStartOffset, lastTimestamp, ...producer }) => ({
+      topic,
+      partition,
+      ...producer,
+      // Clients choose timestamps, and 2^63 - 1 as a number is rounded up to a value that int64 does not have.
+      lastTimestamp: Math.max(-1, Math.min(lastTimestamp, Number.MAX_SAFE_INTEGER)),
+      transactionStartOffset: currentTxnStartOffset,
+    })),
+  );
 }

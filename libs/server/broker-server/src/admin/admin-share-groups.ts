@@ -1,14 +1,16 @@
-import type {
-  BrokerCommitGroupOffsetsRequest,
-  BrokerDeleteGroupOffsetsRequest,
-  BrokerDescribeGroupResponse,
-  BrokerGroupOffset,
-} from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
 import type { ShareGroupDescription } from '@milena/groups';
 import type { BrokerContext } from '@milena/kafka-apis';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
 import type { MetadataImage } from '@milena/metadata';
-import { failure, NO_EPOCH, success, type Result, type TopicPartition, type Uuid } from '@milena/model';
+import { failure, NO_EPOCH, success, type Result, type Uuid } from '@milena/model';
+import type {
+  CommitGroupOffsetsRequest,
+  DeleteGroupOffsetsRequest,
+  DescribeGroupResponse,
+  GroupOffset,
+  ListGroupOffsetsRequest,
+} from '@milena/proto/broker/broker_admin';
 import { compare } from '@milena/replica-manager';
 import { groupFailure } from './group-failure';
 
@@ -33,7 +35,7 @@ export function encodeAssignment(
 export function shareGroupResponse(
   { image }: Broker,
   { state, members }: ShareGroupDescription,
-): BrokerDescribeGroupResponse {
+): Plain<DescribeGroupResponse> {
   return {
     state,
     type: 'share',
@@ -53,8 +55,8 @@ export function shareGroupResponse(
 export async function listShareOffsets(
   { image, shares }: Broker,
   { groupId, states }: ShareGroupDescription,
-  { after, limit }: { readonly after?: TopicPartition; readonly limit: number },
-): Promise<Result<readonly BrokerGroupOffset[]>> {
+  { after, limit }: Plain<ListGroupOffsetsRequest>,
+): Promise<Result<readonly Plain<GroupOffset>[]>> {
   const keys = [...states.initialized]
     .filter(([topicId]) => image().topicById(topicId) !== undefined)
     .flatMap(([topicId, { name, partitions }]) =>
@@ -62,7 +64,7 @@ export async function listShareOffsets(
     )
     .filter((key) => after === undefined || compare(key, after) > 0)
     .sort(compare);
-  const offsets: BrokerGroupOffset[] = [];
+  const offsets: Plain<GroupOffset>[] = [];
   for (let from = 0; from < keys.length && offsets.length < limit; from += READS_AT_A_TIME) {
     const reads = keys.slice(from, from + READS_AT_A_TIME).map(async ({ topicId, topic, partition }) => ({
       topicPartition: { topic, partition },
@@ -80,7 +82,7 @@ export async function listShareOffsets(
 /** Sets start offsets of a share group without members. */
 export async function alterShareOffsets(
   { image, shares }: Broker,
-  { groupId, topic, offsets }: BrokerCommitGroupOffsetsRequest,
+  { groupId, topic, offsets }: Plain<CommitGroupOffsetsRequest>,
 ): Promise<Result<object>> {
   const topicId = image().topicByName(topic)?.id;
   if (topicId === undefined) return unknownTopic(topic);
@@ -92,7 +94,7 @@ export async function alterShareOffsets(
 /** Deletes the offsets of a share group without members. As in Kafka, only the offsets of an entire topic can be deleted. */
 export async function deleteShareOffsets(
   { image, shares }: Broker,
-  { groupId, topic: name, partitions }: BrokerDeleteGroupOffsetsRequest,
+  { groupId, topic: name, partitions }: Plain<DeleteGroupOffsetsRequest>,
 ): Promise<Result<object>> {
   const topic = image().topicByName(name);
   if (topic === undefined) return unknownTopic(name);

@@ -1,6 +1,11 @@
-import type { CoordinatedTransaction, ListTransactionsRequest } from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
 import { TRANSACTION_TOPIC, type MetadataImage } from '@milena/metadata';
 import { success, type Result } from '@milena/model';
+import type {
+  CoordinatedTransaction,
+  DescribeTransactionResponse,
+  ListTransactionsRequest,
+} from '@milena/proto/broker/transaction_admin';
 import { AclIndex, decideAccess } from '@milena/security';
 import type { TransactionCoordinators } from '@milena/transaction-coordinator';
 import { transactionFilter, type Transaction } from '@milena/transactions';
@@ -8,7 +13,7 @@ import { transactionFilter, type Transaction } from '@milena/transactions';
 /** Lists the first transactional ids after `request.after` that this broker coordinates and that match the filters. */
 export function listTransactions(
   coordinators: Pick<TransactionCoordinators, 'list' | 'hasLoaded'>,
-  request: ListTransactionsRequest,
+  request: Plain<ListTransactionsRequest>,
   { image, nowMs }: { readonly image: MetadataImage; readonly nowMs: number },
 ) {
   const isWanted = transactionFilter(request, nowMs);
@@ -31,13 +36,13 @@ export function listTransactions(
 export function describeTransaction(
   coordinators: Pick<TransactionCoordinators, 'describe'>,
   transactionalId: string,
-): Result<CoordinatedTransaction> {
+): Result<Plain<DescribeTransactionResponse>> {
   const found = coordinators.describe(transactionalId);
-  return found.ok ? success(described(transactionalId, found.value)) : found;
+  return found.ok ? success({ transaction: described(transactionalId, found.value) }) : found;
 }
 
 /** The broker filters by ACL before it cuts the page, because a page token contains the last id of its page. */
-function visibleTo(viewer: ListTransactionsRequest['viewer'], image: MetadataImage): (id: string) => boolean {
+function visibleTo(viewer: Plain<ListTransactionsRequest>['viewer'], image: MetadataImage): (id: string) => boolean {
   if (viewer === undefined) return () => true;
   const acls = new AclIndex(image.acls.filter(({ resourceType }) => resourceType === 'TRANSACTIONAL_ID').values());
   const rules = { acls, superUsers: [], allowsWithoutAcl: viewer.allowsWithoutAcl };
@@ -45,7 +50,7 @@ function visibleTo(viewer: ListTransactionsRequest['viewer'], image: MetadataIma
     decideAccess(rules, viewer, { operation: 'DESCRIBE', resourceType: 'TRANSACTIONAL_ID', resourceName }).isAllowed;
 }
 
-function described(transactionalId: string, transaction: Transaction): CoordinatedTransaction {
+function described(transactionalId: string, transaction: Transaction): Plain<CoordinatedTransaction> {
   const { status, producerId, producerEpoch, timeoutMs, startedMs, partitions } = transaction;
   return { transactionalId, status, producerId, producerEpoch, timeoutMs, startedMs, partitions };
 }

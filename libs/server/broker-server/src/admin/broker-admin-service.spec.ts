@@ -1,17 +1,4 @@
-import {
-  commitGroupOffsetsRpc,
-  deleteGroupOffsetsRpc,
-  deleteGroupRpc,
-  describeGroupRpc,
-  describeReplicaLogsRpc,
-  findOffsetsRpc,
-  getReplicationConfigRpc,
-  listGroupOffsetsRpc,
-  listGroupsRpc,
-  listReplicaLogsRpc,
-  listTopicConfigsRpc,
-  type Rpc,
-} from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Rpc } from '@milena/cluster-protocol';
 import type { GroupCoordinators } from '@milena/group-coordinator';
 import {
   missingConsumerGroup,
@@ -23,7 +10,7 @@ import {
 } from '@milena/groups';
 import { fakeGroups, fakeShares } from '@milena/kafka-apis/testing';
 import { consumerAssignment } from '@milena/kafka-protocol';
-import { addOffset, NO_EPOCH, ZERO_OFFSET, type ErrorName, type Result } from '@milena/model';
+import { errorCode, addOffset, NO_EPOCH, ZERO_OFFSET, type ErrorName, type Result } from '@milena/model';
 import type { ServiceHost, UnaryHandler } from '@milena/platform';
 import { BrokerFixture, TOPIC } from '../testing/broker-fixture';
 import { serveBrokerAdmin } from './broker-admin-service';
@@ -95,13 +82,14 @@ describe('BrokerAdminService: logs and configs', () => {
       logStartOffset: 0,
       logEndOffset: 3,
       highWatermark: 3,
-      sizeInBytes: expect.any(Number),
+      sizeBytes: expect.any(Number),
+      epochStarts: [],
       lastEpoch: 0,
     };
-    expect(await callBroker(fixture, 1, listReplicaLogsRpc, { limit: 10 })).toEqual({
+    expect(await callBroker(fixture, 1, brokerAdminRpcs.listReplicaLogs, { limit: 10 })).toEqual({
       logs: [{ ...log, isLeader: true }],
     });
-    expect(await callBroker(fixture, 2, describeReplicaLogsRpc, { partitions: [partition] })).toEqual({
+    expect(await callBroker(fixture, 2, brokerAdminRpcs.describeReplicaLogs, { partitions: [partition] })).toEqual({
       logs: [{ ...log, isLeader: false, epochStarts: [{ epoch: 0, startOffset: 0 }] }],
     });
   });
@@ -122,7 +110,9 @@ describe('BrokerAdminService: logs and configs', () => {
       { epoch: 2, startOffset: 2 },
       { epoch: 0, startOffset: 0 },
     ];
-    expect(await callBroker(fixture, 1, describeReplicaLogsRpc, { partitions: [partition] })).toMatchObject({
+    expect(
+      await callBroker(fixture, 1, brokerAdminRpcs.describeReplicaLogs, { partitions: [partition] }),
+    ).toMatchObject({
       logs: [{ lastEpoch: 3, logEndOffset: 5, epochStarts }],
     });
   });
@@ -134,7 +124,7 @@ describe('BrokerAdminService: logs and configs', () => {
     await fixture.time.advance(100);
     await fixture.produced(1, ['a', 'b', 'c']);
     const find = (id: number, timestamp: number) =>
-      callBroker(fixture, id, findOffsetsRpc, { topic: TOPIC.name, partitions: [0], timestamp });
+      callBroker(fixture, id, brokerAdminRpcs.findOffsets, { topic: TOPIC.name, partitions: [0], timestamp });
     expect(await find(1, 0)).toEqual({ offsets: [{ partition: 0, offset: 0 }] });
     expect(await find(1, 2 ** 50)).toEqual({ offsets: [{ partition: 0, offset: 3 }] });
     expect(await find(2, 0)).toBe('NOT_LEADER_OR_FOLLOWER');
@@ -146,10 +136,14 @@ describe('BrokerAdminService: logs and configs', () => {
     fixture.createTopic([1]);
     await fixture.time.advance(100);
     const strange = { topic: TOPIC.name, partition: 7 };
-    expect(await callBroker(fixture, 1, describeReplicaLogsRpc, { partitions: [strange] })).toEqual({ logs: [] });
-    expect(await callBroker(fixture, 1, listReplicaLogsRpc, { after: partition, limit: 10 })).toEqual({ logs: [] });
+    expect(await callBroker(fixture, 1, brokerAdminRpcs.describeReplicaLogs, { partitions: [strange] })).toEqual({
+      logs: [],
+    });
+    expect(await callBroker(fixture, 1, brokerAdminRpcs.listReplicaLogs, { after: partition, limit: 10 })).toEqual({
+      logs: [],
+    });
     const before = { topic: 'a', partition: 3 };
-    expect(await callBroker(fixture, 1, listReplicaLogsRpc, { after: before, limit: 10 })).toMatchObject({
+    expect(await callBroker(fixture, 1, brokerAdminRpcs.listReplicaLogs, { after: before, limit: 10 })).toMatchObject({
       logs: [{}],
     });
   });
@@ -162,13 +156,17 @@ describe('BrokerAdminService: logs and configs', () => {
     };
     const fixture = new BrokerFixture({ config });
     await fixture.start(1);
-    expect(await callBroker(fixture, 1, getReplicationConfigRpc, {})).toEqual({
+    expect(await callBroker(fixture, 1, brokerAdminRpcs.getReplicationConfig, {})).toEqual({
       minInsyncReplicas: 2,
       offsetsReplicationFactor: 4,
       transactionStateReplicationFactor: 5,
       shareStateReplicationFactor: 3,
       isReady: true,
-      disks: { isAnyFull: false, offlineCount: 0 },
+      hasFullLogDirectory: false,
+      offlineLogDirectoryCount: 0,
+      strayDirectoryCount: 0,
+      strayBytes: 0,
+      corruptReplicas: [],
     });
   });
 
@@ -178,13 +176,13 @@ describe('BrokerAdminService: logs and configs', () => {
     fixture.createTopic([1], {}, { 'segment.bytes': '2000000' });
     await fixture.time.advance(100);
     const now = { metadataEnd: ZERO_OFFSET };
-    const response = await callBroker(fixture, 1, listTopicConfigsRpc, { topic: TOPIC.name, ...now });
+    const response = await callBroker(fixture, 1, brokerAdminRpcs.listTopicConfigs, { topic: TOPIC.name, ...now });
     const configs = typeof response === 'string' ? [] : response.configs;
     expect(configs).toContainEqual({ key: 'segment.bytes', value: '2000000', source: 1 });
     expect(configs).toContainEqual({ key: 'retention.ms', value: '5000', source: 4 });
     expect(configs).toContainEqual({ key: 'compression.type', value: 'producer', source: 5 });
     expect(configs.map(({ key }) => key)).toEqual(configs.map(({ key }) => key).sort());
-    expect(await callBroker(fixture, 1, listTopicConfigsRpc, { topic: 'none', ...now })).toBe(
+    expect(await callBroker(fixture, 1, brokerAdminRpcs.listTopicConfigs, { topic: 'none', ...now })).toBe(
       'UNKNOWN_TOPIC_OR_PARTITION',
     );
   });
@@ -193,14 +191,14 @@ describe('BrokerAdminService: logs and configs', () => {
     const fixture = new BrokerFixture();
     await fixture.start(1);
     const { offset: last } = fixture.log.image.provenance;
-    const requested = callBroker(fixture, 1, listTopicConfigsRpc, {
+    const requested = callBroker(fixture, 1, brokerAdminRpcs.listTopicConfigs, {
       topic: TOPIC.name,
       metadataEnd: addOffset(last, 2),
     });
     fixture.createTopic([1]);
     expect(await requested).toMatchObject({ configs: expect.anything() });
     const later = { topic: TOPIC.name, metadataEnd: addOffset(last, 1000) };
-    expect(await callBroker(fixture, 1, listTopicConfigsRpc, later, 3_000)).toBe('BROKER_NOT_AVAILABLE');
+    expect(await callBroker(fixture, 1, brokerAdminRpcs.listTopicConfigs, later, 3_000)).toBe('BROKER_NOT_AVAILABLE');
   });
 });
 
@@ -232,9 +230,9 @@ describe('BrokerAdminService: groups', () => {
   it('lists groups page by page in byte order', async () => {
     const all = ['\u{1f600}', 'b', 'a', '\uffff'].map(group);
     const call = administered({ listGroups: () => Promise.resolve({ error: 'NONE', groups: all }) });
-    const first = await call(listGroupsRpc, { after: '', limit: 3, states: [] });
-    expect(first).toMatchObject({ error: 'NONE', groups: [{ groupId: 'a' }, { groupId: 'b' }, { groupId: '\uffff' }] });
-    const second = await call(listGroupsRpc, { after: '\uffff', limit: 3, states: [] });
+    const first = await call(brokerAdminRpcs.listGroups, { after: '', limit: 3, states: [] });
+    expect(first).toMatchObject({ errorCode: 0, groups: [{ groupId: 'a' }, { groupId: 'b' }, { groupId: '\uffff' }] });
+    const second = await call(brokerAdminRpcs.listGroups, { after: '\uffff', limit: 3, states: [] });
     expect(second).toMatchObject({ groups: [{ groupId: '\u{1f600}' }] });
   });
 
@@ -243,15 +241,15 @@ describe('BrokerAdminService: groups', () => {
       listGroups: ({ states }) =>
         Promise.resolve({ error: 'COORDINATOR_LOAD_IN_PROGRESS', groups: states.map((state) => group(state)) }),
     });
-    expect(await call(listGroupsRpc, { after: '', limit: 3, states: ['Empty'] })).toMatchObject({
-      error: 'COORDINATOR_LOAD_IN_PROGRESS',
+    expect(await call(brokerAdminRpcs.listGroups, { after: '', limit: 3, states: ['Empty'] })).toMatchObject({
+      errorCode: errorCode('COORDINATOR_LOAD_IN_PROGRESS'),
       groups: [{ groupId: 'Empty', memberCount: 2 }],
     });
   });
 
   it('describes a group, and returns an error for an unknown group', async () => {
     const known = administered({ describeGroup: described('Stable') });
-    expect(await known(describeGroupRpc, { groupId: 'g' })).toEqual({
+    expect(await known(brokerAdminRpcs.describeGroup, { groupId: 'g' })).toEqual({
       state: 'Stable',
       type: 'classic',
       protocolType: 'consumer',
@@ -263,8 +261,8 @@ describe('BrokerAdminService: groups', () => {
       describeConsumerGroup: (groupId) => Promise.resolve(missingConsumerGroup(groupId, 'GROUP_ID_NOT_FOUND')),
       describeStreamsGroup: (groupId) => Promise.resolve(missingStreamsGroup(groupId, 'GROUP_ID_NOT_FOUND')),
     });
-    expect(await unknown(describeGroupRpc, { groupId: 'g' })).toBe('GROUP_ID_NOT_FOUND');
-    expect(await unknown(listGroupOffsetsRpc, { groupId: 'g', limit: 5 })).toBe('GROUP_ID_NOT_FOUND');
+    expect(await unknown(brokerAdminRpcs.describeGroup, { groupId: 'g' })).toBe('GROUP_ID_NOT_FOUND');
+    expect(await unknown(brokerAdminRpcs.listGroupOffsets, { groupId: 'g', limit: 5 })).toBe('GROUP_ID_NOT_FOUND');
   });
 
   it('describes a KIP-848 consumer group in the same format as a classic group', async () => {
@@ -287,7 +285,7 @@ describe('BrokerAdminService: groups', () => {
           members,
         }),
     });
-    expect(await call(describeGroupRpc, { groupId: 'g' })).toMatchObject({
+    expect(await call(brokerAdminRpcs.describeGroup, { groupId: 'g' })).toMatchObject({
       state: 'Reconciling',
       protocolType: 'consumer',
       protocolName: 'uniform',
@@ -310,7 +308,7 @@ describe('BrokerAdminService: groups', () => {
           members: [{ memberId: 'm', ...about, ...tasks, reads }],
         }),
     });
-    expect(await call(describeGroupRpc, { groupId: 'g' })).toMatchObject({
+    expect(await call(brokerAdminRpcs.describeGroup, { groupId: 'g' })).toMatchObject({
       state: 'NotReady',
       protocolType: 'streams',
       protocolName: 'sticky',
@@ -323,8 +321,8 @@ describe('BrokerAdminService: groups', () => {
       deleteGroups: ([groupId = '']) =>
         Promise.resolve([{ groupId, error: groupId === 'busy' ? 'NON_EMPTY_GROUP' : 'NONE' }]),
     });
-    expect(await call(deleteGroupRpc, { groupId: 'busy' })).toBe('NON_EMPTY_GROUP');
-    expect(await call(deleteGroupRpc, { groupId: 'idle' })).toEqual({});
+    expect(await call(brokerAdminRpcs.deleteGroup, { groupId: 'busy' })).toBe('NON_EMPTY_GROUP');
+    expect(await call(brokerAdminRpcs.deleteGroup, { groupId: 'idle' })).toEqual({});
   });
 
   it('lists committed offsets by topic and partition, omitting partitions without an offset', async () => {
@@ -348,7 +346,7 @@ describe('BrokerAdminService: groups', () => {
     });
     const positions = async (after?: { topic: string; partition: number }) => {
       const request = { groupId: 'g', ...(after === undefined ? {} : { after }), limit: 2 };
-      const response = await call(listGroupOffsetsRpc, request);
+      const response = await call(brokerAdminRpcs.listGroupOffsets, request);
       if (typeof response === 'string') return response;
       return response.offsets.map(({ topicPartition: { topic, partition }, offset }) => [topic, partition, offset]);
     };
@@ -367,8 +365,10 @@ it('BrokerAdminService reports why the offsets of a non-empty group cannot be ch
     deleteOffsets: () => Promise.resolve({ error: 'NONE', topics: rejected('GROUP_SUBSCRIBED_TO_TOPIC') }),
   });
   const names = { groupId: 'g', topic: 't' };
-  expect(await call(commitGroupOffsetsRpc, { ...names, offsets: [{ partition: 0, offset: ZERO_OFFSET }] })).toBe(
-    'NON_EMPTY_GROUP',
+  expect(
+    await call(brokerAdminRpcs.commitGroupOffsets, { ...names, offsets: [{ partition: 0, offset: ZERO_OFFSET }] }),
+  ).toBe('NON_EMPTY_GROUP');
+  expect(await call(brokerAdminRpcs.deleteGroupOffsets, { ...names, partitions: [0] })).toBe(
+    'GROUP_SUBSCRIBED_TO_TOPIC',
   );
-  expect(await call(deleteGroupOffsetsRpc, { ...names, partitions: [0] })).toBe('GROUP_SUBSCRIBED_TO_TOPIC');
 });

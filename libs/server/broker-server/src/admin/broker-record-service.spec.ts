@@ -1,4 +1,4 @@
-import { appendBatchesRpc, readBatchesRpc, type Rpc } from '@milena/cluster-protocol';
+import { brokerRecordRpcs, type Rpc } from '@milena/cluster-protocol';
 import { offset, timestampMs } from '@milena/model';
 import { encodeBatch } from '@milena/record-batch';
 import { BrokerFixture, TOPIC } from '../testing/broker-fixture';
@@ -13,16 +13,18 @@ async function started(config: Record<string, string>) {
   fixture.createTopic([1]);
   await fixture.time.advance(1_000);
   const channel = fixture.network.join('gateway').connector.connect({ host: 'host1', port: 9094 }, 'admin');
-  async function call<Request>(rpc: Rpc<Request, { results: readonly { ok: boolean }[] }>, request: Request) {
+  async function call<Request>(rpc: Rpc<Request, { results: readonly { failure?: unknown }[] }>, request: Request) {
     const sent = channel.unary(rpc.method, rpc.encodeRequest(request), { timeoutMs: 1_000 });
     const outcome = await fixture.time.resolve(sent, 1_000);
-    return outcome.ok ? rpc.decodeResponse(outcome.value).results[0]?.ok : outcome.error.failure?.code;
+    if (!outcome.ok) return outcome.error.failure?.code;
+    const [result] = rpc.decodeResponse(outcome.value).results;
+    return result !== undefined && result.failure === undefined;
   }
   const offsets = [{ partition: 0, offset: offset(0) }];
   return {
     fixture,
-    append: () => call(appendBatchesRpc, { access, batches: [{ partition: 0, batch }], timeoutMs: 500 }),
-    read: () => call(readBatchesRpc, { access, offsets, readCommitted: true, maxBytes: 10_000 }),
+    append: () => call(brokerRecordRpcs.appendBatches, { access, batches: [{ partition: 0, batch }], timeoutMs: 500 }),
+    read: () => call(brokerRecordRpcs.readBatches, { access, offsets, readCommitted: true, maxBytes: 10_000 }),
   };
 }
 

@@ -1,16 +1,19 @@
-import {
-  advanceLogStartsRpc,
-  appendBatchesRpc,
-  getLogRangesRpc,
-  readBatchesRpc,
-  type PartitionResults,
-  type Rpc,
-  type TopicAccess,
-} from '@milena/cluster-protocol';
+import { brokerRecordRpcs, type Plain, type Rpc } from '@milena/cluster-protocol';
 import { checkedDeletion, type BrokerContext } from '@milena/kafka-apis';
 import { isInternalTopic } from '@milena/metadata';
-import { errorInfo, failure, NO_EPOCH, offset, success, type ErrorName, type Result, type Uuid } from '@milena/model';
+import {
+  errorCode,
+  errorInfo,
+  failure,
+  NO_EPOCH,
+  offset,
+  success,
+  type ErrorName,
+  type Result,
+  type Uuid,
+} from '@milena/model';
 import type { ServiceHost, TraceContext } from '@milena/platform';
+import type { TopicAccess } from '@milena/proto/broker/broker_records';
 import { checkProducedFrame } from '@milena/record-batch';
 import {
   loadRecords,
@@ -39,8 +42,11 @@ interface RecordCall {
   readonly charge: (quota: ClientQuotaKey, amount: number) => number;
 }
 
+/** Returns one result per partition, in the order of the request. */
 type Handler<R> =
-  R extends Rpc<infer Request, infer Response> ? (request: Request, call: RecordCall) => Promise<Response> : never;
+  R extends Rpc<infer Request, { readonly results: readonly (infer Value)[] }>
+    ? (request: Request, call: RecordCall) => Promise<readonly Result<Value>[]>
+    : never;
 
 /**
  * Registers `BrokerRecordService`, through which the admin gateway reads and writes records. The gateway has authorized
@@ -51,10 +57,10 @@ export function serveBrokerRecords(host: ServiceHost, broker: Broker): void {
   const authorizer = new Authorizer(broker.config.server, () => undefined);
   const { clock } = broker.platform;
 
-  function serve<Request extends { readonly access: TopicAccess }, Value>(
-    rpc: Rpc<Request, PartitionResults<Value>>,
+  function serve<Request extends { readonly access: Plain<TopicAccess> }, Value>(
+    rpc: Rpc<Request, { readonly results: readonly Value[] }>,
     { operation, quotas = [] }: { readonly operation: Operation; readonly quotas?: readonly ClientQuotaKey[] },
-    handle: (request: Request, call: RecordCall) => Promise<PartitionResults<Value>>,
+    handle: (request: Request, call: RecordCall) => Promise<readonly Result<NoInfer<Value>>[]>,
   ): void {
     host.unary(rpc.method, async (bytes, { trace }) => {
       const startMs = clock.monotonicMs();
@@ -72,23 +78,29 @@ export function serveBrokerRecords(host: ServiceHost, broker: Broker): void {
         if (waitMs > 0)
           return failure('THROTTLING_QUOTA_EXCEEDED', `${principal} exceeded ${quota}; retry in ${waitMs} ms`);
       }
-      const response = handle(request, { broker, topic, topicId, trace, charge });
+      const results = handle(request, { broker, topic, topicId, trace, charge });
       charge('request_percentage', (clock.monotonicMs() - startMs) / 10);
-      return success(rpc.encodeResponse(await response));
+      return success(rpc.encodeResponse({ results: (await results).map(partitionResult) }));
     });
   }
 
-  serve(getLogRangesRpc, { operation: 'DESCRIBE' }, getLogRanges);
-  serve(appendBatchesRpc, { operation: 'WRITE', quotas: ['producer_byte_rate'] }, appendBatches);
-  serve(readBatchesRpc, { operation: 'READ', quotas: ['consumer_byte_rate'] }, readBatches);
-  serve(advanceLogStartsRpc, { operation: 'DELETE' }, advanceLogStarts);
+  serve(brokerRecordRpcs.getLogRanges, { operation: 'DESCRIBE' }, getLogRanges);
+  serve(brokerRecordRpcs.appendBatches, { operation: 'WRITE', quotas: ['producer_byte_rate'] }, appendBatches);
+  serve(brokerRecordRpcs.readBatches, { operation: 'READ', quotas: ['consumer_byte_rate'] }, readBatches);
+  serve(brokerRecordRpcs.advanceLogStarts, { operation: 'DELETE' }, advanceLogStarts);
+}
+
+/** A failed partition has only the field `failure`. */
+function partitionResult<Value>(result: Result<Value>): Value {
+  if (result.ok) return result.value;
+  return { failure: { errorCode: errorCode(result.error.code), message: result.error.message } } as Value;
 }
 
 function failed(error: ErrorName, message = errorInfo(error).text): Result<never> {
   return failure(error, message);
 }
 
-const getLogRanges: Handler<typeof getLogRangesRpc> = async (request, { broker, topic, topicId }) => {
+const getLogRanges: Handler<typeof brokerRecordRpcs.getLogRanges> = async (request, { broker, topic, topicId }) => {
   const { partitions, readCommitted, timestamp } = request;
   const common = {
     topicId,
@@ -102,22 +114,21 @@ const getLogRanges: Handler<typeof getLogRangesRpc> = async (request, { broker, 
   };
   const specs: OffsetSpec[] = timestamp === undefined ? ['earliest', 'latest'] : ['earliest', 'latest', timestamp];
   const found = await Promise.all(specs.map(lookUp));
-  const results = partitions.map((_, index) => {
+  return partitions.map((_, index) => {
     const lookups = found.flatMap((each) => each[index] ?? []);
     const error = lookups.find((each) => each.error !== 'NONE')?.error;
     if (error !== undefined) return failed(error);
     const [start = 0, end = 0, at = -1] = lookups.map((each) => each.offset);
     return success({ start: offset(start), end: offset(end), atTimestamp: offset(at < 0 ? end : at) });
   });
-  return { results };
 };
 
-const appendBatches: Handler<typeof appendBatchesRpc> = async ({ batches, timeoutMs }, call) => {
+const appendBatches: Handler<typeof brokerRecordRpcs.appendBatches> = async ({ batches, timeoutMs }, call) => {
   const { broker, topic, topicId, trace } = call;
   const rejection = isInternalTopic(topic)
     ? failure('INVALID_TOPIC_EXCEPTION', `cannot produce to internal topic '${topic}'`)
     : batches.map(({ batch }) => checkProducedFrame(batch)).find((framed) => !framed.ok);
-  if (rejection !== undefined) return { results: batches.map(() => rejection) };
+  if (rejection !== undefined) return batches.map(() => rejection);
   for (const { batch } of batches) call.charge('producer_byte_rate', batch.length);
   const entries = batches.map((each) => ({
     topicPartition: { topic, partition: each.partition },
@@ -128,13 +139,12 @@ const appendBatches: Handler<typeof appendBatchesRpc> = async ({ batches, timeou
   const outcomes = await new Promise<readonly AppendOutcome[]>((resolve) =>
     broker.replicaManager.append({ acks: -1, timeoutMs, entries, trace, onWork, onWaiting() {} }, resolve),
   );
-  const results = outcomes.map(({ error, message, baseOffset, rejectedRecords }) =>
-    error === 'NONE' ? success(offset(baseOffset)) : failed(error, rejectedRecords?.[0]?.message ?? message),
+  return outcomes.map(({ error, message, baseOffset, rejectedRecords }) =>
+    error === 'NONE' ? success({ offset: baseOffset }) : failed(error, rejectedRecords?.[0]?.message ?? message),
   );
-  return { results };
 };
 
-const readBatches: Handler<typeof readBatchesRpc> = ({ offsets, readCommitted, maxBytes }, call) => {
+const readBatches: Handler<typeof brokerRecordRpcs.readBatches> = ({ offsets, readCommitted, maxBytes }, call) => {
   const { broker, topic, topicId } = call;
   const common = { topicId, maxBytes, currentLeaderEpoch: NO_EPOCH, lastFetchedEpoch: NO_EPOCH };
   const entries = offsets.map((at) => ({
@@ -154,21 +164,25 @@ const readBatches: Handler<typeof readBatchesRpc> = ({ offsets, readCommitted, m
   // Lazy records are read inside the callback, before retention or truncation can remove them.
   return new Promise((resolve) =>
     broker.replicaManager.fetch({ ...request, onResumed: undefined }, (outcomes) =>
-      resolve(Promise.all(outcomes.map(stored)).then((results) => ({ results }))),
+      resolve(Promise.all(outcomes.map(stored))),
     ),
   );
 };
 
-const advanceLogStarts: Handler<typeof advanceLogStartsRpc> = async ({ offsets, validateOnly }, { broker, topic }) => {
+const advanceLogStarts: Handler<typeof brokerRecordRpcs.advanceLogStarts> = async (
+  { offsets, validateOnly },
+  { broker, topic },
+) => {
   const { replicaManager, platform } = broker;
   const deadlineMs = platform.clock.monotonicMs() + DELETION_TIMEOUT_MS;
   const results = offsets.map(async ({ partition, offset: before }) => {
     const deletion = checkedDeletion(broker.image(), broker.config, topic, partition, before);
-    if (!deletion.ok || validateOnly) return deletion.ok ? success(before) : deletion;
+    if (!deletion.ok || validateOnly) return deletion.ok ? success({ offset: before }) : deletion;
     const deleted = replicaManager.deleteRecords(deletion.value);
-    return deleted.ok ? replicaManager.awaitLowWatermark(deleted.value, deadlineMs) : deleted;
+    const start = deleted.ok ? await replicaManager.awaitLowWatermark(deleted.value, deadlineMs) : deleted;
+    return start.ok ? success({ offset: start.value }) : start;
   });
-  return { results: await Promise.all(results) };
+  return Promise.all(results);
 };
 
 function requestedIsolation(readCommitted: boolean): 'committed' | 'uncommitted' {

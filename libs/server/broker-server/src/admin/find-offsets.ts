@@ -1,13 +1,14 @@
-import type { FindOffsetsRequest, FindOffsetsResponse } from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
 import type { BrokerContext } from '@milena/kafka-apis';
 import { errorInfo, failure, NO_EPOCH, offset, success, topicPartitionName, type Result } from '@milena/model';
+import type { FindOffsetsRequest, FindOffsetsResponse } from '@milena/proto/broker/broker_admin';
 import type { OffsetQueryResult, OffsetSpec } from '@milena/replica-manager';
 
 /** For partitions that this broker leads, returns the first offset at or after a timestamp, or else the end offset. */
 export async function findOffsets(
   replicas: Pick<BrokerContext['replicaManager'], 'listOffsets'>,
-  { topic, partitions, timestamp }: FindOffsetsRequest,
-): Promise<Result<FindOffsetsResponse>> {
+  { topic, partitions, timestamp }: Plain<FindOffsetsRequest>,
+): Promise<Result<Plain<FindOffsetsResponse>>> {
   const send = (spec: OffsetSpec) => {
     const how = { spec, currentLeaderEpoch: NO_EPOCH, isolation: 'uncommitted' } as const;
     const queries = partitions.map((partition) => ({ ...how, topicPartition: { topic, partition } }));

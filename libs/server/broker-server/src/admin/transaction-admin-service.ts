@@ -1,16 +1,11 @@
-import {
-  abortTransactionRpc,
-  describeTransactionRpc,
-  listOpenTransactionsRpc,
-  listProducersRpc,
-  listTransactionsRpc,
-} from '@milena/cluster-protocol';
+import { transactionAdminRpcs } from '@milena/cluster-protocol';
 import type { BrokerContext } from '@milena/kafka-apis';
 import type { ServiceHost } from '@milena/platform';
 import type { TransactionCoordinators } from '@milena/transaction-coordinator';
 import { abortTransaction, listOpenTransactions, listProducers } from './admin-producers';
 import { describeTransaction, listTransactions } from './admin-transactions';
-import { bounded, serve } from './broker-admin-service';
+import { bounded } from './broker-admin-service';
+import { serveService } from './serve-service';
 
 /** Registers `TransactionAdminService` on the inter-broker listener. Call it before the host starts listening. */
 export function serveTransactionAdmin(
@@ -18,11 +13,15 @@ export function serveTransactionAdmin(
   broker: BrokerContext,
   coordinators: TransactionCoordinators,
 ): void {
-  serve(host, listTransactionsRpc, (request) =>
-    listTransactions(coordinators, bounded(request), { image: broker.image(), nowMs: broker.platform.clock.wallMs() }),
-  );
-  serve(host, describeTransactionRpc, (transactionalId) => describeTransaction(coordinators, transactionalId));
-  serve(host, listProducersRpc, (request) => listProducers(broker.replicaManager, bounded(request)));
-  serve(host, listOpenTransactionsRpc, (request) => listOpenTransactions(broker, bounded(request)));
-  serve(host, abortTransactionRpc, (producer) => abortTransaction(broker, producer));
+  serveService(host, transactionAdminRpcs, {
+    listTransactions: (request) =>
+      listTransactions(coordinators, bounded(request), {
+        image: broker.image(),
+        nowMs: broker.platform.clock.wallMs(),
+      }),
+    describeTransaction: ({ transactionalId }) => describeTransaction(coordinators, transactionalId),
+    listProducers: (request) => listProducers(broker.replicaManager, bounded(request)),
+    listOpenTransactions: (request) => listOpenTransactions(broker, bounded(request)),
+    abortTransaction: ({ producer }) => abortTransaction(broker, producer),
+  });
 }

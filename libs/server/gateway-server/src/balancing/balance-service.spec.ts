@@ -1,4 +1,4 @@
-import { listReplicaLogsRpc, setBrokerModeRpc, startBalanceRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, setBrokerModeRpc, startBalanceRpc } from '@milena/cluster-protocol';
 import type { SetBrokerModeRequest, StartBalanceRequest } from '@milena/controller';
 import type { MetadataRecord } from '@milena/metadata';
 import { NO_OFFSET, success, ZERO_OFFSET, ZERO_UUID } from '@milena/model';
@@ -29,10 +29,11 @@ describe('BalanceService', () => {
     const logs = Array.from({ length: 1_500 }, (_, partition) => ({
       ...offsets,
       topicPartition: { topic: 'orders', partition },
-      sizeInBytes: 10,
+      sizeBytes: 10,
+      epochStarts: [],
       isLeader: true,
     }));
-    const list = served(listReplicaLogsRpc, ({ after, limit }) =>
+    const list = served(brokerAdminRpcs.listReplicaLogs, ({ after, limit }) =>
       success({ logs: logs.slice((after?.partition ?? -1) + 1).slice(0, limit) }),
     );
     fixture.server('broker1', 9094, list);

@@ -1,4 +1,4 @@
-import { listReplicaLogsRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import type { MetadataImage, TopicImage } from '@milena/metadata';
 import type { TopicPartition } from '@milena/model';
 import type { AdminCall } from '../admin-method';
@@ -27,15 +27,15 @@ export async function partitionSizes(
     for (let pages = Math.ceil(image.hostedPartitionCount(brokerId) / LOGS_PER_PAGE) + 1; pages > 0; pages--) {
       const response = await context.callBroker(
         brokerId,
-        listReplicaLogsRpc,
+        brokerAdminRpcs.listReplicaLogs,
         { ...position, limit: LOGS_PER_PAGE },
         call,
       );
       if (!response.ok) return [brokerId];
-      for (const { topicPartition, sizeInBytes } of response.value.logs) {
+      for (const { topicPartition, sizeBytes } of response.value.logs) {
         const { topic, partition } = topicPartition;
         const ofTopic = sizes.get(topic) ?? new Map<number, number>();
-        sizes.set(topic, ofTopic.set(partition, Math.max(ofTopic.get(partition) ?? 0, sizeInBytes)));
+        sizes.set(topic, ofTopic.set(partition, Math.max(ofTopic.get(partition) ?? 0, sizeBytes)));
         position = { after: topicPartition };
       }
       if (response.value.logs.length < LOGS_PER_PAGE) break;

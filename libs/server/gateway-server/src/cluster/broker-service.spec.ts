@@ -1,4 +1,4 @@
-import { deleteStrayDirectoriesRpc, describeQuorumRpc, listReplicaLogsRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, describeQuorumRpc } from '@milena/cluster-protocol';
 import { failure, NO_OFFSET, NO_TIMESTAMP, offset, success, timestampMs } from '@milena/model';
 import { requestedPage } from '../requests/paging';
 import { broker, GatewayFixture, served, testUuid, topic } from '../testing/gateway-fixture';
@@ -49,7 +49,7 @@ describe('BrokerService', () => {
     fixture.server(
       'broker1',
       9094,
-      served(deleteStrayDirectoriesRpc, () => success([])),
+      served(brokerAdminRpcs.deleteStrayDirectories, () => success({ directories: [] })),
     );
     const { failure: failed } = await fixture.call('BrokerService/DeleteStrayDirectories', request);
     expect(failed).toMatchObject({ violations: [{ field }] });
@@ -63,10 +63,11 @@ describe('BrokerService', () => {
       logStartOffset: offset(1),
       logEndOffset: offset(9),
       highWatermark: offset(8),
-      sizeInBytes: 77,
+      sizeBytes: 77,
+      epochStarts: [],
       isLeader: partition === 0,
     });
-    const handler = served(listReplicaLogsRpc, (request) => {
+    const handler = served(brokerAdminRpcs.listReplicaLogs, (request) => {
       requested.push(request);
       return success({ logs: request.after === undefined ? [log(0), log(1)] : [log(1)] });
     });
@@ -116,7 +117,7 @@ describe('BrokerService', () => {
     fixture.server(
       'broker2',
       9094,
-      served(listReplicaLogsRpc, () => success({ logs: [] })),
+      served(brokerAdminRpcs.listReplicaLogs, () => success({ logs: [] })),
     );
     fixture.network.block('gateway', 'broker2');
     const startedMs = fixture.time.nowMs();

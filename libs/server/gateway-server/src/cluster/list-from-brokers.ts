@@ -13,7 +13,7 @@ export type OfBroker<Item> = Item & { readonly brokerId: number };
 interface BrokerListing<Item> {
   /** Name of the collection below a broker, such as `logDirectories`. */
   readonly collection: string;
-  readonly rpc: Rpc<object, readonly Item[]>;
+  readonly rpc: Rpc<object, { readonly directories: readonly Item[] }>;
   readonly fields: ListFields<OfBroker<Item>>;
   /** What identifies and orders the items of one broker. */
   readonly key: (item: Item) => readonly string[];
@@ -48,7 +48,7 @@ export async function listFromBrokers<Item>(
   if (only !== undefined && first?.ok === false) return first;
   const { items, nextPageToken } = query.value.page(
     responses.flatMap(({ brokerId, response }) =>
-      response.ok ? response.value.map((each) => ({ ...each, brokerId })) : [],
+      response.ok ? response.value.directories.map((each) => ({ ...each, brokerId })) : [],
     ),
   );
   const unreachable = responses.filter(({ response }) => !response.ok).map(({ brokerId }) => brokerName(brokerId));

@@ -1,18 +1,19 @@
-import { listLogDirectoriesRpc, type BrokerLogDirectory } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import type { BrokerService } from '@milena/proto';
+import type { LogDirectory } from '@milena/proto/broker/broker_state';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import type { ListFields } from '../lists/list-query';
 import { listFromBrokers, type OfBroker } from './list-from-brokers';
 
-const FIELDS: ListFields<OfBroker<BrokerLogDirectory>> = {
+const FIELDS: ListFields<OfBroker<Plain<LogDirectory>>> = {
   broker_id: { type: 'number', of: ({ brokerId }) => brokerId },
   path: { type: 'string', of: ({ path }) => path },
   offline: { type: 'boolean', of: ({ offline }) => offline },
   cordoned: { type: 'boolean', of: ({ cordoned }) => cordoned },
-  total_bytes: { type: 'number', of: ({ space }) => space?.totalBytes },
-  free_bytes: { type: 'number', of: ({ space }) => space?.freeBytes },
+  total_bytes: { type: 'number', of: ({ totalBytes }) => totalBytes },
+  free_bytes: { type: 'number', of: ({ freeBytes }) => freeBytes },
   size_bytes: { type: 'number', of: ({ sizeBytes }) => sizeBytes },
   replica_count: { type: 'number', of: ({ replicaCount }) => replicaCount },
 };
@@ -25,15 +26,20 @@ export async function listLogDirectories(
 ): AdminResponse<typeof BrokerService, 'listLogDirectories'> {
   const page = await listFromBrokers(
     context,
-    { collection: 'logDirectories', rpc: listLogDirectoriesRpc, fields: FIELDS, key: ({ path }) => [path] },
+    {
+      collection: 'logDirectories',
+      rpc: brokerAdminRpcs.listLogDirectories,
+      fields: FIELDS,
+      key: ({ path }) => [path],
+    },
     request,
     call,
   );
   if (!page.ok) return page;
   const { items, nextPageToken, unreachable } = page.value;
-  const logDirectories = items.map(({ space, sizeBytes, ...directory }) => ({
+  const logDirectories = items.map(({ totalBytes, freeBytes, sizeBytes, ...directory }) => ({
     ...directory,
-    ...(space && { totalBytes: BigInt(space.totalBytes), freeBytes: BigInt(space.freeBytes) }),
+    ...(totalBytes !== undefined && { totalBytes: BigInt(totalBytes), freeBytes: BigInt(freeBytes ?? 0) }),
     sizeBytes: BigInt(sizeBytes),
   }));
   return success({ logDirectories, nextPageToken, unreachable });

@@ -1,6 +1,7 @@
-import { listReplicaLogsRpc, type ReplicaLogState } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import type { BrokerService } from '@milena/proto';
+import type { ReplicaLog } from '@milena/proto/broker/broker_admin';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { partitionFields, partitionQuery } from '../lists/partition-query';
@@ -17,8 +18,8 @@ export async function listReplicaLogs(
 ): AdminResponse<typeof BrokerService, 'listReplicaLogs'> {
   const id = parseBrokerName(request.parent, 'parent');
   if (!id.ok) return id;
-  const query = partitionQuery<ReplicaLogState>(request, `${brokerName(id.value)}/logs`, {
-    size_bytes: { type: 'number', of: ({ sizeInBytes }) => sizeInBytes },
+  const query = partitionQuery<Plain<ReplicaLog>>(request, `${brokerName(id.value)}/logs`, {
+    size_bytes: { type: 'number', of: ({ sizeBytes }) => sizeBytes },
     leader: { type: 'boolean', of: ({ isLeader }) => isLeader },
   });
   if (!query.ok) return query;
@@ -26,10 +27,15 @@ export async function listReplicaLogs(
   if (!metadata.ok) return metadata;
   const { needed } = query.value;
   const limit = Math.min(needed.limit, LOGS_PER_REQUEST);
-  const logs: ReplicaLogState[] = [];
+  const logs: Plain<ReplicaLog>[] = [];
   while (logs.length < needed.limit) {
     const after = logs.at(-1)?.topicPartition ?? needed.after;
-    const response = await context.callBroker(id.value, listReplicaLogsRpc, { ...(after && { after }), limit }, call);
+    const response = await context.callBroker(
+      id.value,
+      brokerAdminRpcs.listReplicaLogs,
+      { ...(after && { after }), limit },
+      call,
+    );
     if (!response.ok) return response;
     logs.push(...response.value.logs);
     if (response.value.logs.length < limit) break;
@@ -40,7 +46,7 @@ export async function listReplicaLogs(
     logStartOffset: BigInt(log.logStartOffset),
     logEndOffset: BigInt(log.logEndOffset),
     highWatermark: BigInt(log.highWatermark),
-    sizeBytes: BigInt(log.sizeInBytes),
+    sizeBytes: BigInt(log.sizeBytes),
     leader: isLeader,
   }));
   return success({ replicaLogs, nextPageToken });

@@ -1,4 +1,4 @@
-import { describeQuorumRpc, getReplicationConfigRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, describeQuorumRpc } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixture';
 
@@ -14,10 +14,11 @@ async function clusterWith(response: { readonly minInsyncReplicas: number; reado
     served(describeQuorumRpc, () => success({ ...quorum, voters: [], observers: [] })),
   );
   const factors = { offsetsReplicationFactor: 3, transactionStateReplicationFactor: 3, shareStateReplicationFactor: 3 };
+  const disks = { offlineLogDirectoryCount: 0, strayDirectoryCount: 0, strayBytes: 0, corruptReplicas: [] };
   fixture.server(
     'broker2',
     9094,
-    served(getReplicationConfigRpc, () => success({ ...factors, ...response })),
+    served(brokerAdminRpcs.getReplicationConfig, () => success({ ...factors, ...disks, ...response })),
   );
   return fixture;
 }

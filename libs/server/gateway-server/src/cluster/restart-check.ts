@@ -1,4 +1,4 @@
-import { getReplicationConfigRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { inconclusiveRestartCheck, restartCheck, type PartitionsAtRisk, type RestartCheck } from '@milena/controller';
 import { observeQuorum } from '@milena/controller-client';
 import { readyBrokers } from '@milena/metadata-follower';
@@ -40,7 +40,7 @@ async function check(context: GatewayContext, nodeId: number, call: AdminCall): 
   if (!known.ok) return known;
   const fetchTimeoutMs = context.server.number('controller.quorum.fetch.timeout.ms');
   const [ready, members] = await Promise.all([
-    readyBrokers(known.value.image, (id) => context.callBroker(id, getReplicationConfigRpc, {}, call)),
+    readyBrokers(known.value.image, (id) => context.callBroker(id, brokerAdminRpcs.getReplicationConfig, {}, call)),
     observeQuorum({ platform: context.platform, quorum: context.quorum, nodeId, fetchTimeoutMs }),
   ]);
   if (!members.ok) return success(inconclusiveRestartCheck(nodeId, members.error.message));

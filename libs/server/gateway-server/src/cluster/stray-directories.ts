@@ -1,10 +1,7 @@
-import {
-  deleteStrayDirectoriesRpc,
-  listStrayDirectoriesRpc,
-  type BrokerStrayDirectory,
-} from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import type { BrokerService } from '@milena/proto';
+import type { StrayDirectory } from '@milena/proto/broker/broker_state';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import type { ListFields } from '../lists/list-query';
@@ -18,7 +15,7 @@ const DELETE_TIMEOUT_MS = 25_000;
 /** Maximum length of a directory name on common file systems. */
 const NAME_LENGTH_MAX = 255;
 
-const FIELDS: ListFields<OfBroker<BrokerStrayDirectory>> = {
+const FIELDS: ListFields<OfBroker<Plain<StrayDirectory>>> = {
   broker_id: { type: 'number', of: ({ brokerId }) => brokerId },
   log_directory: { type: 'string', of: ({ logDirectory }) => logDirectory },
   directory: { type: 'string', of: ({ name }) => name },
@@ -31,8 +28,8 @@ export async function listStrayDirectories(
   request: AdminRequest<typeof BrokerService, 'listStrayDirectories'>,
   call: AdminCall,
 ): AdminResponse<typeof BrokerService, 'listStrayDirectories'> {
-  const key = ({ logDirectory, name }: BrokerStrayDirectory) => [logDirectory, name];
-  const listing = { collection: 'strayDirectories', rpc: listStrayDirectoriesRpc, fields: FIELDS, key };
+  const key = ({ logDirectory, name }: Plain<StrayDirectory>) => [logDirectory, name];
+  const listing = { collection: 'strayDirectories', rpc: brokerAdminRpcs.listStrayDirectories, fields: FIELDS, key };
   const page = await listFromBrokers(context, listing, request, call);
   if (!page.ok) return page;
   const { items, nextPageToken, unreachable } = page.value;
@@ -55,11 +52,17 @@ export async function deleteStrayDirectories(
   }
   const brokerId = id.value;
   const request = { names, validateOnly };
-  const deleted = await context.callBroker(brokerId, deleteStrayDirectoriesRpc, request, call, DELETE_TIMEOUT_MS);
+  const deleted = await context.callBroker(
+    brokerId,
+    brokerAdminRpcs.deleteStrayDirectories,
+    request,
+    call,
+    DELETE_TIMEOUT_MS,
+  );
   if (!deleted.ok) return deleted;
-  return success({ strayDirectories: deleted.value.map((stray) => strayMessage({ ...stray, brokerId })) });
+  return success({ strayDirectories: deleted.value.directories.map((stray) => strayMessage({ ...stray, brokerId })) });
 }
 
-function strayMessage({ brokerId, logDirectory, name, sizeBytes }: OfBroker<BrokerStrayDirectory>) {
+function strayMessage({ brokerId, logDirectory, name, sizeBytes }: OfBroker<Plain<StrayDirectory>>) {
   return { brokerId, logDirectory, directory: name, sizeBytes: BigInt(sizeBytes) };
 }

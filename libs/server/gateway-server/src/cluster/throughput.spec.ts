@@ -1,4 +1,4 @@
-import { getThroughputRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixture';
 
@@ -18,11 +18,11 @@ function serveBrokers(fixture: GatewayFixture): GatewayFixture {
     fixture.server(
       `broker${id}`,
       9094,
-      served(getThroughputRpc, (wanted) => {
-        const topics = Object.entries(rates).filter(([name]) => wanted === 'all' || wanted.includes(name));
+      served(brokerAdminRpcs.getThroughput, (wanted) => {
+        const topics = Object.entries(rates).filter(([name]) => wanted.allTopics || wanted.topics.includes(name));
         return success({
           samples: samples.map(bytesIn),
-          topics: new Map(topics.map(([name, n]) => [name, bytesIn(n)])),
+          topics: topics.map(([name, n]) => ({ topic: name, sample: bytesIn(n) })),
         });
       }),
     );

@@ -1,12 +1,8 @@
-import {
-  getThroughputRpc,
-  THROUGHPUT_SAMPLE_SECONDS,
-  type Throughput,
-  type ThroughputTopics,
-} from '@milena/cluster-protocol';
+import { brokerAdminRpcs, THROUGHPUT_SAMPLE_SECONDS, type Plain } from '@milena/cluster-protocol';
 import type { BrokerRegistration } from '@milena/metadata';
 import { success } from '@milena/model';
 import type { ClusterService } from '@milena/proto';
+import type { ThroughputSample } from '@milena/proto/broker/broker_state';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import { unknownBroker } from '../broker-calls';
 import type { GatewayContext } from '../gateway-context';
@@ -23,7 +19,7 @@ export async function getThroughput(
   const wanted = metadata.value.image.brokers().filter(({ id }) => only === undefined || id === only);
   if (only !== undefined && wanted.length === 0) return unknownBroker(only);
   const { brokers, unreachable } = await queryThroughput(context, wanted, [], call);
-  const totalAt = (age: number): Throughput => sumThroughput(brokers.map(({ samples }) => samples[age]));
+  const totalAt = (age: number): Plain<ThroughputSample> => sumThroughput(brokers.map(({ samples }) => samples[age]));
   const length = includeHistory ? Math.max(0, ...brokers.map(({ samples }) => samples.length)) : 0;
   return success({
     total: totalAt(0),
@@ -38,13 +34,14 @@ export async function getThroughput(
 export async function queryThroughput(
   context: GatewayContext,
   brokers: readonly BrokerRegistration[],
-  topics: ThroughputTopics,
+  topics: readonly string[] | 'all',
   call: AdminCall,
 ) {
+  const request = topics === 'all' ? { topics: [], allTopics: true } : { topics, allTopics: false };
   const responses = await Promise.all(
     brokers.map(async ({ id, fenced }) => ({
       brokerId: id,
-      response: fenced ? undefined : await context.callBroker(id, getThroughputRpc, topics, call),
+      response: fenced ? undefined : await context.callBroker(id, brokerAdminRpcs.getThroughput, request, call),
     })),
   );
   return {
@@ -54,8 +51,9 @@ export async function queryThroughput(
 }
 
 /** Adds up samples. A missing sample counts as no traffic. */
-export function sumThroughput(samples: readonly (Throughput | undefined)[]): Throughput {
-  const sum = (rate: keyof Throughput): number => samples.reduce((total, sample) => total + (sample?.[rate] ?? 0), 0);
+export function sumThroughput(samples: readonly (Plain<ThroughputSample> | undefined)[]): Plain<ThroughputSample> {
+  const sum = (rate: keyof Plain<ThroughputSample>): number =>
+    samples.reduce((total, sample) => total + (sample?.[rate] ?? 0), 0);
   return {
     bytesInPerSecond: sum('bytesInPerSecond'),
     bytesOutPerSecond: sum('bytesOutPerSecond'),

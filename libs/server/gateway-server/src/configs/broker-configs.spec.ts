@@ -1,14 +1,14 @@
-import { incrementalAlterConfigsRpc, listLogDirectoriesRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, incrementalAlterConfigsRpc } from '@milena/cluster-protocol';
 import { NO_OFFSET, success } from '@milena/model';
 import { broker, GatewayFixture, served } from '../testing/gateway-fixture';
 
 it('changes no config of an unregistered broker, and cordons no path that the broker does not have', async () => {
   const fixture = await GatewayFixture.with([broker(1)]);
-  const directory = { path: '/data', offline: false, cordoned: false, space: undefined, sizeBytes: 0, replicaCount: 0 };
+  const directory = { path: '/data', offline: false, cordoned: false, sizeBytes: 0, replicaCount: 0 };
   fixture.server(
     'broker1',
     9094,
-    served(listLogDirectoriesRpc, () => success([directory])),
+    served(brokerAdminRpcs.listLogDirectories, () => success({ directories: [directory] })),
   );
   fixture.controller(incrementalAlterConfigsRpc, ({ resources }) =>
     success({

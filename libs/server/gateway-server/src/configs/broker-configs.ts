@@ -1,4 +1,4 @@
-import { listConfigsRpc, listLogDirectoriesRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { cordonedLogDirsProblem, describeClusterConfigEntries, withSourceIds } from '@milena/config-schema';
 import { failure, success, type Result } from '@milena/model';
 import { ReadConsistency, type BrokerService } from '@milena/proto';
@@ -26,8 +26,8 @@ export async function listBrokerConfigs(
   if (!id.ok) return id;
   return listConfigs(context, request, call, async (image, metadataEnd) =>
     id.value === 'default'
-      ? success(describeClusterConfigEntries(image.config(CLUSTER_DEFAULTS)).map(withSourceIds))
-      : context.callBroker(id.value, listConfigsRpc, { groupId: '', metadataEnd }, call),
+      ? success({ configs: describeClusterConfigEntries(image.config(CLUSTER_DEFAULTS)).map(withSourceIds) })
+      : context.callBroker(id.value, brokerAdminRpcs.listConfigs, { groupId: '', metadataEnd }, call),
   );
 }
 
@@ -59,12 +59,12 @@ async function checkCordonedDirs(
   const { value = '' } =
     changes.value.find(({ name, operation }) => name === 'cordoned.log.dirs' && operation !== 'SUBTRACT') ?? {};
   if (value === '' || value === '*') return success(null);
-  const directories = await context.callBroker(brokerId, listLogDirectoriesRpc, {}, call);
-  if (!directories.ok) return directories;
+  const listed = await context.callBroker(brokerId, brokerAdminRpcs.listLogDirectories, {}, call);
+  if (!listed.ok) return listed;
   const problem = cordonedLogDirsProblem(
     value,
     String(brokerId),
-    directories.value.map(({ path }) => path),
+    listed.value.directories.map(({ path }) => path),
   );
   return problem === undefined ? success(null) : failure('INVALID_REQUEST', problem);
 }

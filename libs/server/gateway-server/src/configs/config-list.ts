@@ -1,8 +1,9 @@
-import type { BrokerConfigEntry } from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
 import { CONFIG_SOURCES } from '@milena/config-schema';
 import type { MetadataImage } from '@milena/metadata';
 import { success, ZERO_OFFSET, type Offset, type Result } from '@milena/model';
 import { AdminConfigSource, ConfigSourceSchema, ReadConsistency } from '@milena/proto';
+import type { ConfigEntry, ConfigSynonym, ListConfigsResponse } from '@milena/proto/broker/broker_state';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { enumField, listQuery, type ListFields, type QueryFields } from '../lists/list-query';
@@ -19,7 +20,7 @@ const SOURCES: ReadonlyMap<number, AdminConfigSource> = new Map([
 /** Converts Kafka's id of a config source (DescribeConfigs) to the admin API enum. */
 export const sourceOf = ({ source }: { readonly source: number }) => SOURCES.get(source) ?? AdminConfigSource.DEFAULT;
 
-const FIELDS: ListFields<BrokerConfigEntry> = {
+const FIELDS: ListFields<Plain<ConfigEntry>> = {
   key: { type: 'string', of: ({ name }) => name },
   value: { type: 'string', of: ({ value }) => value },
   source: enumField(ConfigSourceSchema, sourceOf),
@@ -28,7 +29,7 @@ const FIELDS: ListFields<BrokerConfigEntry> = {
 };
 
 /** Reads all configs of a resource. A broker must first apply the metadata below `metadataEnd`. */
-type ReadConfigs = (image: MetadataImage, metadataEnd: Offset) => Promise<Result<readonly BrokerConfigEntry[]>>;
+type ReadConfigs = (image: MetadataImage, metadataEnd: Offset) => Promise<Result<Plain<ListConfigsResponse>>>;
 
 /** Returns one page of the configs of a broker or group. */
 export async function listConfigs(
@@ -44,7 +45,7 @@ export async function listConfigs(
   const { image, end } = metadata.value;
   const all = await read(image, request.readConsistency === ReadConsistency.STALE ? ZERO_OFFSET : end);
   if (!all.ok) return all;
-  const { items, nextPageToken } = query.value.page(all.value);
+  const { items, nextPageToken } = query.value.page(all.value.configs);
   const configs = items.map((config) => {
     const { readOnly, sensitive, documentation, synonyms } = config;
     return { ...valueMessage(config), readOnly, sensitive, documentation, synonyms: synonyms.map(valueMessage) };
@@ -52,7 +53,7 @@ export async function listConfigs(
   return success({ configs, nextPageToken });
 }
 
-function valueMessage(config: BrokerConfigEntry['synonyms'][number]) {
+function valueMessage(config: Plain<ConfigSynonym>) {
   const { name: key, value } = config;
   return { key, ...(value === undefined ? {} : { value }), source: sourceOf(config) };
 }

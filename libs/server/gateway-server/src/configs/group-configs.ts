@@ -1,4 +1,4 @@
-import { listConfigsRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { isActiveBroker } from '@milena/metadata';
 import { failure } from '@milena/model';
 import type { GroupService } from '@milena/proto';
@@ -26,7 +26,7 @@ export async function listGroupConfigs(
     const coordinator = coordinatorOf(image, groupId.value);
     const brokerId = coordinator.ok ? coordinator.value : image.brokers().find(isActiveBroker)?.id;
     if (brokerId === undefined) return failure('BROKER_NOT_AVAILABLE', 'no broker is active');
-    return context.callBroker(brokerId, listConfigsRpc, { groupId: groupId.value, metadataEnd }, call);
+    return context.callBroker(brokerId, brokerAdminRpcs.listConfigs, { groupId: groupId.value, metadataEnd }, call);
   });
 }
 

@@ -1,4 +1,4 @@
-import { describeGroupRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { failure, success, type Result } from '@milena/model';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
@@ -7,7 +7,7 @@ import { callCoordinator } from './call-coordinator';
 
 /** Checks that a group exists and has no members. Fails with GROUP_ID_NOT_FOUND or NON_EMPTY_GROUP. */
 export async function checkEmpty(context: GatewayContext, groupId: string, call: AdminCall): Promise<Result<object>> {
-  const response = await callCoordinator(context, groupId, describeGroupRpc, { groupId }, call);
+  const response = await callCoordinator(context, groupId, brokerAdminRpcs.describeGroup, { groupId }, call);
   if (!response.ok) return response;
   const { members } = response.value.response;
   if (members.length === 0) return success({});

@@ -1,6 +1,7 @@
-import { batchGetGroupOffsetsRpc, type BrokerGroupOffset, type BrokerListedGroup } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
-import { failure, success, type Result } from '@milena/model';
+import { errorCode, failure, success, type Result } from '@milena/model';
+import type { GroupOffset, ListedGroup as ListedGroupMessage } from '@milena/proto/broker/broker_admin';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { brokerName } from '../requests/resource-name';
@@ -11,7 +12,7 @@ const GROUPS_PER_REQUEST = 1_000;
 const OFFSETS_MAX = 1_000_000;
 
 /** A group with its coordinator, and with its total lag if that was queried and is known. */
-export interface ListedGroup extends BrokerListedGroup {
+export interface ListedGroup extends Plain<ListedGroupMessage> {
   readonly coordinatorId: number;
   readonly lag?: number | undefined;
   /** The lag in each topic that `lag` covers; NaN where it is unknown. */
@@ -36,10 +37,10 @@ export async function withLag(
   topics?: ReadonlySet<string>,
 ): Promise<Result<GroupListing>> {
   const { access } = call;
-  const counts = ({ topicPartition: { topic } }: BrokerGroupOffset): boolean =>
+  const counts = ({ topicPartition: { topic } }: Plain<GroupOffset>): boolean =>
     (topics?.has(topic) ?? true) && image.topicByName(topic) !== undefined && access.may('DESCRIBE', 'TOPIC', topic);
   const allowed = listing.groups.filter(({ groupId }) => access.may('DESCRIBE', 'GROUP', groupId));
-  const offsets = new Map<ListedGroup, readonly BrokerGroupOffset[]>();
+  const offsets = new Map<ListedGroup, readonly Plain<GroupOffset>[]>();
   const unreachable = [...listing.unreachable];
   let total = 0;
 
@@ -47,14 +48,22 @@ export async function withLag(
     const pending = allowed.filter((group) => group.coordinatorId === coordinatorId);
     while (pending.length > 0 && total <= OFFSETS_MAX) {
       const groupIds = pending.slice(0, GROUPS_PER_REQUEST).map(({ groupId }) => groupId);
-      const response = await context.callBroker(coordinatorId, batchGetGroupOffsetsRpc, groupIds, call);
-      if (!response.ok || response.value.length === 0) return void unreachable.push(brokerName(coordinatorId));
-      for (const [index, group] of pending.splice(0, response.value.length).entries()) {
-        const result = response.value[index];
-        if (result?.ok === false) unreachable.push(brokerName(coordinatorId));
-        if (result?.ok !== true) continue;
-        offsets.set(group, result.value.filter(counts));
-        total += result.value.length;
+      const response = await context.callBroker(
+        coordinatorId,
+        brokerAdminRpcs.batchGetGroupOffsets,
+        { groupIds },
+        call,
+      );
+      const results = response.ok ? response.value.groups : [];
+      if (results.length === 0) return void unreachable.push(brokerName(coordinatorId));
+      for (const [index, group] of pending.splice(0, results.length).entries()) {
+        const result = results[index];
+        if (result?.errorCode !== errorCode('NONE')) {
+          unreachable.push(brokerName(coordinatorId));
+          continue;
+        }
+        offsets.set(group, result.offsets.filter(counts));
+        total += result.offsets.length;
       }
     }
   }

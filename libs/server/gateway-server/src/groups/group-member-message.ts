@@ -1,8 +1,9 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
-import type { BrokerGroupMember } from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
 import type { GroupMemberSchema } from '@milena/proto';
+import type { GroupMember } from '@milena/proto/broker/broker_admin';
 import type { Access } from '@milena/security';
 import { topicName } from '../requests/resource-name';
 
@@ -14,7 +15,7 @@ const CONSUMER_PROTOCOL_TYPES: readonly string[] = ['consumer', 'share', 'stream
  * protocol format, and topics that the caller may not describe.
  */
 export function groupMemberMessage(
-  member: BrokerGroupMember,
+  member: Plain<GroupMember>,
   protocolType: string,
   access: Access,
 ): MessageInitShape<typeof GroupMemberSchema> {

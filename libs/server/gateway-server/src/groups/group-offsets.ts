@@ -1,7 +1,8 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { listGroupOffsetsRpc, type BrokerGroupOffset } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { failure, success, type Result, type TopicPartition } from '@milena/model';
 import type { GroupOffsetSchema, GroupService } from '@milena/proto';
+import type { GroupOffset } from '@milena/proto/broker/broker_admin';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import type { QueryFields } from '../lists/list-query';
@@ -26,7 +27,7 @@ export async function listGroupOffsets(
   const parsed = parseGroupName(parent, 'parent');
   if (!parsed.ok) return parsed;
   const groupId = parsed.value;
-  const query = partitionQuery<BrokerGroupOffset & { readonly lag?: number | undefined }>(
+  const query = partitionQuery<Plain<GroupOffset> & { readonly lag?: number | undefined }>(
     fields,
     `${groupName(groupId)}/offsets`,
     {
@@ -56,14 +57,14 @@ export async function visibleOffsets(
   context: GatewayContext,
   first: { readonly groupId: string; readonly after?: TopicPartition; readonly limit: number },
   call: AdminCall,
-): Promise<Result<readonly BrokerGroupOffset[]>> {
+): Promise<Result<readonly Plain<GroupOffset>[]>> {
   const { groupId } = first;
-  const isVisible = ({ topicPartition }: BrokerGroupOffset) =>
+  const isVisible = ({ topicPartition }: Plain<GroupOffset>) =>
     call.access.may('DESCRIBE', 'TOPIC', topicPartition.topic);
-  const visible: BrokerGroupOffset[] = [];
+  const visible: Plain<GroupOffset>[] = [];
   let request = { ...first, limit: Math.min(first.limit, OFFSETS_PER_REQUEST) };
   for (let count = 0; count < REQUESTS_MAX; count += 1) {
-    const response = await callCoordinator(context, groupId, listGroupOffsetsRpc, request, call);
+    const response = await callCoordinator(context, groupId, brokerAdminRpcs.listGroupOffsets, request, call);
     if (!response.ok) return response;
     const { offsets } = response.value.response;
     visible.push(...offsets.filter(isVisible));
@@ -83,7 +84,7 @@ export async function visibleOffsets(
   );
 }
 
-function offsetMessage(item: BrokerGroupOffset, ends: LogEnds): MessageInitShape<typeof GroupOffsetSchema> {
+function offsetMessage(item: Plain<GroupOffset>, ends: LogEnds): MessageInitShape<typeof GroupOffsetSchema> {
   const { topicPartition, offset, leaderEpoch, metadata } = item;
   const highWatermark = ends.logs.get(partitionKey(topicPartition))?.highWatermark;
   const lag = lagOf(item, ends);

@@ -1,15 +1,6 @@
-import {
-  commitGroupOffsetsRpc,
-  deleteGroupOffsetsRpc,
-  deleteGroupRpc,
-  describeGroupRpc,
-  describeReplicaLogsRpc,
-  findOffsetsRpc,
-  listGroupOffsetsRpc,
-  listGroupsRpc,
-} from '@milena/cluster-protocol';
+import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
-import { failure, groupPartition, NO_EPOCH, offset, success } from '@milena/model';
+import { errorCode, failure, groupPartition, NO_EPOCH, offset, success } from '@milena/model';
 import { LogPosition } from '@milena/proto';
 import { broker, GatewayFixture, served, testUuid, topic } from '../testing/gateway-fixture';
 
@@ -31,15 +22,15 @@ const member = {
   metadata: consumerSubscription.encode(1, { topics: ['orders', 'audit'], ownedPartitions: [] }),
   assignment: consumerAssignment.encode(0, { assignedPartitions: [{ topic: 'orders', partitions: [1, 0] }] }),
 };
-const stable = { state: 'Stable', protocolType: 'consumer', protocolName: 'range', members: [member] };
+const stable = { state: 'Stable', type: 'classic', protocolType: 'consumer', protocolName: 'range', members: [member] };
 
 describe('GroupService', () => {
   it('lists the groups of all coordinators by id, page by page', async () => {
     const fixture = await GatewayFixture.with(cluster);
     const at = (...ids: string[]) =>
-      served(listGroupsRpc, ({ after, limit }) => {
-        const groups = ids.map((groupId) => ({ groupId, protocolType: 'consumer', state: 'Empty' }));
-        return success({ error: 'NONE', groups: groups.filter(({ groupId }) => groupId > after).slice(0, limit) });
+      served(brokerAdminRpcs.listGroups, ({ after, limit }) => {
+        const groups = ids.map((groupId) => ({ groupId, type: 'classic', protocolType: 'consumer', state: 'Empty' }));
+        return success({ errorCode: 0, groups: groups.filter(({ groupId }) => groupId > after).slice(0, limit) });
       });
     fixture.server('broker1', 9094, at('a', 'd'));
     fixture.server('broker2', 9094, at('b', 'c'));
@@ -57,9 +48,9 @@ describe('GroupService', () => {
   it('forwards the state filter, and rejects unknown states', async () => {
     const fixture = await GatewayFixture.with(cluster);
     const requested: unknown[] = [];
-    const handler = served(listGroupsRpc, ({ states }) => {
+    const handler = served(brokerAdminRpcs.listGroups, ({ states }) => {
       requested.push(states);
-      return success({ error: 'NONE', groups: [] });
+      return success({ errorCode: 0, groups: [] });
     });
     fixture.server('broker1', 9094, handler);
     fixture.server('broker2', 9094, handler);
@@ -75,7 +66,9 @@ describe('GroupService', () => {
   it('reports missing groups: unresponsive brokers, loading brokers, and partitions without a leader', async () => {
     const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('__consumer_offsets', 9, [1, 2, -1])]);
     fixture.network.join('broker1');
-    const loading = served(listGroupsRpc, () => success({ error: 'COORDINATOR_LOAD_IN_PROGRESS', groups: [] }));
+    const loading = served(brokerAdminRpcs.listGroups, () =>
+      success({ errorCode: errorCode('COORDINATOR_LOAD_IN_PROGRESS'), groups: [] }),
+    );
     fixture.server('broker2', 9094, loading);
     expect(await fixture.call('GroupService/ListGroups')).toEqual({
       unreachable: ['brokers/1', 'brokers/2', 'topics/__consumer_offsets/partitions/2'],
@@ -94,12 +87,13 @@ describe('GroupService', () => {
     fixture.server(
       'broker2',
       9094,
-      served(describeGroupRpc, () => success(stable)),
+      served(brokerAdminRpcs.describeGroup, () => success(stable)),
     );
     expect(await fixture.call('GroupService/GetGroup', { name: `groups/${atTwo}` })).toEqual({
       group: {
         name: `groups/${atTwo}`,
         groupId: atTwo,
+        type: 'GROUP_TYPE_CLASSIC',
         state: 'GROUP_STATE_STABLE',
         protocolType: 'consumer',
         protocolName: 'range',
@@ -128,7 +122,7 @@ describe('GroupService', () => {
     fixture.server(
       'broker1',
       9094,
-      served(describeGroupRpc, () => success({ ...stable, members: [garbage] })),
+      served(brokerAdminRpcs.describeGroup, () => success({ ...stable, members: [garbage] })),
     );
     const { group } = await fixture.call('GroupService/GetGroup', { name: `groups/${atOne}` });
     expect((group as { members: unknown[] }).members).toEqual([
@@ -138,12 +132,12 @@ describe('GroupService', () => {
 
   it('follows a coordinator that moves, and times out if it keeps moving', async () => {
     const fixture = await GatewayFixture.with(cluster);
-    const moved = served(describeGroupRpc, () => failure('NOT_COORDINATOR', 'moved'));
+    const moved = served(brokerAdminRpcs.describeGroup, () => failure('NOT_COORDINATOR', 'moved'));
     fixture.server('broker1', 9094, moved);
     fixture.server(
       'broker2',
       9094,
-      served(describeGroupRpc, () => success(stable)),
+      served(brokerAdminRpcs.describeGroup, () => success(stable)),
     );
     fixture.time.timers.after(300, () => {
       const leader = { type: 'PartitionChangeRecord', topicId: testUuid(9), partitionId: 0, leader: 2 } as const;
@@ -166,8 +160,8 @@ describe('GroupService', () => {
     fixture.server(
       'broker1',
       9094,
-      served(describeGroupRpc, () => success(stable)),
-      served(deleteGroupRpc, ({ groupId }) => {
+      served(brokerAdminRpcs.describeGroup, () => success(stable)),
+      served(brokerAdminRpcs.deleteGroup, ({ groupId }) => {
         deleted.push(groupId);
         return success({});
       }),
@@ -192,15 +186,18 @@ describe('GroupService', () => {
     fixture.server(
       'broker1',
       9094,
-      served(listGroupOffsetsRpc, () => success({ offsets: [gone, committed(0, 5, 4), committed(1, 6, NO_EPOCH)] })),
-      served(describeReplicaLogsRpc, ({ partitions }) =>
+      served(brokerAdminRpcs.listGroupOffsets, () =>
+        success({ offsets: [gone, committed(0, 5, 4), committed(1, 6, NO_EPOCH)] }),
+      ),
+      served(brokerAdminRpcs.describeReplicaLogs, ({ partitions }) =>
         success({
           logs: partitions.map((topicPartition) => ({
             topicPartition,
             logStartOffset: offset(0),
             logEndOffset: offset(12),
             highWatermark: offset(11),
-            sizeInBytes: 1,
+            sizeBytes: 1,
+            epochStarts: [],
             isLeader: true,
           })),
         }),
@@ -242,27 +239,28 @@ describe('the offsets of a group', () => {
       logStartOffset: offset(10),
       logEndOffset: offset(21),
       highWatermark: offset(20),
-      sizeInBytes: 1,
+      sizeBytes: 1,
+      epochStarts: [],
       isLeader: true,
     };
     const ofLeader = [
-      served(describeReplicaLogsRpc, ({ partitions }) =>
+      served(brokerAdminRpcs.describeReplicaLogs, ({ partitions }) =>
         success({ logs: partitions.map((topicPartition) => ({ ...log, topicPartition })) }),
       ),
-      served(findOffsetsRpc, ({ partitions }) =>
+      served(brokerAdminRpcs.findOffsets, ({ partitions }) =>
         success({ offsets: partitions.map((partition) => ({ partition, offset: offset(15) })) }),
       ),
     ];
     const note = (change: object) => success({ count: changes.push(change) });
-    const empty = served(describeGroupRpc, () => success({ ...stable, members: [] }));
+    const empty = served(brokerAdminRpcs.describeGroup, () => success({ ...stable, members: [] }));
     fixture.server(
       'broker1',
       9094,
       ...ofLeader,
       empty,
-      served(listGroupOffsetsRpc, () => success({ offsets })),
-      served(commitGroupOffsetsRpc, note),
-      served(deleteGroupOffsetsRpc, note),
+      served(brokerAdminRpcs.listGroupOffsets, () => success({ offsets })),
+      served(brokerAdminRpcs.commitGroupOffsets, note),
+      served(brokerAdminRpcs.deleteGroupOffsets, note),
     );
     fixture.server('broker2', 9094, ...ofLeader);
     return { fixture, changes };
@@ -385,16 +383,22 @@ it('lists the member count only of groups that the caller may describe', async (
     ({ ...acl, resourceType, resourceName, operation: 'DESCRIBE', permissionType: 'ALLOW' }) as const;
   fixture.log.commit([...cluster, allow('CLUSTER', 'kafka-cluster'), allow('GROUP', 'a')]);
   await fixture.pollReadiness(2);
-  const groups = ['a', 'b'].map((groupId) => ({ groupId, protocolType: 'consumer', state: 'Stable', memberCount: 2 }));
+  const groups = ['a', 'b'].map((groupId) => ({
+    groupId,
+    type: 'classic',
+    protocolType: 'consumer',
+    state: 'Stable',
+    memberCount: 2,
+  }));
   fixture.server(
     'broker1',
     9094,
-    served(listGroupsRpc, () => success({ error: 'NONE', groups })),
+    served(brokerAdminRpcs.listGroups, () => success({ errorCode: 0, groups })),
   );
   fixture.server(
     'broker2',
     9094,
-    served(listGroupsRpc, () => success({ error: 'NONE', groups: [] })),
+    served(brokerAdminRpcs.listGroups, () => success({ errorCode: 0, groups: [] })),
   );
   const listed = (await fixture.call('GroupService/ListGroups', {}))['groups'] as { memberCount?: number }[];
   expect(listed.map(({ memberCount }) => memberCount)).toEqual([2, undefined]);
@@ -422,7 +426,7 @@ it.each([
     fixture.server(
       'broker1',
       9094,
-      served(listGroupOffsetsRpc, () => success({ offsets: [committed] })),
+      served(brokerAdminRpcs.listGroupOffsets, () => success({ offsets: [committed] })),
     );
     const request = { name: `groups/${atOne}`, allTopics: true, target: { case: 'shift', value: 0n } };
     expect((await fixture.call('GroupService/ResetGroupOffsets', request)).failure?.code).toBe(code);
@@ -445,7 +449,7 @@ describe('topics that the caller may not describe', () => {
     fixture.server(
       'broker1',
       9094,
-      served(describeGroupRpc, () => success({ error: 'NONE', ...stable })),
+      served(brokerAdminRpcs.describeGroup, () => success(stable)),
     );
     const response = await fixture.call('GroupService/GetGroup', { name: `groups/${atOne}` });
     expect(response).toMatchObject({ group: { members: [{ subscribedTopics: ['topics/audit'] }] } });
@@ -460,7 +464,7 @@ describe('topics that the caller may not describe', () => {
       leaderEpoch: NO_EPOCH,
       metadata: '',
     }));
-    const handler = served(listGroupOffsetsRpc, ({ after, limit }) => {
+    const handler = served(brokerAdminRpcs.listGroupOffsets, ({ after, limit }) => {
       const rest = offsets.filter(({ topicPartition }) => topicPartition.topic > (after?.topic ?? ''));
       return success({ error: 'NONE', offsets: rest.slice(0, limit) });
     });

@@ -1,6 +1,7 @@
-import { deleteGroupRpc, describeGroupRpc, type BrokerDescribeGroupResponse } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import { GroupService } from '@milena/proto';
+import type { GroupMember } from '@milena/proto/broker/broker_admin';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import { listGroupConfigs, updateGroupConfigs } from '../configs/group-configs';
 import type { GatewayContext } from '../gateway-context';
@@ -30,7 +31,13 @@ export function groupService(context: GatewayContext): readonly AdminMethod[] {
 async function getGroup(context: GatewayContext, name: string, call: AdminCall) {
   const groupId = parseGroupName(name, 'name');
   if (!groupId.ok) return groupId;
-  const reply = await callCoordinator(context, groupId.value, describeGroupRpc, { groupId: groupId.value }, call);
+  const reply = await callCoordinator(
+    context,
+    groupId.value,
+    brokerAdminRpcs.describeGroup,
+    { groupId: groupId.value },
+    call,
+  );
   if (!reply.ok) return reply;
   const { coordinatorId, response } = reply.value;
   const { state, type, protocolType, protocolName, members } = response;
@@ -47,7 +54,7 @@ async function getGroup(context: GatewayContext, name: string, call: AdminCall) 
   return success({ group });
 }
 
-function sorted(members: BrokerDescribeGroupResponse['members']): BrokerDescribeGroupResponse['members'] {
+function sorted(members: readonly Plain<GroupMember>[]): readonly Plain<GroupMember>[] {
   return [...members].sort((left, right) => (left.memberId < right.memberId ? -1 : 1));
 }
 
@@ -61,6 +68,6 @@ async function deleteGroup(
   const groupId = parsed.value;
   const deleted = await (validateOnly
     ? checkEmpty(context, groupId, call)
-    : callCoordinator(context, groupId, deleteGroupRpc, { groupId }, call));
+    : callCoordinator(context, groupId, brokerAdminRpcs.deleteGroup, { groupId }, call));
   return deleted.ok ? success({}) : deleted;
 }

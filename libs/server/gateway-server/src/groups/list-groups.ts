@@ -1,8 +1,9 @@
-import { listGroupsRpc, type BrokerListGroupsRequest } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
-import { NO_NODE, success, type Result } from '@milena/model';
+import { errorCode, NO_NODE, success, type Result } from '@milena/model';
 import { GroupStateSchema, type GroupService } from '@milena/proto';
 import { GroupTypeSchema } from '@milena/proto/admin/group';
+import type { ListGroupsRequest } from '@milena/proto/broker/broker_admin';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { enumField, listQuery, type ListFields } from '../lists/list-query';
@@ -86,7 +87,7 @@ export async function highestLags(
 async function groupsOfCoordinators(
   context: GatewayContext,
   image: MetadataImage,
-  request: BrokerListGroupsRequest,
+  request: Plain<ListGroupsRequest>,
   call: AdminCall,
 ): Promise<GroupListing> {
   const { coordinators, leaderless } = coordinatorsOf(image);
@@ -97,8 +98,13 @@ async function groupsOfCoordinators(
       let isComplete = true;
       while (groups.length < request.limit) {
         const after = groups.at(-1)?.groupId ?? request.after;
-        const response = await context.callBroker(coordinatorId, listGroupsRpc, { ...request, after, limit }, call);
-        isComplete &&= response.ok && response.value.error === 'NONE';
+        const response = await context.callBroker(
+          coordinatorId,
+          brokerAdminRpcs.listGroups,
+          { ...request, after, limit },
+          call,
+        );
+        isComplete &&= response.ok && response.value.errorCode === errorCode('NONE');
         const found = response.ok ? response.value.groups : [];
         groups.push(...found.map((group) => ({ ...group, coordinatorId })));
         if (found.length < limit) break;

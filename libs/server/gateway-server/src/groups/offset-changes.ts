@@ -1,10 +1,7 @@
-import {
-  commitGroupOffsetsRpc,
-  deleteGroupOffsetsRpc,
-  type BrokerCommitGroupOffsetsRequest,
-} from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { failure, success, type Result } from '@milena/model';
 import { ReadConsistency, type GroupService } from '@milena/proto';
+import type { CommitGroupOffsetsRequest } from '@milena/proto/broker/broker_admin';
 import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { partitionFields } from '../lists/partition-query';
@@ -105,7 +102,7 @@ export async function resetGroupOffsets(
   const selected = await select(context, request, call);
   if (!selected.ok) return selected;
   // All targets are resolved before the first commit, so that an unavailable leader leaves the group unchanged.
-  const commits: BrokerCommitGroupOffsetsRequest[] = [];
+  const commits: Plain<CommitGroupOffsetsRequest>[] = [];
   for (const { groupId, topic, partitions } of [selected.value].flat()) {
     const found = await targetOffsets(context, partitions, request.target, call);
     if (!found.ok) return found;
@@ -114,7 +111,7 @@ export async function resetGroupOffsets(
   for (const commit of commits) {
     const done = await (request.validateOnly
       ? checkEmpty(context, commit.groupId, call)
-      : callCoordinator(context, commit.groupId, commitGroupOffsetsRpc, commit, call));
+      : callCoordinator(context, commit.groupId, brokerAdminRpcs.commitGroupOffsets, commit, call));
     if (!done.ok && !(request.validateOnly && done.error.code === 'GROUP_ID_NOT_FOUND')) return done;
   }
   return success({
@@ -137,6 +134,12 @@ export async function deleteGroupOffsets(
   if (!meant.ok) return meant;
   const { groupId, topic } = meant.value;
   const partitions = meant.value.partitions.map(({ topicPartition }) => topicPartition.partition);
-  const deleted = await callCoordinator(context, groupId, deleteGroupOffsetsRpc, { groupId, topic, partitions }, call);
+  const deleted = await callCoordinator(
+    context,
+    groupId,
+    brokerAdminRpcs.deleteGroupOffsets,
+    { groupId, topic, partitions },
+    call,
+  );
   return deleted.ok ? success({}) : deleted;
 }

@@ -1,6 +1,7 @@
-import type { BrokerGroupOffset } from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { consumerLag, NO_NODE, type ReadableOffsets } from '@milena/model';
+import type { GroupOffset } from '@milena/proto/broker/broker_admin';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { partitionKey } from '../partition-key';
@@ -20,7 +21,7 @@ export interface LogEnds {
 export async function logEnds(
   context: GatewayContext,
   image: MetadataImage,
-  offsets: readonly BrokerGroupOffset[],
+  offsets: readonly Plain<GroupOffset>[],
   call: AdminCall,
 ): Promise<LogEnds> {
   const distinct = new Map(offsets.map(({ topicPartition }) => [partitionKey(topicPartition), topicPartition]));
@@ -48,7 +49,7 @@ export async function logEnds(
  * Returns a group's lag in one partition; undefined if it is unknown. The coordinator computes the lag of a share group,
  * because that group may have acknowledged records after its start offset.
  */
-export function lagOf({ topicPartition, offset, shareLag }: BrokerGroupOffset, ends: LogEnds): number | undefined {
+export function lagOf({ topicPartition, offset, shareLag }: Plain<GroupOffset>, ends: LogEnds): number | undefined {
   if (shareLag !== undefined) return shareLag < 0 ? undefined : shareLag;
   const log = ends.logs.get(partitionKey(topicPartition));
   return log === undefined ? undefined : consumerLag(Number(offset), log);

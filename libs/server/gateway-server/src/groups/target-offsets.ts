@@ -1,7 +1,8 @@
 import { timestampMs } from '@bufbuild/protobuf/wkt';
-import { findOffsetsRpc, type PartitionOffset } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { failure, NO_NODE, offset, success, type Result, type TopicPartition } from '@milena/model';
 import { LogPosition, type GroupService } from '@milena/proto';
+import type { PartitionOffset } from '@milena/proto/broker/broker_admin';
 import type { AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { partitionKey } from '../partition-key';
@@ -15,7 +16,7 @@ export interface ResetPartition extends PartitionWithLeader {
 }
 
 type Target = AdminRequest<typeof GroupService, 'resetGroupOffsets'>['target'];
-type Found = Promise<Result<readonly PartitionOffset[]>>;
+type Found = Promise<Result<readonly Plain<PartitionOffset>[]>>;
 
 /**
  * Resolves the target of an offset reset to an offset per partition. Fails if a partition's leader does not respond.
@@ -48,7 +49,7 @@ async function nearest(
   call: AdminCall,
 ): Found {
   const { logs } = await leaderLogs(context, partitions, call);
-  const offsets: PartitionOffset[] = [];
+  const offsets: Plain<PartitionOffset>[] = [];
   for (const each of partitions) {
     const { topicPartition } = each;
     const log = logs.get(partitionKey(topicPartition));
@@ -67,12 +68,17 @@ async function atTime(
 ): Found {
   if (timestamp < 0 || !Number.isSafeInteger(timestamp)) return invalidField('time', 'is out of range');
   const topic = partitions[0]?.topicPartition.topic ?? '';
-  const offsets: (readonly PartitionOffset[])[] = [];
+  const offsets: (readonly Plain<PartitionOffset>[])[] = [];
   for (const leader of new Set(partitions.map(({ leaderId }) => leaderId))) {
     const led = partitions
       .filter(({ leaderId }) => leaderId === leader)
       .map(({ topicPartition }) => topicPartition.partition);
-    const response = await context.callBroker(leader, findOffsetsRpc, { topic, partitions: led, timestamp }, call);
+    const response = await context.callBroker(
+      leader,
+      brokerAdminRpcs.findOffsets,
+      { topic, partitions: led, timestamp },
+      call,
+    );
     if (!response.ok) return response;
     offsets.push(response.value.offsets);
   }

@@ -14,13 +14,13 @@ interface BrokerCheck {
 const CHECKS: readonly BrokerCheck[] = [
   {
     code: 'DISK_FULL',
-    applies: ({ id }, reports) => reports.get(id)?.disks?.isAnyFull === true,
+    applies: ({ id }, reports) => reports.get(id)?.hasFullLogDirectory === true,
     problem: ['has a full disk and rejects writes to it.', 'have full disks and reject writes to them.'],
     action: 'Lower the retention of the largest topics, move replicas to other brokers, or add disk space.',
   },
   {
     code: 'LOG_DIRECTORY_OFFLINE',
-    applies: ({ id }, reports) => (reports.get(id)?.disks?.offlineCount ?? 0) > 0,
+    applies: ({ id }, reports) => (reports.get(id)?.offlineLogDirectoryCount ?? 0) > 0,
     problem: ['has a failed log directory.', 'have failed log directories.'],
     action: "Find the I/O error in the broker's log, replace the disk, and restart the broker.",
   },

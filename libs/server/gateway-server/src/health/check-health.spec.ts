@@ -1,6 +1,7 @@
-import { describeQuorumRpc, getReplicationConfigRpc, type ReplicationConfig } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, describeQuorumRpc, type Plain } from '@milena/cluster-protocol';
 import type { MetadataRecord } from '@milena/metadata';
 import { success } from '@milena/model';
+import type { GetReplicationConfigResponse } from '@milena/proto/broker/broker_admin';
 import { broker, GatewayFixture, served, testUuid, topic, topicConfig } from '../testing/gateway-fixture';
 
 interface Health {
@@ -11,7 +12,7 @@ interface Health {
 interface Scenario {
   readonly records?: readonly MetadataRecord[];
   /** The brokers that respond, with what differs from the defaults. */
-  readonly brokers?: Readonly<Record<number, Partial<ReplicationConfig>>>;
+  readonly brokers?: Readonly<Record<number, Partial<Plain<GetReplicationConfigResponse>>>>;
   /** How long ago each voter was caught up. The first is the leader, 101. */
   readonly voterLagsMs?: readonly number[];
 }
@@ -21,6 +22,10 @@ const DEFAULTS = {
   offsetsReplicationFactor: 3,
   transactionStateReplicationFactor: 3,
   shareStateReplicationFactor: 3,
+  offlineLogDirectoryCount: 0,
+  strayDirectoryCount: 0,
+  strayBytes: 0,
+  corruptReplicas: [],
 };
 
 /** Brokers 1 and 2 with the topic `orders`, led by broker 1. The gateway's own file disagrees with every broker. */
@@ -44,7 +49,7 @@ async function cluster({ records = [], brokers = { 1: {}, 2: {} }, voterLagsMs =
     fixture.server(
       `broker${id}`,
       9094,
-      served(getReplicationConfigRpc, () => success({ ...DEFAULTS, ...own })),
+      served(brokerAdminRpcs.getReplicationConfig, () => success({ ...DEFAULTS, ...own })),
     );
   return fixture;
 }
@@ -67,8 +72,8 @@ describe('GetClusterHealth', () => {
 
   it('reports stray directories with their number and size', async () => {
     const brokers = {
-      1: { strays: { count: 1, sizeBytes: 500_000_000 } },
-      2: { strays: { count: 2, sizeBytes: 1e9 } },
+      1: { strayDirectoryCount: 1, strayBytes: 500_000_000 },
+      2: { strayDirectoryCount: 2, strayBytes: 1e9 },
     };
     expect(await health({ brokers })).toMatchObject({
       status: 'STATUS_DEGRADED',
@@ -183,8 +188,8 @@ describe('GetClusterHealth', () => {
 
   it('reports full and failed disks', async () => {
     const brokers = {
-      1: { disks: { isAnyFull: false, offlineCount: 1 } },
-      2: { disks: { isAnyFull: true, offlineCount: 0 } },
+      1: { hasFullLogDirectory: false, offlineLogDirectoryCount: 1 },
+      2: { hasFullLogDirectory: true, offlineLogDirectoryCount: 0 },
     };
     expect((await health({ brokers })).findings).toMatchObject([
       { code: 'DISK_FULL', resources: ['brokers/2'] },

@@ -1,4 +1,4 @@
-import { describeQuorumRpc, getNodeRpc, getReplicationConfigRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, describeQuorumRpc, nodeRpcs } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import type { ClusterHealth } from '@milena/proto';
 import type { AdminCall } from '../admin-method';
@@ -35,7 +35,7 @@ async function queryBrokers(context: GatewayContext, image: MetadataImage, call:
   const unfenced = image.brokers().filter(({ fenced }) => !fenced);
   const reports = await Promise.all(
     unfenced.map(async ({ id }) => {
-      const response = await context.callBroker(id, getReplicationConfigRpc, {}, call);
+      const response = await context.callBroker(id, brokerAdminRpcs.getReplicationConfig, {}, call);
       return response.ok ? [[id, response.value] as const] : [];
     }),
   );
@@ -61,7 +61,7 @@ async function checkQuorum(
   if (foreignQuorum !== undefined) return [foreignControllers(foreignQuorum)];
   const unreachable = await Promise.all(
     image.controllers().map(async ({ id }) => {
-      const response = await context.nodes.call(id, getNodeRpc, {}, call);
+      const response = await context.nodes.call(id, nodeRpcs.getNode, {}, call);
       // A controller that is too old for the node service has responded nevertheless.
       return response.ok || response.error.code === 'UNSUPPORTED_VERSION' ? [] : [id];
     }),

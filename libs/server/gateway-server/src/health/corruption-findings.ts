@@ -24,7 +24,7 @@ const KINDS = [
 
 /** Describes the replicas in which the brokers have found corrupt data that they have not repaired yet. */
 export function corruptionFindings(reports: BrokerReports): readonly Finding[] {
-  const all = [...reports].flatMap(([id, report]) => (report.corruptReplicas ?? []).map((each) => ({ id, ...each })));
+  const all = [...reports].flatMap(([id, report]) => report.corruptReplicas.map((each) => ({ id, ...each })));
   return KINDS.flatMap(({ code, isUnrepairable, state, action }) => {
     const replicas = all.filter((each) => each.isUnrepairable === isUnrepairable);
     if (replicas.length === 0) return [];

@@ -1,4 +1,5 @@
-import type { ReplicationConfig } from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
+import type { GetReplicationConfigResponse } from '@milena/proto/broker/broker_admin';
 
 /** The number of nodes or topics that a sentence names. */
 const NAMED_MAX = 5;
@@ -39,7 +40,7 @@ export interface Finding {
 }
 
 /** What the unfenced brokers have just reported about themselves, by broker id. A broker that did not respond is absent. */
-export type BrokerReports = ReadonlyMap<number, ReplicationConfig>;
+export type BrokerReports = ReadonlyMap<number, Plain<GetReplicationConfigResponse>>;
 
 /** Names a few items: `broker 1`, `brokers 1 and 2`, `brokers 1, 2, 3, 4, 5 and 7 more`. */
 export function named(noun: string, items: readonly (string | number)[]): string {

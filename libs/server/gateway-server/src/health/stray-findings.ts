@@ -4,11 +4,11 @@ import { agreeing, named, type BrokerReports, type Finding } from './finding';
 
 /** Describes the `*-stray` partition directories, which use disk space until an operator deletes them. */
 export function strayFindings(reports: BrokerReports): readonly Finding[] {
-  const brokers = [...reports].flatMap(([id, { strays }]) => (strays === undefined ? [] : [{ id, ...strays }]));
+  const brokers = [...reports].flatMap(([id, report]) => (report.strayDirectoryCount > 0 ? [{ id, ...report }] : []));
   if (brokers.length === 0) return [];
   const ids = brokers.map(({ id }) => id);
-  const count = brokers.reduce((sum, broker) => sum + broker.count, 0);
-  const size = sizeText(BigInt(brokers.reduce((sum, broker) => sum + broker.sizeBytes, 0)));
+  const count = brokers.reduce((sum, broker) => sum + broker.strayDirectoryCount, 0);
+  const size = sizeText(BigInt(brokers.reduce((sum, broker) => sum + broker.strayBytes, 0)));
   const subject = `${count} stray partition ${agreeing(count, 'directory uses', 'directories use')}`;
   return [
     {

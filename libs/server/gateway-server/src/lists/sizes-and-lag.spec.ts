@@ -1,9 +1,4 @@
-import {
-  batchGetGroupOffsetsRpc,
-  describeReplicaLogsRpc,
-  getTopicSizesRpc,
-  listGroupsRpc,
-} from '@milena/cluster-protocol';
+import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { offset, success } from '@milena/model';
 import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixture';
 
@@ -27,7 +22,7 @@ it('sorts topics by size, and reports no size for a topic whose leaders did not 
   fixture.server(
     'broker1',
     9094,
-    served(getTopicSizesRpc, () => success(sizes)),
+    served(brokerAdminRpcs.getTopicSizes, () => success({ topics: sizes })),
   );
   const { topics, unreachable } = await fixture.call('TopicService/ListTopics', { orderBy: 'size_bytes desc' });
   const shown = (topics as Record<string, string>[]).map(({ name, sizeBytes, diskBytes }) => [
@@ -54,16 +49,26 @@ describe('ListGroups and ListTopics with lag', () => {
   async function lags(fixture: GatewayFixture, offsets: Record<string, ReturnType<typeof at>[]>, request: object) {
     const groups = Object.keys(offsets)
       .sort()
-      .map((groupId) => ({ groupId, protocolType: '', state: 'Empty' }));
-    const log = { logStartOffset: offset(0), logEndOffset: offset(9000), highWatermark: offset(9000), sizeInBytes: 0 };
+      .map((groupId) => ({ groupId, type: 'classic', protocolType: '', state: 'Empty' }));
+    const log = {
+      logStartOffset: offset(0),
+      logEndOffset: offset(9000),
+      highWatermark: offset(9000),
+      sizeBytes: 0,
+      epochStarts: [],
+    };
     fixture.server(
       'broker1',
       9094,
-      served(listGroupsRpc, ({ after, limit }) =>
-        success({ error: 'NONE', groups: groups.filter(({ groupId }) => groupId > after).slice(0, limit) }),
+      served(brokerAdminRpcs.listGroups, ({ after, limit }) =>
+        success({ errorCode: 0, groups: groups.filter(({ groupId }) => groupId > after).slice(0, limit) }),
       ),
-      served(batchGetGroupOffsetsRpc, (ids) => success(ids.slice(0, 700).map((id) => success(offsets[id]!)))),
-      served(describeReplicaLogsRpc, ({ partitions }) =>
+      served(brokerAdminRpcs.batchGetGroupOffsets, ({ groupIds }) =>
+        success({
+          groups: groupIds.slice(0, 700).map((id) => ({ errorCode: 0, errorMessage: '', offsets: offsets[id]! })),
+        }),
+      ),
+      served(brokerAdminRpcs.describeReplicaLogs, ({ partitions }) =>
         success({ logs: partitions.map((topicPartition) => ({ ...log, topicPartition, isLeader: true })) }),
       ),
     );

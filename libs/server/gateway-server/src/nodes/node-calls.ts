@@ -1,18 +1,12 @@
-import {
-  callBrokerNodeRpc,
-  getNodeRpc,
-  listAttachedNodesRpc,
-  relayNodeCallRpc,
-  type NodeCall,
-  type NodeInfo,
-  type NodeRoles,
-  type Rpc,
-} from '@milena/cluster-protocol';
+import { brokerNodeRpcs, nodeRelayRpcs, nodeRpcs, type Plain, type Rpc } from '@milena/cluster-protocol';
 import { callFailure, decodePeerResponse, createChannelCache, type ChannelCache } from '@milena/controller-client';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, type Failure, type Result } from '@milena/model';
 import type { LocalNode } from '@milena/node-service';
 import type { Connector } from '@milena/platform';
+import type { AttachedNode } from '@milena/proto/controller/node_relay';
+import type { CallNodeRequest, CallNodeResponse } from '@milena/proto/node/call_node';
+import type { GetNodeResponse } from '@milena/proto/node/node';
 import type { AdminCall } from '../admin-method';
 import type { BrokerCalls } from '../broker-calls';
 import { nodeName } from '../requests/resource-name';
@@ -31,8 +25,8 @@ export interface NodeCallsOptions {
 
 /** The nodes that responded and the known nodes that did not, each sorted by id. */
 interface NodeListing {
-  readonly nodes: readonly NodeInfo[];
-  readonly unreachable: readonly (NodeRoles & { readonly error: Failure })[];
+  readonly nodes: readonly Plain<GetNodeResponse>[];
+  readonly unreachable: readonly (Plain<AttachedNode> & { readonly error: Failure })[];
 }
 
 /**
@@ -51,20 +45,20 @@ export class NodeCalls {
     const { localNode } = this.options;
     const image = this.options.image();
     const attached = await Promise.all(
-      image.controllers().map((controller) => this.#send(controller, listAttachedNodesRpc, {}, call)),
+      image.controllers().map((controller) => this.#send(controller, nodeRelayRpcs.listAttachedNodes, {}, call)),
     );
     const known = new Map<number, ReadonlySet<string>>();
     for (const { nodeId, roles } of [
       ...image.brokers().map(({ id }) => ({ nodeId: id, roles: ['broker'] })),
       ...image.controllers().map(({ id }) => ({ nodeId: id, roles: ['controller'] })),
-      ...attached.flatMap((response) => (response.ok ? response.value : [])),
+      ...attached.flatMap((response) => (response.ok ? response.value.nodes : [])),
       ...(localNode === undefined ? [] : [localNode.identity]),
     ])
       known.set(nodeId, new Set([...(known.get(nodeId) ?? []), ...roles]));
     const responses = await Promise.all(
       [...known]
         .sort(([left], [right]) => left - right)
-        .map(async ([nodeId, roles]) => ({ nodeId, roles, info: await this.call(nodeId, getNodeRpc, {}, call) })),
+        .map(async ([nodeId, roles]) => ({ nodeId, roles, info: await this.call(nodeId, nodeRpcs.getNode, {}, call) })),
     );
     return {
       nodes: responses.flatMap(({ info }) => (info.ok ? [info.value] : [])),
@@ -89,7 +83,7 @@ export class NodeCalls {
   ): Promise<Result<Response>> {
     const nodeCall = { nodeId, method: rpc.method, request: rpc.encodeRequest(request) };
     const response = await this.#route(nodeCall, call, timeoutMs);
-    if (response.ok) return decodePeerResponse(rpc, response.value, `node ${nodeId}`);
+    if (response.ok) return decodePeerResponse(rpc, response.value.response, `node ${nodeId}`);
     return { ok: false, error: { ...response.error, about: { node: nodeName(nodeId), ...response.error.about } } };
   }
 
@@ -97,27 +91,31 @@ export class NodeCalls {
     this.#channels.close();
   }
 
-  #route(nodeCall: NodeCall, call: AdminCall, timeoutMs: number): Promise<Result<Uint8Array>> {
+  #route(
+    nodeCall: Plain<CallNodeRequest>,
+    call: AdminCall,
+    timeoutMs: number,
+  ): Promise<Result<Plain<CallNodeResponse>>> {
     const { localNode, brokers } = this.options;
     const { nodeId } = nodeCall;
     if (nodeId === localNode?.identity.nodeId) return localNode.call(nodeCall);
     const image = this.options.image();
     const controller = image.controllers().find(({ id }) => id === nodeId);
     // In a process with both roles, the controller listener opens first: it is up during log recovery.
-    if (controller !== undefined) return this.#send(controller, relayNodeCallRpc, nodeCall, call, timeoutMs);
+    if (controller !== undefined) return this.#send(controller, nodeRelayRpcs.callNode, nodeCall, call, timeoutMs);
     if (image.broker(nodeId) !== undefined)
-      return brokers.send({ image, brokerId: nodeId }, callBrokerNodeRpc, nodeCall, call, timeoutMs);
+      return brokers.send({ image, brokerId: nodeId }, brokerNodeRpcs.callNode, nodeCall, call, timeoutMs);
     return this.#callAttached(image.controllers(), nodeCall, call);
   }
 
   /** Sends the call to every controller. The first success is the result, so that a hung controller does not delay it. */
   async #callAttached(
     controllers: readonly ControllerRegistration[],
-    nodeCall: NodeCall,
+    nodeCall: Plain<CallNodeRequest>,
     call: AdminCall,
-  ): Promise<Result<Uint8Array>> {
-    const attempts = controllers.map((controller) => this.#unary(controller, relayNodeCallRpc, nodeCall, call));
-    const firstSuccess = new Promise<Result<Uint8Array>>((resolve) => {
+  ): Promise<Result<Plain<CallNodeResponse>>> {
+    const attempts = controllers.map((controller) => this.#unary(controller, nodeRelayRpcs.callNode, nodeCall, call));
+    const firstSuccess = new Promise<Result<Plain<CallNodeResponse>>>((resolve) => {
       for (const attempt of attempts) void attempt.then(({ result }) => result.ok && resolve(result));
     });
     const afterAll = Promise.all(attempts).then((all) => {

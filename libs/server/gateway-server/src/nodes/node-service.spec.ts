@@ -1,15 +1,8 @@
-import {
-  callBrokerNodeRpc,
-  getDiagnosticsRpc,
-  listAttachedNodesRpc,
-  relayNodeCallRpc,
-  getNodeRpc,
-  setLogLevelRpc,
-  type NodeCall,
-} from '@milena/cluster-protocol';
+import { brokerNodeRpcs, nodeRelayRpcs, nodeRpcs, type Plain } from '@milena/cluster-protocol';
 import type { MetadataRecord } from '@milena/metadata';
 import { failure, success } from '@milena/model';
 import { sleep } from '@milena/platform';
+import type { CallNodeRequest } from '@milena/proto/node/call_node';
 import { broker, GatewayFixture, served, testUuid } from '../testing/gateway-fixture';
 
 const controller = (controllerId: number): MetadataRecord => ({
@@ -23,12 +16,20 @@ const controller = (controllerId: number): MetadataRecord => ({
 /** Responds to the calls for the nodes `ids`. */
 const nodes =
   (...ids: number[]) =>
-  ({ nodeId, method }: NodeCall) => {
+  ({ nodeId, method }: Plain<CallNodeRequest>) => {
     if (!ids.includes(nodeId)) return failure('RESOURCE_NOT_FOUND', 'not here');
-    if (method === setLogLevelRpc.method) return success(setLogLevelRpc.encodeResponse('info'));
-    return success(
-      getNodeRpc.encodeResponse({ nodeId, roles: [], version: '1', startTimeMs: 0, hostname: '', logLevel: 'info' }),
-    );
+    if (method === nodeRpcs.setLogLevel.method)
+      return success({ response: nodeRpcs.setLogLevel.encodeResponse({ previousLogLevel: 'info' }) });
+    return success({
+      response: nodeRpcs.getNode.encodeResponse({
+        nodeId,
+        roles: [],
+        version: '1',
+        startTimeMs: 0,
+        hostname: '',
+        logLevel: 'info',
+      }),
+    });
   };
 
 /** Broker 1, controller 101 and its attached shim 7 are running. Broker 2 and controller 102 are down. */
@@ -36,9 +37,11 @@ async function cluster(keys: Record<string, string> = {}, records: readonly Meta
   const fixture = new GatewayFixture(keys);
   fixture.log.commit([broker(1), broker(2), controller(101), controller(102), ...records]);
   await fixture.pollReadiness(2);
-  fixture.server('broker1', 9094, served(callBrokerNodeRpc, nodes(1)));
-  const attached = served(listAttachedNodesRpc, () => success([{ nodeId: 7, roles: ['zookeeper'] }]));
-  fixture.server('controller101', 9093, attached, served(relayNodeCallRpc, nodes(101, 7)));
+  fixture.server('broker1', 9094, served(brokerNodeRpcs.callNode, nodes(1)));
+  const attached = served(nodeRelayRpcs.listAttachedNodes, () =>
+    success({ nodes: [{ nodeId: 7, roles: ['zookeeper'] }] }),
+  );
+  fixture.server('controller101', 9093, attached, served(nodeRelayRpcs.callNode, nodes(101, 7)));
   return fixture;
 }
 
@@ -52,11 +55,11 @@ it('lists registered and attached nodes, and names those that are down', async (
 });
 
 it.each([
-  ['nodes/2', 'broker2', 9094, callBrokerNodeRpc],
-  ['nodes/102', 'controller102', 9093, relayNodeCallRpc],
+  ['nodes/2', 'broker2', 9094, brokerNodeRpcs.callNode],
+  ['nodes/102', 'controller102', 9093, nodeRelayRpcs.callNode],
 ])('waits for the diagnostics of the busy node %s, but not for its identity', async (name, host, port, rpc) => {
   const fixture = await cluster();
-  const diagnostics = getDiagnosticsRpc.encodeResponse({
+  const diagnostics = nodeRpcs.getDiagnostics.encodeResponse({
     configs: [],
     metrics: 'up 1',
     omittedMetrics: [],
@@ -65,7 +68,7 @@ it.each([
   const server = fixture.network.join(host).server(port);
   server.unary(rpc.method, async () => {
     await sleep(fixture.time.timers, 10_000);
-    return success(rpc.encodeResponse(diagnostics));
+    return success(rpc.encodeResponse({ response: diagnostics }));
   });
   server.start();
   expect(await fixture.call('NodeService/GetNodeDiagnostics', { name })).toMatchObject({ metrics: 'up 1' });

@@ -1,13 +1,8 @@
-import {
-  getDiagnosticsRpc,
-  getNodeRpc,
-  setLogLevelRpc,
-  type NodeDiagnostics,
-  type NodeInfo,
-} from '@milena/cluster-protocol';
+import { nodeRpcs, type Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, parseLogLevel, success } from '@milena/model';
 import { NodeService } from '@milena/proto';
+import type { GetDiagnosticsResponse, GetNodeResponse } from '@milena/proto/node/node';
 import { adminMethods, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields } from '../lists/list-query';
@@ -18,7 +13,7 @@ import { timestampMessage } from '../timestamp';
 /** A broker renders its metrics between other work, which takes seconds if it is busy and has many partitions. */
 const DIAGNOSTICS_TIMEOUT_MS = 20_000;
 
-const FIELDS: ListFields<NodeInfo> = {
+const FIELDS: ListFields<Plain<GetNodeResponse>> = {
   node_id: { type: 'number', of: (node) => node.nodeId },
   roles: { type: 'strings', of: (node) => node.roles },
   version: { type: 'string', of: (node) => node.version },
@@ -42,13 +37,13 @@ export function nodeService(context: GatewayContext): readonly AdminMethod[] {
     async getNode({ name }, call) {
       const id = parseNodeName(name, 'name');
       if (!id.ok) return id;
-      const node = await context.nodes.call(id.value, getNodeRpc, {}, call);
+      const node = await context.nodes.call(id.value, nodeRpcs.getNode, {}, call);
       return node.ok ? success({ node: nodeMessage(node.value) }) : node;
     },
     async getNodeDiagnostics({ name }, call) {
       const id = parseNodeName(name, 'name');
       if (!id.ok) return id;
-      const diagnostics = await context.nodes.call(id.value, getDiagnosticsRpc, {}, call, DIAGNOSTICS_TIMEOUT_MS);
+      const diagnostics = await context.nodes.call(id.value, nodeRpcs.getDiagnostics, {}, call, DIAGNOSTICS_TIMEOUT_MS);
       return diagnostics.ok ? success(diagnosticsMessage(diagnostics.value)) : diagnostics;
     },
     async setLogLevel(request, call) {
@@ -69,16 +64,10 @@ export function nodeService(context: GatewayContext): readonly AdminMethod[] {
           `${call.principal} needs CLUSTER_ACTION on the cluster to change the log level of a controller`,
         );
       if (request.validateOnly) {
-        const node = await context.nodes.call(id.value, getNodeRpc, {}, call);
+        const node = await context.nodes.call(id.value, nodeRpcs.getNode, {}, call);
         return node.ok ? success({ previousLogLevel: node.value.logLevel }) : node;
       }
-      const previous = await context.nodes.call(
-        id.value,
-        setLogLevelRpc,
-        { logLevel, principal: call.principal },
-        call,
-      );
-      return previous.ok ? success({ previousLogLevel: previous.value }) : previous;
+      return context.nodes.call(id.value, nodeRpcs.setLogLevel, { logLevel, principal: call.principal }, call);
     },
   });
 }
@@ -87,11 +76,11 @@ function isOnlyController(image: MetadataImage, nodeId: number): boolean {
   return image.broker(nodeId) === undefined && image.controllers().some(({ id }) => id === nodeId);
 }
 
-function nodeMessage({ startTimeMs, roles, ...node }: NodeInfo) {
+function nodeMessage({ startTimeMs, roles, ...node }: Plain<GetNodeResponse>) {
   return { ...node, name: nodeName(node.nodeId), roles: [...roles], startTime: timestampMessage(startTimeMs) };
 }
 
-function diagnosticsMessage({ configs, metrics, omittedMetrics, warnings }: NodeDiagnostics) {
+function diagnosticsMessage({ configs, metrics, omittedMetrics, warnings }: Plain<GetDiagnosticsResponse>) {
   return {
     configs: configs.map(({ value, ...config }) => ({ ...config, ...(value !== undefined && { value }) })),
     metrics,

@@ -1,7 +1,8 @@
 import { MalformedInput } from '@milena/bytes';
-import type { StoredBatches } from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
 import { failure, success, type Result, type TopicPartition } from '@milena/model';
 import { sleep, type Platform } from '@milena/platform';
+import type { AbortedTransaction, StoredBatches } from '@milena/proto/broker/broker_records';
 import {
   BATCH_HEADER_BYTES,
   batchesOf,
@@ -41,14 +42,14 @@ export class BatchScanner {
    * Scans until the batches end, the page is full or the time is up, and returns the next offset to read. Fails with
    * INVALID_RECORD if the first batch is corrupt or too large; a later such batch ends the scan.
    */
-  scan(stored: StoredBatches, scan: Scan): Promise<Result<number>> {
+  scan(stored: Plain<StoredBatches>, scan: Scan): Promise<Result<number>> {
     if (stored.batches.length === 0) return Promise.resolve(success(scan.from));
     const scanned = this.#last.then(() => this.#scan(stored, scan));
     this.#last = scanned;
     return scanned;
   }
 
-  async #scan(stored: StoredBatches, scan: Scan): Promise<Result<number>> {
+  async #scan(stored: Plain<StoredBatches>, scan: Scan): Promise<Result<number>> {
     const { clock } = this.platform;
     const { from, upTo, page, partition, deadlineMs = Infinity } = scan;
     const endMs = Math.min(deadlineMs, clock.monotonicMs() + TURN_MS);
@@ -106,7 +107,7 @@ function skipping({ header }: BatchView): string {
  * Whether a consumer returns the records of a batch. Call it for the batches in order: a transaction marker removes its
  * transaction from `aborted`.
  */
-function isVisible({ header }: BatchView, aborted: StoredBatches['aborted'][number][]): boolean {
+function isVisible({ header }: BatchView, aborted: Plain<AbortedTransaction>[]): boolean {
   if (!header.isTransactional) return !header.isControl;
   const index = aborted.findIndex(
     ({ producerId, firstOffset }) => producerId === header.producerId && firstOffset <= header.lastOffset,

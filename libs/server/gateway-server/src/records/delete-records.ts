@@ -1,6 +1,7 @@
-import { advanceLogStartsRpc, type LogRange } from '@milena/cluster-protocol';
+import { brokerRecordRpcs, type Plain } from '@milena/cluster-protocol';
 import { offset, success, type Offset, type Result } from '@milena/model';
 import type { RecordService } from '@milena/proto';
+import type { LogRange } from '@milena/proto/broker/broker_records';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../requests/invalid-field';
@@ -43,7 +44,7 @@ export async function deleteRecords(
     plans.set(partition, { start: log.value.start, before: before.value });
   }
   const advanced = await leaders.value.sendWithRetries(selected.value, {
-    rpc: advanceLogStartsRpc,
+    rpc: brokerRecordRpcs.advanceLogStarts,
     request: (partitions, access) => ({
       access,
       offsets: partitions.map((partition) => ({ partition, offset: plans.get(partition)?.before ?? offset(0) })),
@@ -55,12 +56,12 @@ export async function deleteRecords(
   for (const [partition, start] of advanced) {
     if (!start.ok) return start;
     const previousLogStartOffset = BigInt(plans.get(partition)?.start ?? 0);
-    partitions.push({ partitionIndex: partition, previousLogStartOffset, logStartOffset: BigInt(start.value) });
+    partitions.push({ partitionIndex: partition, previousLogStartOffset, logStartOffset: BigInt(start.value.offset) });
   }
   return success({ partitions });
 }
 
-function firstRetained(range: DeleteRequest['range'], partition: number, log: LogRange): Result<Offset> {
+function firstRetained(range: DeleteRequest['range'], partition: number, log: Plain<LogRange>): Result<Offset> {
   if (range.case !== 'beforeOffset') return success(log.atTimestamp);
   if (range.value >= 0n && range.value <= log.end) return success(offset(Math.max(log.start, Number(range.value))));
   const description = `must be between 0 and ${log.end}, the high watermark of partition ${partition}`;

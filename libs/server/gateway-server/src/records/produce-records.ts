@@ -1,4 +1,4 @@
-import { appendBatchesRpc } from '@milena/cluster-protocol';
+import { brokerRecordRpcs } from '@milena/cluster-protocol';
 import { NO_EPOCH, NO_NODE, success, timestampMs, ZERO_OFFSET, type Result } from '@milena/model';
 import type { RecordService } from '@milena/proto';
 import { encodeBatch, partitionOfKey, type NewRecord } from '@milena/record-batch';
@@ -52,7 +52,7 @@ export async function produceRecords(
   if (first?.ok === false && ![...appended.values()].some(({ ok }) => ok)) return first;
   const results = placed.map(({ partition, index }) => {
     const base = appended.get(partition);
-    if (base?.ok === true) return { partitionIndex: partition, offset: BigInt(base.value + index) };
+    if (base?.ok === true) return { partitionIndex: partition, offset: BigInt(base.value.offset + index) };
     return { partitionIndex: partition, error: base?.error.code ?? '', errorMessage: base?.error.message ?? '' };
   });
   return success({ results });
@@ -69,7 +69,7 @@ async function append(leaders: TopicLeaders, batches: ReadonlyMap<number, readon
   const results = await leaders.send(
     [...ready].flatMap(([partition, { ok }]) => (ok ? [partition] : [])),
     {
-      rpc: appendBatchesRpc,
+      rpc: brokerRecordRpcs.appendBatches,
       request: (partitions, access) => ({
         access,
         batches: partitions.map((partition) => ({ partition, batch: batchOf(partition) })),

@@ -1,6 +1,7 @@
-import { readBatchesRpc, type LogRange } from '@milena/cluster-protocol';
+import { brokerRecordRpcs, type Plain } from '@milena/cluster-protocol';
 import { offset, success, type Offset, type Result } from '@milena/model';
 import { IsolationLevel, IsolationLevelSchema, type RecordService } from '@milena/proto';
+import type { LogRange } from '@milena/proto/broker/broker_records';
 import type { AdminRequest } from '../admin-method';
 import { invalidEnum, invalidField } from '../requests/invalid-field';
 import { requestedTime } from '../requests/timestamp-field';
@@ -41,7 +42,7 @@ export function readOptions({ start, isolationLevel }: ReadFields, defaultStart:
 }
 
 /** Resolves a start position to an offset within the log. `range` must have been looked up with its timestamp. */
-export function startOffset(position: StartPosition, { start, end, atTimestamp }: LogRange): Offset {
+export function startOffset(position: StartPosition, { start, end, atTimestamp }: Plain<LogRange>): Offset {
   const wanted = position.offset ?? (position.newest === undefined ? atTimestamp : end - position.newest);
   return offset(Math.max(start, Math.min(wanted, end)));
 }
@@ -50,9 +51,9 @@ export function startOffset(position: StartPosition, { start, end, atTimestamp }
 export function nextBatches(
   readCommitted: boolean,
   nextOffset: (partition: number) => number,
-): LeaderRequestOf<typeof readBatchesRpc> {
+): LeaderRequestOf<typeof brokerRecordRpcs.readBatches> {
   return {
-    rpc: readBatchesRpc,
+    rpc: brokerRecordRpcs.readBatches,
     request: (partitions, access) => ({
       access,
       offsets: partitions.map((partition) => ({ partition, offset: offset(nextOffset(partition)) })),

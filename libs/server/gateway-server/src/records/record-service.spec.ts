@@ -1,6 +1,7 @@
-import { appendBatchesRpc, getLogRangesRpc, readBatchesRpc, type StoredBatches } from '@milena/cluster-protocol';
-import { failure, offset, producerId, success, timestampMs } from '@milena/model';
+import { brokerRecordRpcs, type Plain } from '@milena/cluster-protocol';
+import { errorCode, offset, producerId, success, timestampMs, type ErrorName } from '@milena/model';
 import { memoryCompressor } from '@milena/platform/testing';
+import type { AbortedTransaction } from '@milena/proto/broker/broker_records';
 import {
   BATCH_HEADER_BYTES,
   encodeBatch,
@@ -13,12 +14,14 @@ import {
 import { broker, GatewayFixture, served, testUuid, topic } from '../testing/gateway-fixture';
 
 const parent = 'topics/orders';
-const NOT_LEADER = failure('NOT_LEADER_OR_FOLLOWER', 'not the leader');
+
+/** The result of a partition that failed, whose other fields are not set. */
+const failed = (error: ErrorName, message: string) => ({ failure: { errorCode: errorCode(error), message } }) as never;
 
 /** The log of one partition, which both brokers share. */
 class Log {
   readonly batches: Buffer[] = [];
-  readonly aborted: StoredBatches['aborted'][number][] = [];
+  readonly aborted: Plain<AbortedTransaction>[] = [];
   start = 0;
   end = 0;
 
@@ -48,26 +51,27 @@ async function cluster() {
   const state = { leaders: [1, 2], reads: 0 };
   for (const id of [1, 2]) {
     const on = <T>(partition: number, use: (log: Log) => T) =>
-      state.leaders[partition] === id ? use(logs[partition]!) : NOT_LEADER;
-    const range = ({ start, end }: Log) =>
-      success({ start: offset(start), end: offset(end), atTimestamp: offset(end) });
+      state.leaders[partition] === id ? use(logs[partition]!) : failed('NOT_LEADER_OR_FOLLOWER', 'not the leader');
+    const range = ({ start, end }: Log) => ({ start: offset(start), end: offset(end), atTimestamp: offset(end) });
     const read = (from: number) => (log: Log) => {
       state.reads += 1;
-      if (from < log.start) return failure('OFFSET_OUT_OF_RANGE', 'deleted');
+      if (from < log.start) return failed('OFFSET_OUT_OF_RANGE', 'deleted');
       const batches = log.batches.filter((batch) => readBatchHeader(batch).nextOffset > from).slice(0, 3);
       const aborted = log.aborted.filter(({ firstOffset }) => firstOffset >= from);
-      return success({ batches: Buffer.concat(batches), end: offset(log.end), aborted });
+      return { batches: Buffer.concat(batches), end: offset(log.end), aborted };
     };
     fixture.server(
       `broker${id}`,
       9094,
-      served(getLogRangesRpc, ({ partitions }) => success({ results: partitions.map((each) => on(each, range)) })),
-      served(readBatchesRpc, ({ offsets }) =>
+      served(brokerRecordRpcs.getLogRanges, ({ partitions }) =>
+        success({ results: partitions.map((each) => on(each, range)) }),
+      ),
+      served(brokerRecordRpcs.readBatches, ({ offsets }) =>
         success({ results: offsets.map((at) => on(at.partition, read(at.offset))) }),
       ),
-      served(appendBatchesRpc, ({ batches }) =>
+      served(brokerRecordRpcs.appendBatches, ({ batches }) =>
         success({
-          results: batches.map((each) => on(each.partition, (log) => success(offset(log.append(each.batch))))),
+          results: batches.map((each) => on(each.partition, (log) => ({ offset: log.append(each.batch) }))),
         }),
       ),
     );

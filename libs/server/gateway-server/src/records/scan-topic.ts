@@ -1,6 +1,7 @@
-import type { LogRange } from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
 import { failure, success, type Result } from '@milena/model';
 import type { Clock } from '@milena/platform';
+import type { LogRange } from '@milena/proto/broker/broker_records';
 import { partitionName } from '../requests/resource-name';
 import type { BatchScanner } from './batch-scanner';
 import { nextBatches, startOffset, type ReadOptions } from './read-options';
@@ -42,7 +43,7 @@ export interface TopicScanOptions extends ReadOptions {
  * one partition, so a page token is small for any number of partitions.
  */
 export class TopicScan {
-  #ranges = new Map<number, Result<LogRange>>();
+  #ranges = new Map<number, Result<Plain<LogRange>>>();
 
   constructor(private readonly options: TopicScanOptions) {}
 

@@ -1,8 +1,9 @@
-import { getLogRangesRpc, type PartitionResults, type Rpc, type TopicAccess } from '@milena/cluster-protocol';
+import { brokerRecordRpcs, type Plain, type Rpc } from '@milena/cluster-protocol';
 import type { TopicImage } from '@milena/metadata';
-import { errorInfo, failure, NO_NODE, success, type Failure, type Result } from '@milena/model';
+import { errorInfo, errorName, failure, NO_NODE, success, type Failure, type Result } from '@milena/model';
 import { sleep } from '@milena/platform';
 import { ReadConsistency } from '@milena/proto';
+import type { PartitionFailure, TopicAccess } from '@milena/proto/broker/broker_records';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../requests/invalid-field';
@@ -13,22 +14,29 @@ const RETRY_TIMEOUT_MS = 5_000;
 const RETRY_BACKOFF_MS = 100;
 /** Maximum number of partitions in one request, because a broker handles a request without yielding. */
 export const PARTITIONS_PER_REQUEST = 100;
+const NO_RESULT = failure('UNKNOWN_SERVER_ERROR', 'the broker returned no result');
 
 /** Whether the same request can succeed after a leader change or a wait. */
 export function isTransient({ code }: Failure): boolean {
   return errorInfo(code).retriable || code === 'BROKER_NOT_AVAILABLE' || code === 'BROKER_ID_NOT_REGISTERED';
 }
 
+/** What a leader returns for one partition. If `failure` is set, the other fields are not. */
+type PartitionResult = { readonly failure?: Plain<PartitionFailure> | undefined };
+type PartitionResults<Value> = { readonly results: readonly Value[] };
+
 /** One call to a partition leader: the RPC, and its request for some of the leader's partitions. */
-export interface LeaderRequest<Request, Value> {
+export interface LeaderRequest<Request, Value extends PartitionResult> {
   readonly rpc: Rpc<Request, PartitionResults<Value>>;
-  readonly request: (partitions: readonly number[], access: TopicAccess) => NoInfer<Request>;
+  readonly request: (partitions: readonly number[], access: Plain<TopicAccess>) => NoInfer<Request>;
   readonly timeoutMs?: number;
 }
 
 /** The `LeaderRequest` of an RPC. */
 export type LeaderRequestOf<R> =
-  R extends Rpc<infer Request, PartitionResults<infer Value>> ? LeaderRequest<Request, Value> : never;
+  R extends Rpc<infer Request, PartitionResults<infer Value extends PartitionResult>>
+    ? LeaderRequest<Request, Value>
+    : never;
 
 /** The partition leaders of one topic, as one admin call uses them. A topic that is re-created is another topic. */
 export class TopicLeaders {
@@ -88,7 +96,7 @@ export class TopicLeaders {
   }
 
   /** Sends a request to the leaders of `partitions`, once. Returns a result per partition, in the same order. */
-  async send<Request, Value>(
+  async send<Request, Value extends PartitionResult>(
     partitions: readonly number[],
     { rpc, request, timeoutMs }: LeaderRequest<Request, Value>,
   ): Promise<Map<number, Result<Value>>> {
@@ -104,7 +112,10 @@ export class TopicLeaders {
         if (response.ok)
           response = await this.context.callBroker(leader, rpc, request(part, access), this.call, timeoutMs);
         for (const [index, partition] of part.entries())
-          results.set(partition, this.#named(partition, response.ok ? response.value.results[index] : response));
+          results.set(
+            partition,
+            this.#named(partition, response.ok ? resultOf(response.value.results[index]) : response),
+          );
       }
     };
     await Promise.all([...this.byLeader(partitions)].map(sendTo));
@@ -112,7 +123,7 @@ export class TopicLeaders {
   }
 
   /** Like `send`, but repeats the request for up to 5 s for the partitions that fail with a transient error. */
-  async sendWithRetries<Request, Value>(
+  async sendWithRetries<Request, Value extends PartitionResult>(
     partitions: readonly number[],
     request: LeaderRequest<Request, Value>,
   ): Promise<Map<number, Result<Value>>> {
@@ -130,19 +141,33 @@ export class TopicLeaders {
   }
 
   /** Like `sendWithRetries`, for one partition. */
-  async sendToOne<Request, Value>(partition: number, request: LeaderRequest<Request, Value>): Promise<Result<Value>> {
-    return (await this.sendWithRetries([partition], request)).get(partition) ?? this.#named(partition, undefined);
+  async sendToOne<Request, Value extends PartitionResult>(
+    partition: number,
+    request: LeaderRequest<Request, Value>,
+  ): Promise<Result<Value>> {
+    return (await this.sendWithRetries([partition], request)).get(partition) ?? this.#named(partition, NO_RESULT);
   }
 
-  #named<Value>(partition: number, result: Result<Value> | undefined): Result<Value> {
-    if (result?.ok === true) return result;
-    const { error } = result ?? failure('UNKNOWN_SERVER_ERROR', 'the broker returned no result');
+  #named<Value>(partition: number, result: Result<Value>): Result<Value> {
+    if (result.ok) return result;
+    const { error } = result;
     const name = partitionName({ topic: this.topic.name, partition });
     return { ok: false, error: { ...error, message: `${name}: ${error.message}` } };
   }
 }
 
+function resultOf<Value extends PartitionResult>(value: Value | undefined): Result<Value> {
+  if (value === undefined) return NO_RESULT;
+  return value.failure ? failure(errorName(value.failure.errorCode), value.failure.message) : success(value);
+}
+
 /** The request for the readable offsets of partitions, and for the offset of `timestamp` if it is set. */
-export function logRanges(readCommitted: boolean, timestamp?: number): LeaderRequestOf<typeof getLogRangesRpc> {
-  return { rpc: getLogRangesRpc, request: (partitions, access) => ({ access, partitions, readCommitted, timestamp }) };
+export function logRanges(
+  readCommitted: boolean,
+  timestamp?: number,
+): LeaderRequestOf<typeof brokerRecordRpcs.getLogRanges> {
+  return {
+    rpc: brokerRecordRpcs.getLogRanges,
+    request: (partitions, access) => ({ access, partitions, readCommitted, timestamp }),
+  };
 }

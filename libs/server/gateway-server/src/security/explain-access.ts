@@ -1,4 +1,4 @@
-import { getAuthorizerConfigRpc } from '@milena/cluster-protocol';
+import { authorizerRpcs } from '@milena/cluster-protocol';
 import { CLUSTER_RESOURCE, isActiveBroker, parseAcl } from '@milena/metadata';
 import { addressBytes, failure, success } from '@milena/model';
 import { AccessCause, type UserService } from '@milena/proto';
@@ -49,7 +49,7 @@ async function authorizerConfig(context: GatewayContext, named: number | undefin
   const active = [...metadata.value.image.brokers()].filter(isActiveBroker).map(({ id }) => id);
   let { error } = failure('BROKER_NOT_AVAILABLE', 'no broker is active');
   for (const brokerId of named === undefined ? active.slice(0, BROKERS_TRIED) : [named]) {
-    const response = await context.callBroker(brokerId, getAuthorizerConfigRpc, null, call);
+    const response = await context.callBroker(brokerId, authorizerRpcs.getAuthorizerConfig, {}, call);
     if (response.ok) return success({ brokerId, ...response.value });
     error = response.error;
   }

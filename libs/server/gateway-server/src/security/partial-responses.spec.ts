@@ -1,9 +1,4 @@
-import {
-  callBrokerNodeRpc,
-  describeReplicaLogsRpc,
-  getDiagnosticsRpc,
-  getTopicSizesRpc,
-} from '@milena/cluster-protocol';
+import { brokerAdminRpcs, brokerNodeRpcs, nodeRpcs } from '@milena/cluster-protocol';
 import { offset, success } from '@milena/model';
 import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixture';
 
@@ -32,17 +27,27 @@ async function granted(...grants: readonly Grant[]): Promise<GatewayFixture> {
     })),
   ]);
   await fixture.pollReadiness(2);
-  const log = { logStartOffset: offset(0), logEndOffset: offset(9), highWatermark: offset(9), sizeInBytes: 77 };
+  const log = {
+    logStartOffset: offset(0),
+    logEndOffset: offset(9),
+    highWatermark: offset(9),
+    sizeBytes: 77,
+    epochStarts: [],
+  };
   const configs = [{ key: 'node.id', value: '1', origin: 'server.properties:1' }];
   fixture.server(
     'broker1',
     9094,
-    served(getTopicSizesRpc, () => success([{ topic: 'orders', replicaBytes: 77, leaderBytes: 77, leaderCount: 1 }])),
-    served(describeReplicaLogsRpc, ({ partitions }) =>
+    served(brokerAdminRpcs.getTopicSizes, () =>
+      success({ topics: [{ topic: 'orders', replicaBytes: 77, leaderBytes: 77, leaderCount: 1 }] }),
+    ),
+    served(brokerAdminRpcs.describeReplicaLogs, ({ partitions }) =>
       success({ logs: partitions.map((topicPartition) => ({ topicPartition, ...log, isLeader: true })) }),
     ),
-    served(callBrokerNodeRpc, () =>
-      success(getDiagnosticsRpc.encodeResponse({ configs, metrics: '', omittedMetrics: [], warnings: [] })),
+    served(brokerNodeRpcs.callNode, () =>
+      success({
+        response: nodeRpcs.getDiagnostics.encodeResponse({ configs, metrics: '', omittedMetrics: [], warnings: [] }),
+      }),
     ),
   );
   return fixture;

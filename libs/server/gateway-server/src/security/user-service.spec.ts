@@ -1,5 +1,5 @@
 import { create } from '@bufbuild/protobuf';
-import { alterUserScramCredentialsRpc, getAuthorizerConfigRpc } from '@milena/cluster-protocol';
+import { alterUserScramCredentialsRpc, authorizerRpcs } from '@milena/cluster-protocol';
 import type { Acl, MetadataRecord, ScramMechanism } from '@milena/metadata';
 import { success } from '@milena/model';
 import { UserService } from '@milena/proto';
@@ -111,7 +111,7 @@ it("explains a broker's decision with the broker's configs, not with the gateway
   fixture.server(
     'broker1',
     9094,
-    served(getAuthorizerConfigRpc, () => success(config)),
+    served(authorizerRpcs.getAuthorizerConfig, () => success(config)),
   );
   const request = { principal: 'User:bob', operation: 'read', resourceType: 'topic', resourceName: 'orders' };
   expect(await fixture.call('UserService/ExplainAccess', request)).toMatchObject({

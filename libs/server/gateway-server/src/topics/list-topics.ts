@@ -1,8 +1,9 @@
 import { create } from '@bufbuild/protobuf';
-import type { Throughput } from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
 import { isInternalTopic, type MetadataImage } from '@milena/metadata';
 import { failure, success, type Failure } from '@milena/model';
 import { ThroughputSchema, type TopicService } from '@milena/proto';
+import type { ThroughputSample } from '@milena/proto/broker/broker_state';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import { queryThroughput, sumThroughput } from '../cluster/throughput';
 import type { GatewayContext } from '../gateway-context';
@@ -12,7 +13,7 @@ import { topicName } from '../requests/resource-name';
 import { topicMessage } from './topic-message';
 import { NAMED_TOPICS_MAX, withSizes, type SizedTopic } from './topic-sizes';
 
-type MeasuredTopic = SizedTopic & { readonly throughput?: Throughput; readonly lag?: number };
+type MeasuredTopic = SizedTopic & { readonly throughput?: Plain<ThroughputSample>; readonly lag?: number };
 
 const RATE_FIELDS: ListFields<MeasuredTopic> = {
   bytes_in_per_second: { type: 'number', of: ({ throughput }) => throughput?.bytesInPerSecond },
@@ -103,12 +104,13 @@ async function measure(
   ]);
   const { lags, unreachable = [] } = lagged?.ok === true ? lagged.value : {};
   const known = (lag = NaN) => !Number.isNaN(lag) && { lag };
+  const samples = rates?.brokers.map((broker) => new Map(broker.topics.map(({ topic, sample }) => [topic, sample])));
   return {
     topics: topics.map((each, index) => ({
       ...each,
       ...sized?.topics[index],
       ...known(lags?.get(each.topic.name)),
-      ...(rates && { throughput: sumThroughput(rates.brokers.map((broker) => broker.topics.get(each.topic.name))) }),
+      ...(samples && { throughput: sumThroughput(samples.map((byTopic) => byTopic.get(each.topic.name))) }),
     })),
     unreachable: [...(sized?.unreachable ?? []), ...(rates?.unreachable ?? []), ...unreachable],
     ...(lagged?.ok === false && { lagError: lagged.error }),

@@ -1,10 +1,11 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { listTopicConfigsRpc, type BrokerTopicConfig } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { TOPIC_KEYS, topicKeyValidValues, type KeyTable } from '@milena/config-schema';
 import { isActiveBroker, type MetadataImage, type TopicImage } from '@milena/metadata';
 import { failure, success, ZERO_OFFSET, type Result } from '@milena/model';
 import { ReadConsistency, type AdminTopicConfigSchema, type TopicService } from '@milena/proto';
 import { ConfigSourceSchema } from '@milena/proto/admin/config';
+import type { TopicConfigValue } from '@milena/proto/broker/broker_admin';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import { sourceOf } from '../configs/config-list';
 import type { GatewayContext } from '../gateway-context';
@@ -20,7 +21,7 @@ const BROKERS_TRIED_MAX = 3;
 
 const definitions: KeyTable = TOPIC_KEYS;
 
-const FIELDS: ListFields<BrokerTopicConfig> = {
+const FIELDS: ListFields<Plain<TopicConfigValue>> = {
   key: { type: 'string', of: ({ key }) => key },
   value: { type: 'string', of: ({ value }) => value },
   source: enumField(ConfigSourceSchema, sourceOf),
@@ -64,7 +65,7 @@ async function topicConfigs(
   context: GatewayContext,
   { name, field, readConsistency }: ReadFields & { readonly name: string; readonly field: string },
   call: AdminCall,
-): Promise<Result<readonly BrokerTopicConfig[]>> {
+): Promise<Result<readonly Plain<TopicConfigValue>[]>> {
   const metadata = await context.read({ readConsistency }, call);
   if (!metadata.ok) return metadata;
   const { image, end } = metadata.value;
@@ -72,9 +73,9 @@ async function topicConfigs(
   if (!topic.ok) return topic;
   const metadataEnd = readConsistency === ReadConsistency.STALE ? ZERO_OFFSET : end;
   const request = { topic: topic.value.name, metadataEnd };
-  let outcome: Result<readonly BrokerTopicConfig[]> = failure('BROKER_NOT_AVAILABLE', 'no broker is active');
+  let outcome: Result<readonly Plain<TopicConfigValue>[]> = failure('BROKER_NOT_AVAILABLE', 'no broker is active');
   for (const brokerId of brokersToTry(image, topic.value)) {
-    const response = await context.callBroker(brokerId, listTopicConfigsRpc, request, call);
+    const response = await context.callBroker(brokerId, brokerAdminRpcs.listTopicConfigs, request, call);
     if (response.ok) return success(response.value.configs);
     outcome = response;
   }
@@ -88,7 +89,7 @@ function brokersToTry(image: MetadataImage, topic: TopicImage): readonly number[
   return ids.slice(0, BROKERS_TRIED_MAX);
 }
 
-function configMessage(topic: string, { key, value, source }: BrokerTopicConfig): ConfigMessage {
+function configMessage(topic: string, { key, value, source }: Plain<TopicConfigValue>): ConfigMessage {
   return {
     name: topicConfigName(topic, key),
     key,

@@ -1,8 +1,9 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { describeReplicaLogsRpc, type ReplicaLogState } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import type { PartitionState } from '@milena/metadata';
 import { NO_NODE, success, type TopicPartition } from '@milena/model';
 import type { PartitionSchema, TopicService } from '@milena/proto';
+import type { ReplicaLog } from '@milena/proto/broker/broker_admin';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields, type QueryFields } from '../lists/list-query';
@@ -48,7 +49,7 @@ export async function listPartitions(
   const partitions = items.map(({ index, state }) => {
     const topicPartition = { topic: topic.value.name, partition: index };
     const log = logs.get(partitionKey(topicPartition));
-    return partitionMessage(topicPartition, state, log && { ...log, sizeInBytes: showsSizes ? log.sizeInBytes : 0 });
+    return partitionMessage(topicPartition, state, log && { ...log, sizeBytes: showsSizes ? log.sizeBytes : 0 });
   });
   return success({ partitions, nextPageToken, unreachable });
 }
@@ -64,7 +65,7 @@ export async function leaderLogs(
   context: GatewayContext,
   partitions: readonly PartitionWithLeader[],
   call: AdminCall,
-): Promise<{ readonly logs: ReadonlyMap<string, ReplicaLogState>; readonly unreachable: string[] }> {
+): Promise<{ readonly logs: ReadonlyMap<string, Plain<ReplicaLog>>; readonly unreachable: string[] }> {
   const byLeader = new Map<number, TopicPartition[]>();
   for (const { topicPartition, leaderId } of partitions) {
     if (leaderId === NO_NODE) continue;
@@ -72,13 +73,13 @@ export async function leaderLogs(
     byLeader.set(leaderId, together);
     together.push(topicPartition);
   }
-  const logs = new Map<string, ReplicaLogState>();
+  const logs = new Map<string, Plain<ReplicaLog>>();
   const unreachable: string[] = [];
   const leaders = [...byLeader].sort(([left], [right]) => left - right);
   const responses = await Promise.all(
     leaders.map(async ([leaderId, led]) => ({
       leaderId,
-      response: await context.callBroker(leaderId, describeReplicaLogsRpc, { partitions: led }, call),
+      response: await context.callBroker(leaderId, brokerAdminRpcs.describeReplicaLogs, { partitions: led }, call),
     })),
   );
   for (const { leaderId, response } of responses) {
@@ -92,7 +93,7 @@ export async function leaderLogs(
 function partitionMessage(
   topicPartition: TopicPartition,
   state: PartitionState,
-  log: ReplicaLogState | undefined,
+  log: Plain<ReplicaLog> | undefined,
 ): MessageInitShape<typeof PartitionSchema> {
   return {
     name: partitionName(topicPartition),
@@ -109,11 +110,11 @@ function partitionMessage(
   };
 }
 
-function logMessage({ logStartOffset, highWatermark, logEndOffset, sizeInBytes }: ReplicaLogState) {
+function logMessage({ logStartOffset, highWatermark, logEndOffset, sizeBytes }: Plain<ReplicaLog>) {
   return {
     logStartOffset: BigInt(logStartOffset),
     highWatermark: BigInt(highWatermark),
     logEndOffset: BigInt(logEndOffset),
-    sizeBytes: BigInt(sizeInBytes),
+    sizeBytes: BigInt(sizeBytes),
   };
 }

@@ -1,10 +1,9 @@
 import {
+  brokerAdminRpcs,
   createPartitionsRpc,
   createTopicsRpc,
   deleteTopicsRpc,
-  describeReplicaLogsRpc,
   incrementalAlterConfigsRpc,
-  listTopicConfigsRpc,
 } from '@milena/cluster-protocol';
 import { failure, NO_OFFSET, offset, success } from '@milena/model';
 import { broker, GatewayFixture, served, testUuid, topic, topicConfig } from '../testing/gateway-fixture';
@@ -44,8 +43,14 @@ describe('TopicService, reads', () => {
 
   it("lists partitions with their leaders' logs, and names the leaders that did not respond", async () => {
     const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, 2, -1])]);
-    const log = { logStartOffset: offset(0), logEndOffset: offset(9), highWatermark: offset(8), sizeInBytes: 77 };
-    const handler = served(describeReplicaLogsRpc, ({ partitions }) =>
+    const log = {
+      logStartOffset: offset(0),
+      logEndOffset: offset(9),
+      highWatermark: offset(8),
+      sizeBytes: 77,
+      epochStarts: [],
+    };
+    const handler = served(brokerAdminRpcs.describeReplicaLogs, ({ partitions }) =>
       success({ logs: partitions.map((topicPartition) => ({ topicPartition, ...log, isLeader: true })) }),
     );
     fixture.server('broker1', 9094, handler);
@@ -82,7 +87,7 @@ describe('TopicService, reads', () => {
     fixture.server(
       'broker1',
       9094,
-      served(listTopicConfigsRpc, () => success({ configs })),
+      served(brokerAdminRpcs.listTopicConfigs, () => success({ configs })),
     );
     const listed = await fixture.call('TopicService/ListTopicConfigs', { parent: 'topics/orders', pageSize: 2 });
     expect(listed['configs']).toMatchObject([

@@ -1,4 +1,4 @@
-import { getTopicSizesRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import type { MetadataImage, TopicImage } from '@milena/metadata';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
@@ -28,9 +28,11 @@ export async function withSizes(
   const sums = new Map(topics.map(({ topic }) => [topic.name, { replicaBytes: 0, leaderBytes: 0, leaderCount: 0 }]));
   const missing = await Promise.all(
     image.brokers().map(async ({ id, fenced }) => {
-      const response = fenced ? undefined : await context.callBroker(id, getTopicSizesRpc, named, call);
+      const response = fenced
+        ? undefined
+        : await context.callBroker(id, brokerAdminRpcs.getTopicSizes, { topics: named }, call);
       if (response?.ok !== true) return [brokerName(id)];
-      for (const { topic, replicaBytes, leaderBytes, leaderCount } of response.value) {
+      for (const { topic, replicaBytes, leaderBytes, leaderCount } of response.value.topics) {
         const sum = sums.get(topic);
         if (sum === undefined) continue;
         sum.replicaBytes += replicaBytes;

@@ -2,16 +2,11 @@
 // first record is appended, and removed after the marker. A transaction is therefore hanging if its coordinator does
 // not have the partition at a moment when the transaction is open in it.
 import { durationMs } from '@bufbuild/protobuf/wkt';
-import {
-  abortTransactionRpc,
-  listOpenTransactionsRpc,
-  listProducersRpc,
-  type ListOpenTransactionsRequest,
-  type PartitionProducer,
-} from '@milena/cluster-protocol';
+import { transactionAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, NO_NODE, success, type Result } from '@milena/model';
 import { ReadConsistency, type AdminTransactionService } from '@milena/proto';
+import type { ListOpenTransactionsRequest, PartitionProducer } from '@milena/proto/broker/transaction_admin';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { brokerName, parsePartitionName, parseTopicName, partitionName } from '../requests/resource-name';
@@ -67,11 +62,12 @@ export async function abortHangingTransaction(
   const startOffset = naturalField('transaction_start_offset', start ?? -1n);
   if (!startOffset.ok) return startOffset;
   const details = { about: { partition: name } };
-  const findOpen = async (): Promise<Result<PartitionProducer>> => {
-    const request = { ...partition.value, after: -1, limit: 1, startOffset: startOffset.value };
-    const found = await callLeader(context, listProducersRpc, request, call);
+  const findOpen = async (): Promise<Result<Plain<PartitionProducer>>> => {
+    const request = { ...partition.value, after: -1, limit: 1, transactionStartOffset: startOffset.value };
+    const found = await callLeader(context, partition.value, transactionAdminRpcs.listProducers, request, call);
     if (!found.ok) return found;
-    if (found.value[0] !== undefined) return success(found.value[0]);
+    const [producer] = found.value.producers;
+    if (producer !== undefined) return success(producer);
     return failure('RESOURCE_NOT_FOUND', `no open transaction starts at offset ${start} of ${name}`, details);
   };
   const open = await findOpen();
@@ -84,7 +80,9 @@ export async function abortHangingTransaction(
       'Aborting it in one partition would break its atomicity';
     return failure('INVALID_TXN_STATE', message, details);
   }
-  const confirmed = validateOnly ? await findOpen() : await callLeader(context, abortTransactionRpc, open.value, call);
+  const confirmed = validateOnly
+    ? await findOpen()
+    : await callLeader(context, open.value, transactionAdminRpcs.abortTransaction, { producer: open.value }, call);
   return confirmed.ok ? success({ transaction: hanging.value[0].message }) : confirmed;
 }
 
@@ -92,7 +90,7 @@ export async function abortHangingTransaction(
 async function openTransactions(
   context: GatewayContext,
   image: MetadataImage,
-  request: ListOpenTransactionsRequest,
+  request: Plain<ListOpenTransactionsRequest>,
   call: AdminCall,
 ) {
   const mayRead = (topic: string): boolean => call.access.may('READ', 'TOPIC', topic);
@@ -108,9 +106,9 @@ async function openTransactions(
   }
   const lists = await Promise.all(
     [...leaders].map(async (id) => {
-      const response = await context.callBroker(id, listOpenTransactionsRpc, request, call);
+      const response = await context.callBroker(id, transactionAdminRpcs.listOpenTransactions, request, call);
       if (!response.ok) unreachable.push(brokerName(id));
-      return response.ok ? response.value : [];
+      return response.ok ? response.value.producers : [];
     }),
   );
   const all = lists.flat().sort((left, right) => left.lastTimestamp - right.lastTimestamp);
@@ -118,7 +116,11 @@ async function openTransactions(
 }
 
 /** Returns the open transactions whose partition is in no transaction of their producer id at any coordinator. */
-async function unknownToCoordinators(context: GatewayContext, opens: readonly PartitionProducer[], call: AdminCall) {
+async function unknownToCoordinators(
+  context: GatewayContext,
+  opens: readonly Plain<PartitionProducer>[],
+  call: AdminCall,
+) {
   if (opens.length === 0) return success([]);
   // A former coordinator, which a stale image could name, does not have the latest transactions.
   const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
@@ -145,4 +147,5 @@ async function unknownToCoordinators(context: GatewayContext, opens: readonly Pa
   );
 }
 
-const transactionKey = (open: PartitionProducer): string => `${partitionName(open)}@${open.currentTxnStartOffset}`;
+const transactionKey = (open: Plain<PartitionProducer>): string =>
+  `${partitionName(open)}@${open.transactionStartOffset}`;

@@ -1,6 +1,7 @@
-import { listTransactionsRpc, type ListTransactionsRequest } from '@milena/cluster-protocol';
+import { transactionAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { TRANSACTION_TOPIC, type MetadataImage } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
+import type { ListTransactionsRequest } from '@milena/proto/broker/transaction_admin';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { brokerName, partitionName } from '../requests/resource-name';
@@ -13,14 +14,16 @@ import { brokerName, partitionName } from '../requests/resource-name';
 export async function queryCoordinators(
   context: GatewayContext,
   image: MetadataImage,
-  request: ListTransactionsRequest,
+  request: Plain<ListTransactionsRequest>,
   call: AdminCall,
 ) {
   const leaders = Array.from(image.topicByName(TRANSACTION_TOPIC)?.partitions() ?? [], ({ leader }) => leader);
   const coordinators = [...new Set(leaders)].filter((id) => id !== NO_NODE);
   const responses = new Map(
     await Promise.all(
-      coordinators.map(async (id) => [id, await context.callBroker(id, listTransactionsRpc, request, call)] as const),
+      coordinators.map(
+        async (id) => [id, await context.callBroker(id, transactionAdminRpcs.listTransactions, request, call)] as const,
+      ),
     ),
   );
   const unreachable = leaders.flatMap((leader, partition) => {

@@ -1,6 +1,7 @@
 import { durationFromMs } from '@bufbuild/protobuf/wkt';
-import type { CoordinatedTransaction, PartitionProducer } from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
 import { AdminTransactionState as State } from '@milena/proto';
+import type { CoordinatedTransaction, PartitionProducer } from '@milena/proto/broker/transaction_admin';
 import type { Access } from '@milena/security';
 import { partitionName, transactionName } from '../requests/resource-name';
 import { isTimestamp } from '../requests/timestamp-field';
@@ -18,7 +19,10 @@ export const STATE_NAMES: ReadonlyMap<State, string> = new Map([
 const STATES = new Map([...STATE_NAMES].map(([state, name]) => [name, state]));
 
 /** Builds a Transaction message, without the partitions of topics that the caller may not describe. */
-export function transactionMessage(transaction: CoordinatedTransaction & { coordinatorId: number }, access: Access) {
+export function transactionMessage(
+  transaction: Plain<CoordinatedTransaction> & { coordinatorId: number },
+  access: Access,
+) {
   const { transactionalId, producerEpoch, timeoutMs, startedMs } = transaction;
   return {
     name: transactionName(transactionalId),
@@ -35,14 +39,14 @@ export function transactionMessage(transaction: CoordinatedTransaction & { coord
   };
 }
 
-export function producerMessage(producer: PartitionProducer) {
-  const { producerEpoch, lastSequence, lastTimestamp, coordinatorEpoch, currentTxnStartOffset } = producer;
+export function producerMessage(producer: Plain<PartitionProducer>) {
+  const { producerEpoch, lastSequence, lastTimestamp, coordinatorEpoch, transactionStartOffset } = producer;
   return {
     producerId: BigInt(producer.producerId),
     producerEpoch,
     ...(lastSequence >= 0 && { lastSequence }),
     ...(isTimestamp(lastTimestamp) && { lastTime: timestampMessage(lastTimestamp) }),
     ...(coordinatorEpoch >= 0 && { coordinatorEpoch }),
-    ...(currentTxnStartOffset >= 0 && { transactionStartOffset: BigInt(currentTxnStartOffset) }),
+    ...(transactionStartOffset >= 0 && { transactionStartOffset: BigInt(transactionStartOffset) }),
   };
 }

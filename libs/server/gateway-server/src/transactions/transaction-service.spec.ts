@@ -1,27 +1,24 @@
-import {
-  abortTransactionRpc,
-  listOpenTransactionsRpc,
-  listProducersRpc,
-  listTransactionsRpc,
-  type CoordinatedTransaction,
-  type ListTransactionsRequest,
-  type PartitionProducer,
-} from '@milena/cluster-protocol';
+import { transactionAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { TRANSACTION_TOPIC } from '@milena/metadata';
 import { success } from '@milena/model';
+import type {
+  CoordinatedTransaction,
+  ListTransactionsRequest,
+  PartitionProducer,
+} from '@milena/proto/broker/transaction_admin';
 import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixture';
 
-const open: PartitionProducer = {
+const open: Plain<PartitionProducer> = {
   topic: 'orders',
   partition: 0,
   producerId: 7,
   producerEpoch: 2,
   lastSequence: 4,
-  lastTimestamp: 2 ** 63,
+  lastTimestamp: Number.MAX_SAFE_INTEGER,
   coordinatorEpoch: 1,
-  currentTxnStartOffset: 50,
+  transactionStartOffset: 50,
 };
-const ongoing = (partition: number): CoordinatedTransaction => ({
+const ongoing = (partition: number): Plain<CoordinatedTransaction> => ({
   transactionalId: 'checkout',
   status: 'Ongoing',
   producerId: 7,
@@ -34,22 +31,27 @@ const abort = { name: 'topics/orders/partitions/0', transactionStartOffset: 50n 
 
 /** A cluster whose only broker has the transaction `open`, and whose coordinator has `transactions`. */
 async function cluster(
-  transactions: CoordinatedTransaction[],
+  transactions: Plain<CoordinatedTransaction>[],
   { loadedPartitions = [0, 1], scans = Infinity, keys = {} } = {},
 ) {
   const fixture = new GatewayFixture(keys);
   fixture.log.commit([broker(1), ...topic('orders', 1, [1, 1]), ...topic(TRANSACTION_TOPIC, 2, [1, 1])]);
   await fixture.pollReadiness(2);
-  const aborted: PartitionProducer[] = [];
-  const queries: ListTransactionsRequest[] = [];
+  const aborted: Plain<PartitionProducer>[] = [];
+  const queries: Plain<ListTransactionsRequest>[] = [];
   let scanned = 0;
   fixture.server(
     'broker1',
     9094,
-    served(listTransactionsRpc, (query) => (queries.push(query), success({ transactions, loadedPartitions }))),
-    served(listOpenTransactionsRpc, () => success(scanned++ < scans ? [open] : [])),
-    served(listProducersRpc, ({ startOffset = 50 }) => success(startOffset === 50 ? [open] : [])),
-    served(abortTransactionRpc, (producer) => (aborted.push(producer), success(null))),
+    served(
+      transactionAdminRpcs.listTransactions,
+      (query) => (queries.push(query), success({ transactions, loadedPartitions })),
+    ),
+    served(transactionAdminRpcs.listOpenTransactions, () => success({ producers: scanned++ < scans ? [open] : [] })),
+    served(transactionAdminRpcs.listProducers, ({ transactionStartOffset = 50 }) =>
+      success({ producers: transactionStartOffset === 50 ? [open] : [] }),
+    ),
+    served(transactionAdminRpcs.abortTransaction, ({ producer }) => (aborted.push(producer), success({}))),
   );
   const call = (method: string, request = {}) => fixture.call(`TransactionService/${method}`, request);
   return { fixture, call, aborted, queries };

@@ -1,5 +1,5 @@
 import { durationMs } from '@bufbuild/protobuf/wkt';
-import { describeTransactionRpc, listProducersRpc } from '@milena/cluster-protocol';
+import { transactionAdminRpcs } from '@milena/cluster-protocol';
 import { TRANSACTION_TOPIC } from '@milena/metadata';
 import { failure, groupPartition, NO_NODE, success } from '@milena/model';
 import { AdminTransactionService, AdminTransactionStateSchema } from '@milena/proto';
@@ -26,9 +26,9 @@ export function transactionService(context: GatewayContext): readonly AdminMetho
       const page = requestedPage(request, `${request.parent}/producers`, (key) => /^\d{1,16}$/.test(key));
       if (!page.ok) return page;
       const wanted = { ...partition.value, after: Number(page.value.after ?? -1), limit: page.value.size + 1 };
-      const producers = await callLeader(context, listProducersRpc, wanted, call);
-      if (!producers.ok) return producers;
-      const { items, nextPageToken } = pageOf(producers.value, page.value, ({ producerId }) => `${producerId}`);
+      const listed = await callLeader(context, partition.value, transactionAdminRpcs.listProducers, wanted, call);
+      if (!listed.ok) return listed;
+      const { items, nextPageToken } = pageOf(listed.value.producers, page.value, ({ producerId }) => `${producerId}`);
       return success({ producers: items.map(producerMessage), nextPageToken });
     },
     findHangingTransactions: (request, call) => findHangingTransactions(context, request, call),
@@ -92,7 +92,12 @@ async function getTransaction(
       `partition ${partition} of ${TRANSACTION_TOPIC} has no leader`,
       details,
     );
-  const found = await context.callBroker(coordinatorId, describeTransactionRpc, id.value, call);
+  const found = await context.callBroker(
+    coordinatorId,
+    transactionAdminRpcs.describeTransaction,
+    { transactionalId: id.value },
+    call,
+  );
   if (!found.ok) return { ok: false, error: { ...found.error, about: { ...details.about, ...found.error.about } } };
-  return success({ transaction: transactionMessage({ ...found.value, coordinatorId }, call.access) });
+  return success({ transaction: transactionMessage({ ...found.value.transaction, coordinatorId }, call.access) });
 }

@@ -1,4 +1,5 @@
-import type { BatchChecksum, ReplicaChecksums } from '@milena/cluster-protocol';
+import type { Plain } from '@milena/cluster-protocol';
+import type { BatchChecksum, ReadChecksumsResponse } from '@milena/proto/broker/replica_checksums';
 import { named } from '../health/finding';
 
 /** The offsets [from, upTo) of one segment in which a replica is corrupt or differs from other replicas. */
@@ -14,8 +15,8 @@ export interface ReplicaProblem {
 /** What one replica has at a base offset. */
 interface Copy {
   readonly brokerId: number;
-  readonly part: ReplicaChecksums;
-  readonly batch: BatchChecksum | undefined;
+  readonly part: Plain<ReadChecksumsResponse>;
+  readonly batch: Plain<BatchChecksum> | undefined;
 }
 
 /**
@@ -24,7 +25,7 @@ interface Copy {
  * outside the majority, in offset order.
  */
 export function compareReplicas(
-  parts: ReadonlyMap<number, ReplicaChecksums>,
+  parts: ReadonlyMap<number, Plain<ReadChecksumsResponse>>,
   { from, upTo }: { readonly from: number; readonly upTo: number },
 ): readonly ReplicaProblem[] {
   const replicas = [...parts]
@@ -34,12 +35,13 @@ export function compareReplicas(
       return { brokerId, part, batches: new Map(inRange.map((batch) => [batch.baseOffset, batch])) };
     });
   // A new replica may have copied a compacted log, so the gaps of all replicas are legitimate if one is compacted.
-  const isCompacted = replicas.some(({ part }) => part.isCompacted);
+  const isCompacted = replicas.some(({ part }) => part.compacted);
   const offsets = [...new Set(replicas.flatMap(({ batches }) => [...batches.keys()]))];
   return offsets
     .sort((left, right) => left - right)
     .flatMap((at) => {
-      const contains = (range: { from: number; upTo: number }): boolean => range.from <= at && at < range.upTo;
+      const contains = (range: { startOffset: number; endOffset: number }): boolean =>
+        range.startOffset <= at && at < range.endOffset;
       const copies = replicas
         .filter(({ part }) => contains(part) && !part.corruptRanges.some(contains))
         .map(({ brokerId, part, batches }) => ({ brokerId, part, batch: batches.get(at) }));
@@ -62,7 +64,7 @@ function outsideMajority(copies: readonly Copy[], at: number): readonly ReplicaP
 }
 
 /** Compaction changes the CRC of a batch, but neither its offsets nor its leader epoch. */
-function agree(left: BatchChecksum | undefined, right: BatchChecksum | undefined): boolean {
+function agree(left: Plain<BatchChecksum> | undefined, right: Plain<BatchChecksum> | undefined): boolean {
   if (left === undefined || right === undefined) return left === right;
   const isSameContent = left.crc === undefined || right.crc === undefined || left.crc === right.crc;
   return isSameContent && left.nextOffset === right.nextOffset && left.leaderEpoch === right.leaderEpoch;

@@ -1,4 +1,4 @@
-import { discardCorruptRecordsRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { failure, success } from '@milena/model';
 import type { TopicService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
@@ -30,20 +30,26 @@ export async function discardCorruptRecords(
   const ranges = [];
   const changed: number[] = [];
   for (const brokerId of topic.partition(partition)?.replicas ?? []) {
-    const response = await context.callBroker(brokerId, discardCorruptRecordsRpc, request, call, BROKER_TIMEOUT_MS);
+    const response = await context.callBroker(
+      brokerId,
+      brokerAdminRpcs.discardCorruptRecords,
+      request,
+      call,
+      BROKER_TIMEOUT_MS,
+    );
     if (!response.ok) {
       const done = changed.length === 0 ? '' : `; records were already discarded on brokers [${changed.join(', ')}]`;
       const { code, message } = response.error;
       return failure(code, `failed to discard corrupt records on broker ${brokerId}: ${message}${done}`);
     }
-    if (!validateOnly && response.value.length > 0) changed.push(brokerId);
-    for (const { bytes, reason, lost, ...range } of response.value) {
-      ranges.push({ brokerId, ...offsets(range), corruptBytes: BigInt(bytes), reason, lost: lost.map(offsets) });
+    if (!validateOnly && response.value.ranges.length > 0) changed.push(brokerId);
+    for (const { corruptBytes, reason, lost, ...range } of response.value.ranges) {
+      ranges.push({ brokerId, ...offsets(range), corruptBytes: BigInt(corruptBytes), reason, lost: lost.map(offsets) });
     }
   }
   return success({ ranges });
 }
 
-function offsets({ from, upTo }: { readonly from: number; readonly upTo: number }) {
-  return { startOffset: BigInt(from), endOffset: BigInt(upTo) };
+function offsets({ startOffset, endOffset }: { readonly startOffset: number; readonly endOffset: number }) {
+  return { startOffset: BigInt(startOffset), endOffset: BigInt(endOffset) };
 }

@@ -1,5 +1,6 @@
-import type { ReplicaChecksums } from '@milena/cluster-protocol';
-import { type Failure, offset, type Offset, type Result } from '@milena/model';
+import type { Plain } from '@milena/cluster-protocol';
+import { offset, type Failure, type Offset, type Result } from '@milena/model';
+import type { ReadChecksumsResponse } from '@milena/proto/broker/replica_checksums';
 import { compareReplicas, type ReplicaProblem } from './compare-replicas';
 
 const PROBLEMS_MAX = 100;
@@ -23,12 +24,12 @@ interface ReplicaProgress {
  */
 export async function verifyPartition(
   brokerIds: readonly number[],
-  read: (brokerId: number, from: Offset) => Promise<Result<ReplicaChecksums>>,
+  read: (brokerId: number, from: Offset) => Promise<Result<Plain<ReadChecksumsResponse>>>,
 ) {
   const start = { from: 0, upTo: offset(0), end: Infinity, bytes: 0 };
   const replicas = brokerIds.map((brokerId): ReplicaProgress => ({ brokerId, ...start }));
   const found = { replicas, problems: [] as ReplicaProblem[], problemCount: 0 };
-  const parts = new Map<number, ReplicaChecksums>();
+  const parts = new Map<number, Plain<ReadChecksumsResponse>>();
 
   function report(problem: ReplicaProblem): void {
     const replica = replicas.find(({ brokerId }) => brokerId === problem.brokerId);
@@ -47,19 +48,20 @@ export async function verifyPartition(
     const response = await read(brokerId, replica.upTo);
     if (!response.ok) return void (replica.error = response.error);
     const part = response.value;
-    if (replica.end === Infinity) [replica.from, replica.end] = [part.from, part.highWatermark];
+    if (replica.end === Infinity) [replica.from, replica.end] = [part.startOffset, part.highWatermark];
     const { segmentBaseOffset } = part;
-    for (const range of part.corruptRanges) report({ kind: 'corrupt', brokerId, segmentBaseOffset, ...range });
-    replica.bytes += part.bytes;
-    if (part.upTo <= replica.upTo) return void (replica.end = replica.upTo);
-    replica.upTo = part.upTo;
+    for (const { startOffset, endOffset, reason } of part.corruptRanges)
+      report({ kind: 'corrupt', brokerId, segmentBaseOffset, from: startOffset, upTo: endOffset, reason });
+    replica.bytes += part.checkedBytes;
+    if (part.endOffset <= replica.upTo) return void (replica.end = replica.upTo);
+    replica.upTo = offset(part.endOffset);
     parts.set(brokerId, part);
   }
 
   for (let from = 0; ;) {
     await Promise.all(replicas.filter(({ upTo }) => upTo <= from).map(advance));
     if (parts.size === 0) return found;
-    const upTo = Math.min(...[...parts.values()].map((part) => part.upTo));
+    const upTo = Math.min(...[...parts.values()].map((part) => part.endOffset));
     compareReplicas(parts, { from, upTo }).forEach(report);
     from = upTo;
   }

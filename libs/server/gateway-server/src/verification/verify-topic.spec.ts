@@ -1,43 +1,39 @@
-import {
-  discardCorruptRecordsRpc,
-  readChecksumsRpc,
-  type BatchChecksum,
-  type ReplicaChecksums,
-} from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { failure, offset, success, type Result } from '@milena/model';
+import type { BatchChecksum, ReadChecksumsResponse } from '@milena/proto/broker/replica_checksums';
 import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixture';
 import { verifyPartition } from './verify-partition';
 
-interface Log extends Partial<Pick<ReplicaChecksums, 'isCompacted' | 'corruptRanges'>> {
+interface Log extends Partial<Pick<Plain<ReadChecksumsResponse>, 'compacted' | 'corruptRanges'>> {
   readonly start?: number;
   readonly end?: number;
   /** The number of offsets in a segment, which is also one response. */
   readonly step?: number;
   /** What differs in the batch at a base offset; null if the batch is missing. */
-  readonly changes?: Readonly<Record<number, Partial<BatchChecksum> | 'rewritten' | null>>;
+  readonly changes?: Readonly<Record<number, Partial<Plain<BatchChecksum>> | 'rewritten' | null>>;
 }
 
 /** Reads a log of batches with ten offsets each. */
-function read(log: Log, requested: number): Result<ReplicaChecksums> {
-  const { start = 0, end = 100, step = 30, changes = {}, isCompacted = false, corruptRanges = [] } = log;
+function read(log: Log, requested: number): Result<Plain<ReadChecksumsResponse>> {
+  const { start = 0, end = 100, step = 30, changes = {}, compacted = false, corruptRanges = [] } = log;
   const from = Math.max(start, requested);
   const segment = from - (from % step);
   const upTo = Math.min(end, segment + step);
-  const batches: BatchChecksum[] = [];
+  const batches: Plain<BatchChecksum>[] = [];
   for (let at = from - (from % 10); at < upTo; at += 10) {
     const change = changes[at];
     const batch = { baseOffset: offset(at), nextOffset: offset(at + 10), leaderEpoch: 1 };
     if (change !== null) batches.push(change === 'rewritten' ? batch : { ...batch, crc: at, ...change });
   }
   return success({
-    from: offset(from),
-    upTo: offset(upTo),
+    startOffset: offset(from),
+    endOffset: offset(upTo),
     highWatermark: offset(end),
     segmentBaseOffset: offset(segment),
-    bytes: batches.length,
-    isCompacted,
+    checkedBytes: batches.length,
+    compacted,
     batches,
-    corruptRanges: corruptRanges.filter((range) => range.from >= from && range.from < upTo),
+    corruptRanges: corruptRanges.filter((range) => range.startOffset >= from && range.startOffset < upTo),
   });
 }
 
@@ -76,12 +72,12 @@ describe('verifyPartition', () => {
   });
 
   it('accepts what compaction removed or rewrote, and compares the rest', async () => {
-    const compacted = { isCompacted: true, changes: { 10: null, 20: 'rewritten', 50: { crc: 1 } } } as const;
+    const compacted = { compacted: true, changes: { 10: null, 20: 'rewritten', 50: { crc: 1 } } } as const;
     expect(await problems(compacted, { changes: { 30: null } }, {})).toEqual(['1 diverged 50..60']);
   });
 
   it('reports a corrupt range once, and not as a difference', async () => {
-    const corruptRanges = [{ from: offset(40), upTo: offset(50), reason: 'CRC mismatch' }];
+    const corruptRanges = [{ startOffset: offset(40), endOffset: offset(50), reason: 'CRC mismatch' }];
     expect(await problems({ corruptRanges, changes: { 40: null } }, {})).toEqual(['1 corrupt 40..50']);
   });
 
@@ -98,14 +94,14 @@ describe('verifyPartition', () => {
 });
 
 describe('VerifyTopic', () => {
-  async function cluster(handle: (from: number) => Result<ReplicaChecksums>, second = { fenced: false }) {
+  async function cluster(handle: (from: number) => Result<Plain<ReadChecksumsResponse>>, second = { fenced: false }) {
     const fixture = new GatewayFixture();
     fixture.log.commit([broker(1), broker(2, second), ...topic('orders', 1, [1, 2])]);
     await fixture.pollReadiness(2);
     fixture.server(
       'broker1',
       9094,
-      served(readChecksumsRpc, ({ from }) => handle(from)),
+      served(brokerAdminRpcs.readChecksums, ({ startOffset }) => handle(startOffset)),
     );
     return fixture;
   }
@@ -157,13 +153,13 @@ describe('DiscardCorruptRecords', () => {
 
   async function cluster(...reachable: readonly string[]) {
     const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, 2])]);
-    const range = { from: offset(4), upTo: offset(6) };
-    const ranges = [{ ...range, bytes: 70, reason: 'CRC mismatch', lost: [range] }];
+    const range = { startOffset: offset(4), endOffset: offset(6) };
+    const ranges = [{ ...range, corruptBytes: 70, reason: 'CRC mismatch', lost: [range] }];
     for (const name of reachable)
       fixture.server(
         name,
         9094,
-        served(discardCorruptRecordsRpc, () => success(ranges)),
+        served(brokerAdminRpcs.discardCorruptRecords, () => success({ ranges })),
       );
     return fixture;
   }

@@ -1,6 +1,7 @@
-import { readChecksumsRpc, type ReadChecksumsRequest, type ReplicaChecksums } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { failure, success, type Result } from '@milena/model';
 import { ReplicaProblem_Kind as Kind, type TopicService } from '@milena/proto';
+import type { ReadChecksumsRequest, ReadChecksumsResponse } from '@milena/proto/broker/replica_checksums';
 import type { AdminRequest, AdminStream, AdminStreamCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { TopicLeaders } from '../records/topic-leaders';
@@ -27,7 +28,9 @@ export async function* verifyTopic(
     if (!topic.ok) return yield topic;
     const partition = { topicId: topic.value.id, partition: index };
     const brokerIds = topic.value.partition(index)?.replicas ?? [];
-    const found = await verifyPartition(brokerIds, (brokerId, from) => read(brokerId, { ...partition, from }));
+    const found = await verifyPartition(brokerIds, (brokerId, startOffset) =>
+      read(brokerId, { ...partition, startOffset }),
+    );
     const offsets = ({ from, upTo }: { from: number; upTo: number }) => ({
       startOffset: BigInt(from),
       endOffset: BigInt(upTo),
@@ -54,14 +57,17 @@ function checksumReader(context: GatewayContext, call: AdminStreamCall) {
   const timedOut = new Map<number, Result<never>>();
   // Without the trace, which would otherwise get a span for every few megabytes.
   const untraced = { principal: call.principal, remoteAddress: call.remoteAddress, access: call.access };
-  return async (brokerId: number, request: ReadChecksumsRequest): Promise<Result<ReplicaChecksums>> => {
+  return async (
+    brokerId: number,
+    request: Plain<ReadChecksumsRequest>,
+  ): Promise<Result<Plain<ReadChecksumsResponse>>> => {
     const metadata = context.metadata();
     if (metadata.ok && metadata.value.image.broker(brokerId)?.fenced === true)
       return failure('BROKER_NOT_AVAILABLE', `broker ${brokerId} is fenced`);
     for (let attempt = 1; !call.signal.aborted; attempt += 1) {
       const response =
         timedOut.get(brokerId) ??
-        (await context.callBroker(brokerId, readChecksumsRpc, request, untraced, READ_TIMEOUT_MS));
+        (await context.callBroker(brokerId, brokerAdminRpcs.readChecksums, request, untraced, READ_TIMEOUT_MS));
       if (!response.ok && response.error.code === 'REQUEST_TIMED_OUT') timedOut.set(brokerId, response);
       // Compaction, retention or a repair replaced the segment during the read.
       if (response.ok || response.error.code !== 'OPERATION_NOT_ATTEMPTED' || attempt === ATTEMPTS_MAX) return response;

@@ -1,5 +1,5 @@
 import { durationFromMs } from '@bufbuild/protobuf/wkt';
-import { listShimClientsRpc, listShimWatchesRpc, watchKey, type Rpc } from '@milena/cluster-protocol';
+import { nodeRpcs, watchKey, type Rpc } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import type { ZnodeService } from '@milena/proto';
 import { ZnodeWatch_Kind as WatchKind } from '@milena/proto/admin/znode';
@@ -59,10 +59,10 @@ export async function listSessions(
   const later = [...znodes.sessions()].filter(({ id }) => id > after).sort((left, right) => left.id - right.id);
   const { items, nextPageToken } = pageOf(later, page.value, ({ id }) => `${id}`);
   const attached = items.map(({ id, attachment }) => ({ sessionId: id, attachment }));
-  const { responses, unreachable } = await callShims(context, listShimClientsRpc, attached, call);
+  const { responses, unreachable } = await callShims(context, nodeRpcs.listShimClients, { sessions: attached }, call);
   const viewer = znodeViewer(context, call);
   const sessions = items.map(({ id, timeoutMs, ephemerals }, index) => {
-    const connected = responses.find(({ value }) => Boolean(value[index]));
+    const connected = responses.find(({ value }) => Boolean(value.addresses[index]));
     let budget = PATH_CHARACTERS_MAX / items.length;
     const paths = [...ephemerals.toSeq().take(EPHEMERALS_MAX)].filter((path) => isPathVisible(znodes, path, viewer));
     return {
@@ -71,7 +71,7 @@ export async function listSessions(
       ephemeralCount: ephemerals.size,
       ephemeralPaths: paths.sort().filter((path) => (budget -= path.length) >= 0),
       ...(connected && { shimId: connected.shimId }),
-      clientAddress: connected?.value[index] ?? '',
+      clientAddress: connected?.value.addresses[index] ?? '',
     };
   });
   return success({ sessions, nextPageToken, unreachable });
@@ -94,7 +94,7 @@ export async function listWatches(
   if (!metadata.ok) return metadata;
   const { size, after = '' } = page.value;
   const query = { path, sessionId, after, countMax: size, ...znodeViewer(context, call) };
-  const { responses, unreachable } = await callShims(context, listShimWatchesRpc, query, call);
+  const { responses, unreachable } = await callShims(context, nodeRpcs.listShimWatches, query, call);
   // Beyond the last watch of a shim that has more, the merged list would have gaps.
   const [horizon] = responses
     .flatMap(({ value }) => (value.hasMore ? value.watches.slice(-1).map(watchKey) : []))

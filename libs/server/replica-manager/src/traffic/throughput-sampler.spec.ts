@@ -2,6 +2,9 @@ import { createVirtualTime } from '@milena/platform/testing';
 import { BrokerTraffic } from './broker-traffic';
 import { ThroughputSampler } from './throughput-sampler';
 
+const ALL = { topics: [], allTopics: true };
+const NONE = { topics: [], allTopics: false };
+
 function sampling() {
   const time = createVirtualTime();
   const traffic = new BrokerTraffic();
@@ -22,14 +25,14 @@ it('reports the traffic of each interval, and only the requested topics that wer
   traffic.produced('a', 500, 10);
   traffic.fetched('b', 50);
   await time.advance(5_000);
-  expect(sampler.read(['b']).topics).toEqual(new Map([['b', rates(0, 10, 0)]]));
+  expect(sampler.read({ topics: ['b'], allTopics: false }).topics).toEqual([{ topic: 'b', sample: rates(0, 10, 0) }]);
   traffic.produced('a', 100, 5);
   await time.advance(5_000);
-  expect(sampler.read('all')).toEqual({
+  expect(sampler.read(ALL)).toEqual({
     samples: [rates(20, 0, 1), rates(100, 10, 2)],
-    topics: new Map([['a', rates(20, 0, 1)]]),
+    topics: [{ topic: 'a', sample: rates(20, 0, 1) }],
   });
-  expect(sampler.read([]).topics.size).toBe(0);
+  expect(sampler.read(NONE).topics).toEqual([]);
 });
 
 it('forgets a deleted topic, and reports no negative rate when it is re-created', async () => {
@@ -42,7 +45,7 @@ it('forgets a deleted topic, and reports no negative rate when it is re-created'
   existing.add('a');
   traffic.produced('a', 50, 5);
   await time.advance(5_000);
-  expect(sampler.read('all').topics.get('a')).toEqual(rates(10, 0, 1));
+  expect(sampler.read(ALL).topics).toEqual([{ topic: 'a', sample: rates(10, 0, 1) }]);
 });
 
 it('retains five minutes of samples, and takes none after it is closed', async () => {
@@ -51,5 +54,5 @@ it('retains five minutes of samples, and takes none after it is closed', async (
   sampler.close();
   traffic.produced('a', 500, 10);
   await time.advance(5_000);
-  expect(sampler.read([]).samples).toEqual(Array.from({ length: 60 }, () => rates(0, 0, 0)));
+  expect(sampler.read(NONE).samples).toEqual(Array.from({ length: 60 }, () => rates(0, 0, 0)));
 });

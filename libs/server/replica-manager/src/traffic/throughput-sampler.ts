@@ -1,10 +1,6 @@
-import {
-  THROUGHPUT_SAMPLE_SECONDS,
-  type BrokerThroughput,
-  type Throughput,
-  type ThroughputTopics,
-} from '@milena/cluster-protocol';
+import { THROUGHPUT_SAMPLE_SECONDS, type Plain } from '@milena/cluster-protocol';
 import type { Platform, Timer } from '@milena/platform';
+import type { GetThroughputRequest, GetThroughputResponse, ThroughputSample } from '@milena/proto/broker/broker_state';
 import type { BrokerTraffic, TopicTraffic } from './broker-traffic';
 
 const SAMPLES_MAX = 60;
@@ -30,7 +26,7 @@ class Rates {
     this.#messagesIn = messagesIn;
   }
 
-  get sample(): Throughput {
+  get sample(): Plain<ThroughputSample> {
     const { bytesInPerSecond, bytesOutPerSecond, recordsInPerSecond } = this;
     return { bytesInPerSecond, bytesOutPerSecond, recordsInPerSecond };
   }
@@ -47,7 +43,7 @@ interface ThroughputSamplerOptions extends Pick<Platform, 'clock' | 'timers'> {
  */
 export class ThroughputSampler {
   readonly #total: Rates;
-  #samples: readonly Throughput[] = [];
+  #samples: readonly Plain<ThroughputSample>[] = [];
   readonly #topics = new Map<string, Rates>();
   #timer: Timer | undefined;
 
@@ -68,11 +64,12 @@ export class ThroughputSampler {
     this.#timer?.cancel();
   }
 
-  read(topics: ThroughputTopics): BrokerThroughput {
-    const active = new Map<string, Throughput>();
-    for (const topic of topics === 'all' ? this.#topics.keys() : topics) {
-      const rates = this.#topics.get(topic);
-      if (rates !== undefined && rates.bytesInPerSecond + rates.bytesOutPerSecond > 0) active.set(topic, rates.sample);
+  read({ topics, allTopics }: Plain<GetThroughputRequest>): Plain<GetThroughputResponse> {
+    const active = [];
+    for (const topic of allTopics ? this.#topics.keys() : new Set(topics)) {
+      const sample = this.#topics.get(topic)?.sample;
+      if (sample !== undefined && sample.bytesInPerSecond + sample.bytesOutPerSecond > 0)
+        active.push({ topic, sample });
     }
     return { samples: this.#samples, topics: active };
   }
