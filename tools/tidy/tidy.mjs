@@ -56,8 +56,10 @@ function checkFiles() {
 }
 
 function checkLibDirectories() {
-  for (const [directory] of packages) {
+  for (const [directory, { exports }] of packages) {
     if (!existsSync(join(root, directory, 'README.md'))) report(directory, 'has no README.md');
+    // A lib of generated code has a subpath export for each file instead.
+    if (exports?.['./*'] !== undefined && isGenerated(exports['./*'])) continue;
     const entry = directory.startsWith('libs/') ? 'src/index.ts' : 'src/main.ts';
     if (![entry, `${entry}x`].some((each) => isLibSource.has(`${directory}/${each}`)))
       report(directory, `has no ${entry}`);

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { create, toBinary } from '@bufbuild/protobuf';
-import { AdminTransactionService } from '@milena/proto';
+import { TransactionService } from '@milena/proto/admin/transaction';
 import { buildBundles, run } from './dev-process';
 
 jest.setTimeout(60_000);
@@ -24,7 +24,7 @@ describe('milena transaction list', () => {
   beforeAll(buildBundles);
 
   it('prints an incomplete list with a warning and succeeds, like other lists', async () => {
-    const { output } = AdminTransactionService.method.listTransactions;
+    const { output } = TransactionService.method.listTransactions;
     const page = create(output, { transactions: [{ transactionalId: 'checkout' }], unreachable: ['brokers/2'] });
     const { server, address } = await gatewayReturning(toBinary(output, page));
     const listed = await run('milena', 'transaction', 'list', '--admin-server', address).finally(() => server.close());

@@ -1,20 +1,12 @@
 // Starts program.mjs beside the cluster under measurement, bundled from our libs' sources.
 import { spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { build } from 'esbuild';
 import { externalPackages } from '../../build/external-packages.mjs';
 import { root } from '../../conformance/harness/cluster.mjs';
-
-/** Source file of one of our libs, `@milena/proto` or `@milena/proto/descriptor-set`. */
-function sourceOf(specifier) {
-  const [, name, ...entry] = specifier.split('/');
-  const directory = join(root, 'node_modules', '@milena', name);
-  const { exports } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
-  return join(directory, exports[['.', ...entry].join('/')]['@milena/source']);
-}
 
 /** Our own libs go into the bundle, from source; packages stay outside. */
 async function bundle() {
@@ -28,12 +20,7 @@ async function bundle() {
     target: 'node24',
     format: 'esm',
     external: externalPackages,
-    plugins: [
-      {
-        name: 'libs',
-        setup: ({ onResolve }) => onResolve({ filter: /^@milena\// }, ({ path }) => ({ path: sourceOf(path) })),
-      },
-    ],
+    conditions: ['@milena/source'],
     logLevel: 'error',
   });
   return outfile;

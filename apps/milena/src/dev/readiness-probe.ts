@@ -1,5 +1,5 @@
 import type { ClientSecurity } from '@milena/cli-runtime/kafka';
-import { Health, HealthCheckResponse_ServingStatus as ServingStatus } from '@milena/proto';
+import { Health, HealthCheckResponse_ServingStatus as ServingStatus } from '@milena/proto/health/v1/health';
 import { createGrpcConnector, createServiceClient } from '@milena/rpc';
 import type { Endpoint } from '@milena/model';
 

@@ -1,6 +1,6 @@
 import type { DescMessage, MessageInitShape } from '@bufbuild/protobuf';
 import { errorInfo, type Failure } from '@milena/model';
-import { BadRequestSchema, ErrorInfoSchema } from '@milena/proto';
+import { BadRequestSchema, ErrorInfoSchema } from '@milena/proto/google/rpc/error_details';
 
 /** The google.rpc.ErrorInfo domain whose reasons are Kafka error names. */
 export const ERROR_DOMAIN = 'kafka.apache.org';

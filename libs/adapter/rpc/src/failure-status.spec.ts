@@ -1,7 +1,8 @@
 import { fromBinary } from '@bufbuild/protobuf';
 import { anyUnpack } from '@bufbuild/protobuf/wkt';
 import { Metadata, status } from '@grpc/grpc-js';
-import { BadRequestSchema, ErrorInfoSchema, RpcStatusSchema } from '@milena/proto';
+import { BadRequestSchema, ErrorInfoSchema } from '@milena/proto/google/rpc/error_details';
+import { StatusSchema } from '@milena/proto/google/rpc/status';
 import { failureOfStatus, failureStatus } from './failure-status';
 
 describe('the status of a Failure', () => {
@@ -19,7 +20,7 @@ describe('the status of a Failure', () => {
       about: { topic: 'orders' },
       violations: [{ field: 'partition_count', description: 'must be at least 1' }],
     });
-    const { details } = fromBinary(RpcStatusSchema, metadata.get('grpc-status-details-bin')[0] as Buffer);
+    const { details } = fromBinary(StatusSchema, metadata.get('grpc-status-details-bin')[0] as Buffer);
     expect(anyUnpack(details[0]!, ErrorInfoSchema)).toMatchObject({
       reason: 'INVALID_PARTITIONS',
       domain: 'kafka.apache.org',

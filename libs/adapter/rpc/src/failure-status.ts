@@ -2,7 +2,8 @@ import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { anyPack, anyUnpack } from '@bufbuild/protobuf/wkt';
 import { Metadata, type StatusObject } from '@grpc/grpc-js';
 import { errorInfo, isErrorName, type Failure } from '@milena/model';
-import { ErrorInfoSchema, RpcStatusSchema } from '@milena/proto';
+import { ErrorInfoSchema } from '@milena/proto/google/rpc/error_details';
+import { StatusSchema } from '@milena/proto/google/rpc/status';
 import { ERROR_DOMAIN, failureDetails, wellFormed } from './failure-details';
 import { grpcStatusCode } from './grpc-status';
 
@@ -20,10 +21,7 @@ export function failureStatus(failure: Failure): StatusObject {
   const message = wellFormed(failure.message.slice(0, MESSAGE_CHARACTERS_MAX));
   const details = failureDetails(failure).map(({ desc, value }) => anyPack(desc, create(desc, value)));
   const metadata = new Metadata();
-  metadata.set(
-    DETAILS_KEY,
-    Buffer.from(toBinary(RpcStatusSchema, create(RpcStatusSchema, { code, message, details }))),
-  );
+  metadata.set(DETAILS_KEY, Buffer.from(toBinary(StatusSchema, create(StatusSchema, { code, message, details }))));
   return { code, details: message, metadata };
 }
 
@@ -35,7 +33,7 @@ export function failureOfStatus(metadata: Metadata): Failure | undefined {
   const [bytes] = metadata.get(DETAILS_KEY);
   if (!Buffer.isBuffer(bytes)) return undefined;
   try {
-    const { message, details } = fromBinary(RpcStatusSchema, bytes);
+    const { message, details } = fromBinary(StatusSchema, bytes);
     for (const detail of details) {
       const info = anyUnpack(detail, ErrorInfoSchema);
       if (info?.domain === ERROR_DOMAIN && isErrorName(info.reason)) return { code: info.reason, message };

@@ -30,7 +30,7 @@ import {
   type Tracer,
   type UnaryHandler,
 } from '@milena/platform';
-import { Health } from '@milena/proto';
+import { Health } from '@milena/proto/health/v1/health';
 import type { TlsConnection } from '@milena/tls';
 import { createCallInstruments, type ObservedCall, type ObserveCall } from './call-instruments';
 import { failureStatus } from './failure-status';

@@ -5,7 +5,7 @@ import {
   HealthCheckRequestSchema,
   HealthCheckResponse_ServingStatus as ServingStatus,
   HealthCheckResponseSchema,
-} from '@milena/proto';
+} from '@milena/proto/health/v1/health';
 import { createGrpcConnector } from './grpc-connector';
 import { createGrpcServer, type GrpcServer } from './grpc-server';
 import { createHealthService, type HealthService } from './health-service';

@@ -10,7 +10,7 @@ import {
   type HealthCheckRequest,
   type HealthCheckResponse,
   type HealthListResponse,
-} from '@milena/proto';
+} from '@milena/proto/health/v1/health';
 import { failureStatus } from './failure-status';
 import { decodeOpenRequest, methodPath } from './typed-service';
 

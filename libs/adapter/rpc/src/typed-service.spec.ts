@@ -1,7 +1,7 @@
 import { create, toBinary } from '@bufbuild/protobuf';
 import { failure, success } from '@milena/model';
 import { createMemoryNetwork, createVirtualTime } from '@milena/platform/testing';
-import { BrokerHeartbeatRequestSchema, BrokerLifecycleService } from '@milena/proto';
+import { BrokerHeartbeatRequestSchema, BrokerLifecycleService } from '@milena/proto/controller/broker_lifecycle';
 import { createServiceClient, decodeMessage, methodPath } from './typed-service';
 import { serveUnary } from './testing/serve-unary';
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { create } from '@bufbuild/protobuf';
 import { success } from '@milena/model';
-import { TopicService } from '@milena/proto';
+import { TopicService } from '@milena/proto/admin/topic';
 import { compressPageTokens } from './compress-page-tokens';
 
 const method = TopicService.method.listTopics;

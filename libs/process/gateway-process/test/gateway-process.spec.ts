@@ -11,18 +11,15 @@ import { emptyImage, type MetadataRecord } from '@milena/metadata';
 import { failure, success, ZERO_UUID, type Endpoint, type Uuid } from '@milena/model';
 import { silentLogger, type Channel } from '@milena/platform';
 import { reservePort } from '@milena/platform-node';
+import { TopicService } from '@milena/proto/admin/topic';
+import { ControllerService } from '@milena/proto/controller/controller';
+import { BadRequestSchema, ErrorInfoSchema } from '@milena/proto/google/rpc/error_details';
 import {
-  BadRequestSchema,
-  ErrorInfoSchema,
-  Health,
-  HealthCheckResponse_ServingStatus as ServingStatus,
-  ControllerService,
-  RaftService,
-  ReadIndexResponseSchema,
   ServerReflectionRequestSchema,
   ServerReflectionResponseSchema,
-  TopicService,
-} from '@milena/proto';
+} from '@milena/proto/grpc/reflection/v1/reflection';
+import { Health, HealthCheckResponse_ServingStatus as ServingStatus } from '@milena/proto/health/v1/health';
+import { RaftService, ReadIndexResponseSchema } from '@milena/proto/raft/raft';
 import { createGrpcConnector, createGrpcServer, createServiceClient, methodPath, type GrpcServer } from '@milena/rpc';
 import { BARE_SERVER } from '@milena/rpc/testing';
 import { NodeSecurity } from '@milena/service-process';

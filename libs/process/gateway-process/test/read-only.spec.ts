@@ -1,4 +1,4 @@
-import { TopicService } from '@milena/proto';
+import { TopicService } from '@milena/proto/admin/topic';
 import { createServiceClient } from '@milena/rpc';
 import { GET_CALLER, startGateway, type ConsoleGateway } from './console-gateway';
 import { connector } from './scripted-node';

@@ -7,7 +7,7 @@ import { ConnectionAdmission, DEFAULT_ADMISSION_LIMITS } from '@milena/connectio
 import type { GatewayServer } from '@milena/gateway-server';
 import { failure, success } from '@milena/model';
 import { noMeter, noTracer, silentLogger } from '@milena/platform';
-import { TopicService } from '@milena/proto';
+import { TopicService } from '@milena/proto/admin/topic';
 import { createGrpcServer, methodPath } from '@milena/rpc';
 import { BARE_SERVER } from '@milena/rpc/testing';
 import { createAdminConnect } from '../src/admin-connect';

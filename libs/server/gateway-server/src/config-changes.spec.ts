@@ -1,6 +1,6 @@
 import { create } from '@bufbuild/protobuf';
-import { TopicService } from '@milena/proto';
 import { ConfigAlteration_Operation as ConfigOperation } from '@milena/proto/admin/config';
+import { TopicService } from '@milena/proto/admin/topic';
 import { withoutSecrets } from '@milena/security';
 import { configChanges } from './config-changes';
 

@@ -1,4 +1,4 @@
-import { ReadConsistency } from '@milena/proto';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
 import { broker, GatewayFixture, topic } from './testing/gateway-fixture';
 
 describe('a gateway', () => {

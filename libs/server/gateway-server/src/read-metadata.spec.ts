@@ -1,6 +1,6 @@
 import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
-import { ReadConsistency } from '@milena/proto';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
 import { broker, GatewayFixture, served, topic } from './testing/gateway-fixture';
 
 const { STALE, LINEARIZABLE } = ReadConsistency;

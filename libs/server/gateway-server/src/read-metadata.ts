@@ -2,7 +2,7 @@ import { readIndexRpc } from '@milena/cluster-protocol';
 import type { QuorumLeaderChannel } from '@milena/controller-client';
 import { errorInfo, failure, type Failure, type Result } from '@milena/model';
 import type { Clock } from '@milena/platform';
-import { ReadConsistency, ReadConsistencySchema } from '@milena/proto';
+import { ReadConsistency, ReadConsistencySchema } from '@milena/proto/admin/consistency';
 import type { AdminCall } from './admin-method';
 import type { AppliedMetadata } from './applied-metadata';
 import { invalidEnum } from './requests/invalid-field';

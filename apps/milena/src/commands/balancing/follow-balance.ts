@@ -1,7 +1,12 @@
 import { CommandFailure, type OutputFormat } from '@milena/cli-runtime';
 import { printMessage, type GatewayClient } from '@milena/cli-runtime/gateway';
 import { sizeText } from '@milena/model';
-import { BalanceSchema, BalanceService, BalanceState, type Balance } from '@milena/proto';
+import {
+  BalanceSchema,
+  BalanceService,
+  Balance_State as BalanceState,
+  type Balance,
+} from '@milena/proto/admin/balance';
 import { followProgress } from './follow-progress';
 
 /** Shows the progress of a balance until it has ended, and returns its last state. */

@@ -1,6 +1,6 @@
 import { tableText } from '@milena/cli-runtime';
 import { sizeText } from '@milena/model';
-import type { BalancePlan, PlannedMove } from '@milena/proto';
+import type { BalancePlan, PlannedMove } from '@milena/proto/admin/balance';
 
 type Change = BalancePlan['brokers'][number];
 

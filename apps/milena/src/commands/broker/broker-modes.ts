@@ -1,16 +1,16 @@
 import { CommandFailure, type OutputFormat } from '@milena/cli-runtime';
 import { printMessages, type GatewayClient } from '@milena/cli-runtime/gateway';
-import { AdminBrokerMode, AdminBrokerSchema, BrokerService, type AdminBroker } from '@milena/proto';
+import { Broker_Mode as AdminBrokerMode, BrokerSchema, BrokerService, type Broker } from '@milena/proto/admin/broker';
 
-export async function getBroker(gateway: GatewayClient, id: number): Promise<AdminBroker> {
+export async function getBroker(gateway: GatewayClient, id: number): Promise<Broker> {
   const { broker } = await gateway.client(BrokerService).getBroker({ name: `brokers/${id}` });
   if (broker === undefined) throw new CommandFailure(1, `the gateway did not describe broker ${id}`);
   return broker;
 }
 
 /** Prints brokers. The table shows their modes and what they still hold. */
-export function printBrokerModes(format: OutputFormat, brokers: readonly AdminBroker[]): Promise<void> {
-  return printMessages(format, AdminBrokerSchema, brokers, [
+export function printBrokerModes(format: OutputFormat, brokers: readonly Broker[]): Promise<void> {
+  return printMessages(format, BrokerSchema, brokers, [
     { heading: 'BROKER', cell: ({ brokerId }) => brokerId },
     { heading: 'MODE', cell: ({ mode }) => AdminBrokerMode[mode].toLowerCase() },
     { heading: 'REPLICAS', cell: ({ replicaCount }) => replicaCount },

@@ -1,7 +1,10 @@
 import type { GatewayOptions } from '@milena/cli-runtime';
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { sizeText } from '@milena/model';
-import { BrokerService, BrokerThroughputSchema, ClusterService, LogDirectorySchema } from '@milena/proto';
+import { BrokerService } from '@milena/proto/admin/broker';
+import { ClusterService } from '@milena/proto/admin/cluster';
+import { LogDirectorySchema } from '@milena/proto/admin/log_directory';
+import { BrokerThroughputSchema } from '@milena/proto/admin/throughput';
 import type { ListOptions } from '../list-options';
 import { listRows } from '../list-rows';
 import { sizeCell } from '../size-cell';

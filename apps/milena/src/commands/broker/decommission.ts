@@ -1,6 +1,6 @@
 import { CommandFailure, printRows, type GatewayOptions } from '@milena/cli-runtime';
 import { withGateway, type GatewayClient } from '@milena/cli-runtime/gateway';
-import { AdminBrokerMode, BrokerService, type AdminBroker } from '@milena/proto';
+import { Broker_Mode as AdminBrokerMode, BrokerService, type Broker } from '@milena/proto/admin/broker';
 import { followProgress, type Progress } from '../balancing/follow-progress';
 import { limitFields, type LimitOptions } from '../balancing/limit-options';
 import { getBroker, printBrokerModes } from './broker-modes';
@@ -57,7 +57,7 @@ async function undo(gateway: GatewayClient, ids: readonly number[], { output }: 
   );
 }
 
-function progressOf(brokers: readonly AdminBroker[]): Progress<readonly AdminBroker[]> {
+function progressOf(brokers: readonly Broker[]): Progress<readonly Broker[]> {
   const undone = brokers.find(({ decommission }) => decommission === undefined);
   if (undone !== undefined) throw new CommandFailure(1, `the decommission of broker ${undone.brokerId} was undone`);
   const left = brokers.reduce((sum, { replicaCount }) => sum + replicaCount, 0);

@@ -1,5 +1,5 @@
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
-import { AdminReplicaLogSchema, BrokerService } from '@milena/proto';
+import { ReplicaLogSchema, BrokerService } from '@milena/proto/admin/broker';
 import type { ListOptions } from '../list-options';
 import { listRows } from '../list-rows';
 
@@ -12,7 +12,7 @@ export async function listReplicas(id: number, options: ListOptions): Promise<vo
       (page) => page.replicaLogs,
     ),
   );
-  await printMessages(options.output, AdminReplicaLogSchema, logs, [
+  await printMessages(options.output, ReplicaLogSchema, logs, [
     { heading: 'TOPIC', cell: (log) => log.topic.slice('topics/'.length) },
     { heading: 'PARTITION', cell: (log) => log.partitionIndex },
     { heading: 'ROLE', cell: (log) => (log.leader ? 'leader' : 'follower') },

@@ -1,6 +1,6 @@
 import { CommandFailure, type GatewayOptions } from '@milena/cli-runtime';
 import { withGateway, type GatewayClient } from '@milena/cli-runtime/gateway';
-import { BrokerService, type AdminBroker } from '@milena/proto';
+import { BrokerService, type Broker } from '@milena/proto/admin/broker';
 import { followProgress } from '../balancing/follow-progress';
 import { getBroker, printBrokerModes } from './broker-modes';
 
@@ -26,7 +26,7 @@ export async function maintenance(id: number, options: MaintenanceOptions): Prom
   );
 }
 
-function awaitTransfer(gateway: GatewayClient, id: number): Promise<AdminBroker> {
+function awaitTransfer(gateway: GatewayClient, id: number): Promise<Broker> {
   let most = 1;
   return followProgress(async () => {
     const broker = await getBroker(gateway, id);

@@ -1,7 +1,8 @@
 import { CommandFailure, type GatewayOptions } from '@milena/cli-runtime';
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { sizeText } from '@milena/model';
-import { BrokerService, StrayDirectorySchema, type StrayDirectory } from '@milena/proto';
+import { BrokerService } from '@milena/proto/admin/broker';
+import { StrayDirectorySchema, type StrayDirectory } from '@milena/proto/admin/log_directory';
 import type { ListOptions } from '../list-options';
 import { listRows } from '../list-rows';
 

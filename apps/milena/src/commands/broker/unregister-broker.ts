@@ -1,6 +1,6 @@
 import { printRows, type GatewayOptions } from '@milena/cli-runtime';
 import { withGateway } from '@milena/cli-runtime/gateway';
-import { BrokerService } from '@milena/proto';
+import { BrokerService } from '@milena/proto/admin/broker';
 
 export interface UnregisterOptions extends GatewayOptions {
   readonly dryRun?: boolean;

@@ -1,6 +1,6 @@
 import { CommandFailure, dataText, type GatewayOptions } from '@milena/cli-runtime';
 import { allPages, messageJson, withGateway, type GatewayClient } from '@milena/cli-runtime/gateway';
-import { BalancePlanSchema, BalanceService, PlannedMoveSchema, type BalancePlan } from '@milena/proto';
+import { BalancePlanSchema, BalanceService, PlannedMoveSchema, type BalancePlan } from '@milena/proto/admin/balance';
 import { awaitCompletion, followBalance, printBalance } from '../balancing/follow-balance';
 import { limitFields, type LimitOptions } from '../balancing/limit-options';
 import { planText } from '../balancing/plan-text';

@@ -1,6 +1,11 @@
 import { CommandFailure, dataText, type GatewayOptions, type OutputFormat } from '@milena/cli-runtime';
 import { kafkaErrorOf, messageJson, withGateway, type GatewayClient } from '@milena/cli-runtime/gateway';
-import { ClusterHealth_Status, ClusterHealthSchema, ClusterService, type ClusterHealth } from '@milena/proto';
+import {
+  ClusterHealth_Status,
+  ClusterHealthSchema,
+  ClusterService,
+  type ClusterHealth,
+} from '@milena/proto/admin/cluster';
 
 export interface HealthOptions extends GatewayOptions {
   readonly watch?: boolean;

@@ -1,6 +1,6 @@
 import type { GatewayOptions } from '@milena/cli-runtime';
 import { printMessage, withGateway } from '@milena/cli-runtime/gateway';
-import { ClusterSchema, ClusterService } from '@milena/proto';
+import { ClusterSchema, ClusterService } from '@milena/proto/admin/cluster';
 
 /** `milena cluster describe`. */
 export async function describeCluster(options: GatewayOptions): Promise<void> {

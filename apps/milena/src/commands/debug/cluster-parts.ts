@@ -1,16 +1,10 @@
 import { messageJson, type GatewayClient } from '@milena/cli-runtime/gateway';
-import {
-  AdminBrokerSchema,
-  BrokerService,
-  ClusterService,
-  MetadataLogRecordSchema,
-  MetadataService,
-  QuorumService,
-  ReadConsistency,
-  TopicSchema,
-  TopicService,
-  type MetadataLogRecord,
-} from '@milena/proto';
+import { BrokerSchema, BrokerService } from '@milena/proto/admin/broker';
+import { ClusterService } from '@milena/proto/admin/cluster';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
+import { MetadataLogRecordSchema, MetadataService, type MetadataLogRecord } from '@milena/proto/admin/metadata';
+import { QuorumService } from '@milena/proto/admin/quorum';
+import { TopicSchema, TopicService } from '@milena/proto/admin/topic';
 import { jsonPart, listPart, type BundlePart } from './bundle-part';
 
 /** Stale reads also work without a quorum, when a bundle is needed most. */
@@ -33,7 +27,7 @@ export function clusterParts(gateway: GatewayClient): readonly BundlePart[] {
     ),
     listPart('brokers.ndjson', async (page) => {
       const { brokers, nextPageToken } = await gateway.client(BrokerService).listBrokers({ ...STALE, ...page });
-      return { items: brokers.map((each) => messageJson(AdminBrokerSchema, each)), nextPageToken };
+      return { items: brokers.map((each) => messageJson(BrokerSchema, each)), nextPageToken };
     }),
     listPart('topics.ndjson', async (page) => {
       const { topics, nextPageToken } = await gateway

@@ -1,5 +1,5 @@
 import { allPages, messageJson, type GatewayClient } from '@milena/cli-runtime/gateway';
-import { AdminNodeSchema, NodeService } from '@milena/proto';
+import { NodeSchema, NodeService } from '@milena/proto/admin/node';
 import { jsonFile, type BundlePart, type Collected } from './bundle-part';
 
 /** Lists the nodes, and returns one part of a debug bundle for each, also for a node that did not respond. */
@@ -7,7 +7,7 @@ export async function nodeParts(gateway: GatewayClient): Promise<readonly Bundle
   const pages = await allPages((page) => gateway.client(NodeService).listNodes(page));
   const running = pages.flatMap(({ nodes }) => nodes);
   const unreachable = new Set(pages.flatMap((page) => page.unreachable));
-  const identities = jsonFile(running.map((node) => messageJson(AdminNodeSchema, node)));
+  const identities = jsonFile(running.map((node) => messageJson(NodeSchema, node)));
   // An unreachable node is tried again, which also gives the reason.
   const names = new Set([...running.map(({ name }) => name), ...unreachable]);
   return [

@@ -1,6 +1,5 @@
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
-import { GroupSchema, GroupService, GroupState } from '@milena/proto';
-import { GroupType } from '@milena/proto/admin/group';
+import { GroupSchema, GroupService, GroupState, GroupType } from '@milena/proto/admin/group';
 import type { ListOptions } from '../list-options';
 import { listRows } from '../list-rows';
 

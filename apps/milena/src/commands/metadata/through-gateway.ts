@@ -1,7 +1,7 @@
 import { timestampDate, timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { dataText, printable, type GatewayOptions, type OutputFormat } from '@milena/cli-runtime';
 import { allPages, messageJson, withGateway } from '@milena/cli-runtime/gateway';
-import { MetadataLogRecordSchema, MetadataService, type MetadataLogRecord } from '@milena/proto';
+import { MetadataLogRecordSchema, MetadataService, type MetadataLogRecord } from '@milena/proto/admin/metadata';
 import { parsePoint } from './metadata-at';
 import type { TailOptions } from './metadata-tail';
 import { subjectOfArgument } from './why';

@@ -1,6 +1,6 @@
 import { printObject, type GatewayOptions } from '@milena/cli-runtime';
 import { printMessage, printMessages, withGateway } from '@milena/cli-runtime/gateway';
-import { NodeSchema, NodeService } from '@milena/proto';
+import { NodeSchema, NodeService } from '@milena/proto/admin/node';
 import type { ListOptions } from '../list-options';
 import { listRows } from '../list-rows';
 import { timeCell } from '../time-cell';

@@ -1,6 +1,6 @@
 import { CommandFailure, keyValues, type GatewayOptions } from '@milena/cli-runtime';
 import { printMessage, printMessages, withGateway } from '@milena/cli-runtime/gateway';
-import { QuotaSchema, QuotaService } from '@milena/proto';
+import { QuotaSchema, QuotaService } from '@milena/proto/admin/quota';
 import type { ListOptions } from '../list-options';
 import { listRows } from '../list-rows';
 

@@ -1,6 +1,6 @@
 import { tableText, type GatewayOptions } from '@milena/cli-runtime';
 import { allPages, printMessage, withGateway } from '@milena/cli-runtime/gateway';
-import { GetCallerResponseSchema, UserService } from '@milena/proto';
+import { GetCallerResponseSchema, UserService } from '@milena/proto/admin/user';
 
 /** `milena whoami`. */
 export async function whoami(options: GatewayOptions): Promise<void> {

@@ -1,7 +1,7 @@
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { CommandFailure, type GatewayOptions } from '@milena/cli-runtime';
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
-import { RecordService, TruncatedPartitionSchema } from '@milena/proto';
+import { RecordService, TruncatedPartitionSchema } from '@milena/proto/admin/record';
 
 export interface DeleteRecordsOptions extends GatewayOptions {
   readonly partition: readonly number[];

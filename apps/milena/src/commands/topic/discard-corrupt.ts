@@ -1,8 +1,8 @@
 import type { GatewayOptions } from '@milena/cli-runtime';
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { sizeText } from '@milena/model';
-import { DiscardedRangeSchema, TopicService } from '@milena/proto';
-import { type DiscardedRange } from '@milena/proto/admin/verification';
+import { TopicService } from '@milena/proto/admin/topic';
+import { DiscardedRangeSchema, type DiscardedRange } from '@milena/proto/admin/verification';
 
 /** The brokers rewrite whole segments, one replica after another. */
 const TIMEOUT_MS = 1_800_000;

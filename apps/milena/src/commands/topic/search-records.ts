@@ -2,7 +2,7 @@ import type { MessageShape } from '@bufbuild/protobuf';
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { CommandFailure, type Column, type GatewayOptions } from '@milena/cli-runtime';
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
-import { AdminRecordSchema, IsolationLevel, RecordService } from '@milena/proto';
+import { RecordSchema, IsolationLevel, RecordService } from '@milena/proto/admin/record';
 import { timeCell } from '../time-cell';
 
 const CELL_CHARACTERS_MAX = 100;
@@ -21,7 +21,7 @@ export interface SearchOptions extends GatewayOptions {
   readonly count: number;
 }
 
-type FoundRecord = MessageShape<typeof AdminRecordSchema>;
+type FoundRecord = MessageShape<typeof RecordSchema>;
 
 const COLUMNS: readonly Column<FoundRecord>[] = [
   { heading: 'PARTITION', cell: ({ partitionIndex }) => partitionIndex },
@@ -58,7 +58,7 @@ export async function searchRecords(topic: string, text: string | undefined, opt
       totals.pageToken = page.nextPageToken;
     } while (totals.pageToken !== '' && records.length < count);
   });
-  await printMessages(options.output, AdminRecordSchema, records, COLUMNS);
+  await printMessages(options.output, RecordSchema, records, COLUMNS);
   const notes = [
     `Found ${records.length} of ${totals.scanned} scanned records.`,
     ...(totals.skipped > 0 ? [`${totals.skipped} records were too large to search.`] : []),

@@ -1,6 +1,7 @@
 import type { GatewayOptions } from '@milena/cli-runtime';
 import { printMessage, withGateway } from '@milena/cli-runtime/gateway';
-import { BalancePlanSchema, TopicService } from '@milena/proto';
+import { BalancePlanSchema } from '@milena/proto/admin/balance';
+import { TopicService } from '@milena/proto/admin/topic';
 import { awaitCompletion, printBalance } from '../balancing/follow-balance';
 import { limitFields, type LimitOptions } from '../balancing/limit-options';
 import { planText } from '../balancing/plan-text';

@@ -1,5 +1,5 @@
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
-import { TopicSchema, TopicService } from '@milena/proto';
+import { TopicSchema, TopicService } from '@milena/proto/admin/topic';
 import type { ListOptions } from '../list-options';
 import { listRows } from '../list-rows';
 import { sizeCell } from '../size-cell';

@@ -1,12 +1,12 @@
 import { dataText, printable, type GatewayOptions } from '@milena/cli-runtime';
 import { messageJson, withGateway } from '@milena/cli-runtime/gateway';
 import { sizeText } from '@milena/model';
+import { TopicService } from '@milena/proto/admin/topic';
 import {
   PartitionVerificationSchema,
   ReplicaProblem_Kind,
-  TopicService,
   type PartitionVerification,
-} from '@milena/proto';
+} from '@milena/proto/admin/verification';
 
 export interface VerifyOptions extends GatewayOptions {
   readonly partition: readonly number[];

@@ -3,11 +3,11 @@ import { CommandFailure, type GatewayOptions } from '@milena/cli-runtime';
 import { allPages, printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import type { TopicPartition } from '@milena/model';
 import {
-  AdminTransactionService,
+  TransactionService,
   HangingTransactionSchema,
   ProducerSchema,
   type HangingTransaction,
-} from '@milena/proto';
+} from '@milena/proto/admin/transaction';
 import { timeCell } from '../time-cell';
 
 const partitionName = ({ topic, partition }: TopicPartition): string => `topics/${topic}/partitions/${partition}`;
@@ -16,7 +16,7 @@ const partitionName = ({ topic, partition }: TopicPartition): string => `topics/
 export async function listProducers(partition: TopicPartition, options: GatewayOptions): Promise<void> {
   const parent = partitionName(partition);
   const pages = await withGateway(options, (gateway) =>
-    allPages((page) => gateway.client(AdminTransactionService).listProducers({ parent, ...page })),
+    allPages((page) => gateway.client(TransactionService).listProducers({ parent, ...page })),
   );
   await printMessages(
     options.output,
@@ -42,7 +42,7 @@ export async function findHanging(
     ...(minIdleMs !== undefined && { minIdleDuration: durationFromMs(minIdleMs) }),
   };
   const { transactions, truncated, unreachable } = await withGateway(options, (gateway) =>
-    gateway.client(AdminTransactionService).findHangingTransactions(request),
+    gateway.client(TransactionService).findHangingTransactions(request),
   );
   await printHanging(options, transactions);
   if (unreachable.length > 0)
@@ -62,7 +62,7 @@ export async function abortHanging(
 ): Promise<void> {
   const request = { name: partitionName(partition), transactionStartOffset: BigInt(startOffset), validateOnly: dryRun };
   const { transaction } = await withGateway(options, (gateway) =>
-    gateway.client(AdminTransactionService).abortHangingTransaction(request),
+    gateway.client(TransactionService).abortHangingTransaction(request),
   );
   await printHanging(options, transaction === undefined ? [] : [transaction]);
   if (options.output === 'table')

@@ -1,7 +1,7 @@
 import { durationFromMs } from '@bufbuild/protobuf/wkt';
 import type { GatewayOptions } from '@milena/cli-runtime';
 import { allPages, printMessage, printMessages, withGateway } from '@milena/cli-runtime/gateway';
-import { AdminTransactionSchema, AdminTransactionService, AdminTransactionStateSchema } from '@milena/proto';
+import { TransactionSchema, TransactionService, TransactionStateSchema } from '@milena/proto/admin/transaction';
 import { timeCell } from '../time-cell';
 import { warnOfUnreachable } from '../warn-of-unreachable';
 
@@ -13,10 +13,7 @@ interface ListOptions extends GatewayOptions {
 
 /** The name of each state in options and tables, such as `prepare-commit`. */
 const STATE_NAMES = new Map(
-  AdminTransactionStateSchema.values.map(({ number, localName }) => [
-    number,
-    localName.toLowerCase().replace('_', '-'),
-  ]),
+  TransactionStateSchema.values.map(({ number, localName }) => [number, localName.toLowerCase().replace('_', '-')]),
 );
 
 /** `milena transaction list`. */
@@ -32,11 +29,11 @@ export async function listTransactions({
     ...(minDurationMs !== undefined && { minDuration: durationFromMs(minDurationMs) }),
   };
   const pages = await withGateway(options, (gateway) =>
-    allPages((page) => gateway.client(AdminTransactionService).listTransactions({ ...filters, ...page })),
+    allPages((page) => gateway.client(TransactionService).listTransactions({ ...filters, ...page })),
   );
   await printMessages(
     options.output,
-    AdminTransactionSchema,
+    TransactionSchema,
     pages.flatMap(({ transactions }) => transactions),
     [
       { heading: 'TRANSACTIONAL-ID', cell: (each) => each.transactionalId },
@@ -52,7 +49,7 @@ export async function listTransactions({
 /** `milena transaction describe`. */
 export async function describeTransaction(id: string, options: GatewayOptions): Promise<void> {
   const { transaction } = await withGateway(options, (gateway) =>
-    gateway.client(AdminTransactionService).getTransaction({ name: `transactions/${id}` }),
+    gateway.client(TransactionService).getTransaction({ name: `transactions/${id}` }),
   );
-  if (transaction !== undefined) await printMessage(options.output, AdminTransactionSchema, transaction);
+  if (transaction !== undefined) await printMessage(options.output, TransactionSchema, transaction);
 }

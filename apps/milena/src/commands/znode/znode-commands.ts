@@ -1,9 +1,14 @@
 import { durationMs } from '@bufbuild/protobuf/wkt';
-import { ZnodeWatch_Kind } from '@milena/proto/admin/znode';
+import {
+  ZnodeWatch_Kind,
+  ZnodeSchema,
+  ZnodeService,
+  ZnodeSessionSchema,
+  ZnodeWatchSchema,
+} from '@milena/proto/admin/znode';
 import { isUtf8 } from 'node:buffer';
 import { printObject, type GatewayOptions } from '@milena/cli-runtime';
 import { allPages, messageJson, printMessage, printMessages, withGateway } from '@milena/cli-runtime/gateway';
-import { ZnodeSchema, ZnodeService, ZnodeSessionSchema, ZnodeWatchSchema } from '@milena/proto';
 import { warnOfUnreachable } from '../warn-of-unreachable';
 
 /** `milena znode get`. */

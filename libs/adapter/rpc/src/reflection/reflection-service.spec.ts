@@ -1,13 +1,13 @@
 import { create, createFileRegistry, fromBinary, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
 import { type FileDescriptorProto, FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import type { ChannelStream } from '@milena/platform';
+import { TopicService } from '@milena/proto/admin/topic';
 import {
-  RaftService,
   ServerReflectionRequestSchema,
   ServerReflectionResponseSchema,
-  TopicService,
   type ServerReflectionRequest,
-} from '@milena/proto';
+} from '@milena/proto/grpc/reflection/v1/reflection';
+import { RaftService } from '@milena/proto/raft/raft';
 import { createGrpcConnector } from '../grpc-connector';
 import { createGrpcServer, type GrpcServer } from '../grpc-server';
 import { createHealthService } from '../health-service';

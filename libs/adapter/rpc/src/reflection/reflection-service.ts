@@ -3,11 +3,11 @@ import { status } from '@grpc/grpc-js';
 import type { StreamAcceptor } from '@milena/platform';
 import {
   ServerReflection,
-  ServerReflectionAlpha,
   ServerReflectionRequestSchema,
   ServerReflectionResponseSchema,
   type ServerReflectionRequest,
-} from '@milena/proto';
+} from '@milena/proto/grpc/reflection/v1/reflection';
+import { ServerReflection as ServerReflectionAlpha } from '@milena/proto/grpc/reflection/v1alpha/reflection';
 import { readServiceDescriptors, type ServiceDescriptors } from './service-descriptors';
 import { decodeOpenRequest, methodPath } from '../typed-service';
 

@@ -1,6 +1,6 @@
 import { Code, ConnectError } from '@connectrpc/connect';
 import { isErrorName, type ErrorName } from '@milena/model';
-import { ErrorInfoSchema } from '@milena/proto';
+import { ErrorInfoSchema } from '@milena/proto/google/rpc/error_details';
 import { CommandFailure, type FailureExitCode } from '../command-failure';
 import { withHint } from '../kafka/kafka-failure';
 

@@ -1,4 +1,4 @@
-import type { BrokerEndpoint, BrokerFeature } from '@milena/proto';
+import type { BrokerEndpoint, BrokerFeature } from '@milena/proto/metadata/records';
 import type { BrokerListener, SupportedFeature } from '../broker-registration';
 import { securityProtocolOnWire } from './wire-values';
 

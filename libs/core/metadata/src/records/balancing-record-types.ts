@@ -7,7 +7,7 @@ import {
   BalanceRecordSchema,
   BrokerModeRecordSchema,
   type BalanceMoveSchema,
-} from '@milena/proto';
+} from '@milena/proto/metadata/balancing_records';
 import { isBalanceActive, moveKey, type Balance, type BalanceMove } from '../balancing/balance';
 import type { BrokerMode, BrokerModeState } from '../balancing/broker-mode';
 import { recordMessage } from '../codec/record-message';

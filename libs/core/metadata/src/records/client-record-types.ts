@@ -4,7 +4,7 @@ import {
   ClientQuotaRecordSchema,
   RemoveUserScramCredentialRecordSchema,
   UserScramCredentialRecordSchema,
-} from '@milena/proto';
+} from '@milena/proto/metadata/records';
 import { aclKey, type Acl } from '../acls/acl';
 import { numberedAcl, readAcl } from '../acls/acl-forms';
 import { quotaEntityKey, type QuotaEntity } from '../client-quotas';

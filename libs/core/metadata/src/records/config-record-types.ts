@@ -1,5 +1,5 @@
 import { Map } from 'immutable';
-import { ConfigRecordSchema } from '@milena/proto';
+import { ConfigRecordSchema } from '@milena/proto/metadata/records';
 import { recordMessage } from '../codec/record-message';
 import { configResourceTypeOnWire } from '../codec/wire-values';
 import { configResourceKey, type ConfigResource, type ConfigResourceType } from '../config-resource';

@@ -1,5 +1,5 @@
 import { Map } from 'immutable';
-import { FeatureLevelRecordSchema } from '@milena/proto';
+import { FeatureLevelRecordSchema } from '@milena/proto/metadata/records';
 import { recordMessage } from '../codec/record-message';
 import type { PartTable, RecordTypes } from './record-type';
 import { sortedBy } from './sorted-by';

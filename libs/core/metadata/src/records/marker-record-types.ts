@@ -4,7 +4,7 @@ import {
   BeginTransactionRecordSchema,
   EndTransactionRecordSchema,
   NoOpRecordSchema,
-} from '@milena/proto';
+} from '@milena/proto/metadata/records';
 import { recordMessage } from '../codec/record-message';
 import { offsetFromWire } from '../codec/wire-values';
 import type { RecordTypes } from './record-type';

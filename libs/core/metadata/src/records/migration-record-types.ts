@@ -1,4 +1,4 @@
-import { ZkMigrationStateRecordSchema } from '@milena/proto';
+import { ZkMigrationStateRecordSchema } from '@milena/proto/metadata/records';
 import { recordMessage } from '../codec/record-message';
 import { zkMigrationStateOnWire } from '../codec/wire-values';
 import { noZkMigration, type ZkMigration } from '../migration/zk-migration';

@@ -9,7 +9,7 @@ import {
   UnfenceBrokerRecordSchema,
   UnregisterBrokerRecordSchema,
   UnregisterControllerRecordSchema,
-} from '@milena/proto';
+} from '@milena/proto/metadata/records';
 import type { BrokerListener, BrokerRegistration, SupportedFeature } from '../broker-registration';
 import { featureFromWire, featureToWire, listenerFromWire, listenerToWire } from '../codec/node-values';
 import { recordMessage } from '../codec/record-message';

@@ -1,5 +1,5 @@
 import { offset, producerId, type Offset, type ProducerId } from '@milena/model';
-import { ProducerIdsRecordSchema } from '@milena/proto';
+import { ProducerIdsRecordSchema } from '@milena/proto/metadata/records';
 import { recordMessage } from '../codec/record-message';
 import { offsetFromWire } from '../codec/wire-values';
 import { DeletedTopics, noDeletedTopics, type DeletedTopicsFields } from '../deleted-topics';

@@ -4,7 +4,7 @@ import {
   PartitionRecordSchema,
   RemoveTopicRecordSchema,
   TopicRecordSchema,
-} from '@milena/proto';
+} from '@milena/proto/metadata/records';
 import {
   decodePlainPartition,
   decodePlainPartitionChange,

@@ -5,10 +5,10 @@ import {
   ZnodeRecordSchema,
   ZnodeTransactionRecordSchema,
   ZookeeperSessionRecordSchema,
-  type ZnodeAclMessage,
-  type ZnodeChangeMessage,
-  type ZnodeLifetimeMessage,
-} from '@milena/proto';
+  type ZnodeAcl as ZnodeAclMessage,
+  type ZnodeChange as ZnodeChangeMessage,
+  type ZnodeLifetime as ZnodeLifetimeMessage,
+} from '@milena/proto/metadata/znode_records';
 import { decodePlainTransaction, encodePlainTransaction } from '../codec/plain-znode-records';
 import { recordMessage } from '../codec/record-message';
 import { longFromWire, offsetFromWire } from '../codec/wire-values';

@@ -1,6 +1,10 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import type { MetadataImage } from '@milena/metadata';
-import { BalanceReason, BalanceState, type BalanceSchema } from '@milena/proto';
+import {
+  Balance_Reason as BalanceReason,
+  Balance_State as BalanceState,
+  type BalanceSchema,
+} from '@milena/proto/admin/balance';
 import { timestampMessage } from '../timestamp';
 
 /** The `balance` field of a response. */

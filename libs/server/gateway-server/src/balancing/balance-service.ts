@@ -1,6 +1,6 @@
 import { cancelBalanceRpc } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
-import { BalanceService } from '@milena/proto';
+import { BalanceService } from '@milena/proto/admin/balance';
 import { adminMethods, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { isNumberKey, requestedPage } from '../requests/paging';

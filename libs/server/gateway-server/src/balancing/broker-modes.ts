@@ -3,17 +3,14 @@ import { setBrokerModeRpc } from '@milena/cluster-protocol';
 import type { SetBrokerModeRequest } from '@milena/controller';
 import { isActiveBroker, isBalanceActive, isCordoned, type MetadataImage } from '@milena/metadata';
 import type { Result } from '@milena/model';
-import { AdminBrokerMode, type AdminBrokerSchema } from '@milena/proto';
+import { Broker_Mode as AdminBrokerMode, type BrokerSchema } from '@milena/proto/admin/broker';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { parseBrokerName } from '../requests/resource-name';
 import { balancingOutcome } from './balancing-outcome';
 import { moveLimits, type MoveLimitFields } from './move-limits';
 
-type ModeFields = Pick<
-  MessageInitShape<typeof AdminBrokerSchema>,
-  'mode' | 'cordoned' | 'decommission' | 'maintenance'
->;
+type ModeFields = Pick<MessageInitShape<typeof BrokerSchema>, 'mode' | 'cordoned' | 'decommission' | 'maintenance'>;
 
 /** The fields of the four requests. Only DecommissionBroker has the optional ones. */
 interface ModeRequest extends Partial<MoveLimitFields> {

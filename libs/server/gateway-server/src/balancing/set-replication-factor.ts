@@ -1,6 +1,7 @@
 import { planReplicationFactor, type Plan, type PlanRequest } from '@milena/balancer';
 import { success, type Result, type Steps } from '@milena/model';
-import { ReadConsistency, type TopicService } from '@milena/proto';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
+import type { TopicService } from '@milena/proto/admin/topic';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { parseTopicName, topicConfigName } from '../requests/resource-name';

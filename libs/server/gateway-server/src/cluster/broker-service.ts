@@ -3,13 +3,13 @@ import { unregisterBrokerRpc } from '@milena/cluster-protocol';
 import type { BrokerRegistration, MetadataImage } from '@milena/metadata';
 import { success, type Result } from '@milena/model';
 import {
-  AdminBrokerState,
-  AdminBrokerStateSchema,
-  AdminSecurityProtocol,
+  Broker_State as AdminBrokerState,
+  Broker_StateSchema as AdminBrokerStateSchema,
+  BrokerListener_SecurityProtocol as AdminSecurityProtocol,
   BrokerService,
-  ReadConsistency,
-  type AdminBrokerSchema,
-} from '@milena/proto';
+  type BrokerSchema,
+} from '@milena/proto/admin/broker';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
 import { adminMethods, type AdminResponse, type AdminCall, type AdminMethod } from '../admin-method';
 import { brokerModeFields, setBrokerMode } from '../balancing/broker-modes';
 import { unknownBroker } from '../broker-calls';
@@ -22,7 +22,7 @@ import { listLogDirectories } from './log-directories';
 import { listReplicaLogs } from './replica-logs';
 import { deleteStrayDirectories, listStrayDirectories } from './stray-directories';
 
-type BrokerMessage = MessageInitShape<typeof AdminBrokerSchema>;
+type BrokerMessage = MessageInitShape<typeof BrokerSchema>;
 
 const FIELDS: ListFields<BrokerMessage> = {
   broker_id: { type: 'number', of: ({ brokerId }) => brokerId },

@@ -1,6 +1,6 @@
 import type { MetadataImage } from '@milena/metadata';
 import { success } from '@milena/model';
-import { ClusterService } from '@milena/proto';
+import { ClusterService } from '@milena/proto/admin/cluster';
 import { adminMethods, type AdminResponse, type AdminCall, type AdminMethod } from '../admin-method';
 import { metadataOffsetField } from '../metadata-offset-field';
 import { getFeature, listFeatures, updateFeature } from './features';

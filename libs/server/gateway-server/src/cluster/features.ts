@@ -3,7 +3,11 @@ import { updateFeaturesRpc } from '@milena/cluster-protocol';
 import type { FeatureUpgradeType } from '@milena/controller';
 import { SUPPORTED_FEATURES, type MetadataImage, type SupportedFeature } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
-import { FeatureDirection, FeatureDirectionSchema, type ClusterService } from '@milena/proto';
+import {
+  UpdateFeatureRequest_Direction as FeatureDirection,
+  UpdateFeatureRequest_DirectionSchema as FeatureDirectionSchema,
+  type ClusterService,
+} from '@milena/proto/admin/cluster';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { metadataOffsetField } from '../metadata-offset-field';

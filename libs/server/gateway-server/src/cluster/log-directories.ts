@@ -1,6 +1,6 @@
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
-import type { BrokerService } from '@milena/proto';
+import type { BrokerService } from '@milena/proto/admin/broker';
 import type { LogDirectory } from '@milena/proto/broker/broker_state';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

@@ -6,7 +6,7 @@ import {
   rollbackMigrationRpc,
 } from '@milena/cluster-protocol';
 import { success, type Result } from '@milena/model';
-import { Migration_Phase, MigrationService, type MigrationSchema } from '@milena/proto';
+import { Migration_Phase, MigrationService, type MigrationSchema } from '@milena/proto/admin/migration';
 import type { MigrationFinding, MigrationStatus } from '@milena/zookeeper-controller';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

@@ -2,7 +2,7 @@ import type { MessageInitShape } from '@bufbuild/protobuf';
 import { durationMs } from '@bufbuild/protobuf/wkt';
 import { addVoterRpc, describeQuorumRpc, removeVoterRpc } from '@milena/cluster-protocol';
 import { errorInfo, failure, isUuid, success, type Result } from '@milena/model';
-import { QuorumService, type QuorumReplicaSchema } from '@milena/proto';
+import { QuorumService, type QuorumReplicaSchema } from '@milena/proto/admin/quorum';
 import type { DescribeQuorumResponse, ReplicaProgress, VoterChangeResponse } from '@milena/raft';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

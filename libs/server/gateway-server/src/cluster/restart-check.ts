@@ -3,7 +3,8 @@ import { inconclusiveRestartCheck, restartCheck, type PartitionsAtRisk, type Res
 import { observeQuorum } from '@milena/controller-client';
 import { readyBrokers } from '@milena/metadata-follower';
 import { success, type Result } from '@milena/model';
-import { ReadConsistency, type ClusterService } from '@milena/proto';
+import type { ClusterService } from '@milena/proto/admin/cluster';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { AdminCall, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../requests/invalid-field';

@@ -1,7 +1,7 @@
 import { brokerAdminRpcs, THROUGHPUT_SAMPLE_SECONDS, type Plain } from '@milena/cluster-protocol';
 import type { BrokerRegistration } from '@milena/metadata';
 import { success } from '@milena/model';
-import type { ClusterService } from '@milena/proto';
+import type { ClusterService } from '@milena/proto/admin/cluster';
 import type { ThroughputSample } from '@milena/proto/broker/broker_state';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import { unknownBroker } from '../broker-calls';

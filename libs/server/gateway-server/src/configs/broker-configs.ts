@@ -1,7 +1,8 @@
 import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { cordonedLogDirsProblem, describeClusterConfigEntries, withSourceIds } from '@milena/config-schema';
 import { failure, success, type Result } from '@milena/model';
-import { ReadConsistency, type BrokerService } from '@milena/proto';
+import type { BrokerService } from '@milena/proto/admin/broker';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import { unknownBroker } from '../broker-calls';
 import { configChanges } from '../config-changes';

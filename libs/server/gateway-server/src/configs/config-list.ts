@@ -2,23 +2,24 @@ import type { Plain } from '@milena/cluster-protocol';
 import { CONFIG_SOURCES } from '@milena/config-schema';
 import type { MetadataImage } from '@milena/metadata';
 import { success, ZERO_OFFSET, type Offset, type Result } from '@milena/model';
-import { AdminConfigSource, ConfigSourceSchema, ReadConsistency } from '@milena/proto';
+import { ConfigSource, ConfigSourceSchema } from '@milena/proto/admin/config';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { ConfigEntry, ConfigSynonym, ListConfigsResponse } from '@milena/proto/broker/broker_state';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { enumField, listQuery, type ListFields, type QueryFields } from '../lists/list-query';
 import type { ReadFields } from '../read-metadata';
 
-const SOURCES: ReadonlyMap<number, AdminConfigSource> = new Map([
-  [CONFIG_SOURCES.topic, AdminConfigSource.TOPIC],
-  [CONFIG_SOURCES.group, AdminConfigSource.GROUP],
-  [CONFIG_SOURCES.broker, AdminConfigSource.BROKER],
-  [CONFIG_SOURCES.cluster, AdminConfigSource.CLUSTER],
-  [CONFIG_SOURCES.static, AdminConfigSource.STATIC],
+const SOURCES: ReadonlyMap<number, ConfigSource> = new Map([
+  [CONFIG_SOURCES.topic, ConfigSource.TOPIC],
+  [CONFIG_SOURCES.group, ConfigSource.GROUP],
+  [CONFIG_SOURCES.broker, ConfigSource.BROKER],
+  [CONFIG_SOURCES.cluster, ConfigSource.CLUSTER],
+  [CONFIG_SOURCES.static, ConfigSource.STATIC],
 ]);
 
 /** Converts Kafka's id of a config source (DescribeConfigs) to the admin API enum. */
-export const sourceOf = ({ source }: { readonly source: number }) => SOURCES.get(source) ?? AdminConfigSource.DEFAULT;
+export const sourceOf = ({ source }: { readonly source: number }) => SOURCES.get(source) ?? ConfigSource.DEFAULT;
 
 const FIELDS: ListFields<Plain<ConfigEntry>> = {
   key: { type: 'string', of: ({ name }) => name },

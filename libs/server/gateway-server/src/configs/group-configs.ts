@@ -1,7 +1,7 @@
 import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { isActiveBroker } from '@milena/metadata';
 import { failure } from '@milena/model';
-import type { GroupService } from '@milena/proto';
+import type { GroupService } from '@milena/proto/admin/group';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { coordinatorOf } from '../groups/call-coordinator';

@@ -2,7 +2,7 @@ import type { MessageInitShape } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
 import type { Plain } from '@milena/cluster-protocol';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
-import type { GroupMemberSchema } from '@milena/proto';
+import type { GroupMemberSchema } from '@milena/proto/admin/group';
 import type { GroupMember } from '@milena/proto/broker/broker_admin';
 import type { Access } from '@milena/security';
 import { topicName } from '../requests/resource-name';

@@ -1,7 +1,7 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { failure, success, type Result, type TopicPartition } from '@milena/model';
-import type { GroupOffsetSchema, GroupService } from '@milena/proto';
+import type { GroupOffsetSchema, GroupService } from '@milena/proto/admin/group';
 import type { GroupOffset } from '@milena/proto/broker/broker_admin';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

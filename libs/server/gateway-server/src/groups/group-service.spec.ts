@@ -1,7 +1,7 @@
 import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
 import { errorCode, failure, groupPartition, NO_EPOCH, offset, success } from '@milena/model';
-import { LogPosition } from '@milena/proto';
+import { LogPosition } from '@milena/proto/admin/group';
 import { broker, GatewayFixture, served, testUuid, topic } from '../testing/gateway-fixture';
 
 /** Two brokers; partitions 0 and 1 of `__consumer_offsets` are led by brokers 1 and 2. */

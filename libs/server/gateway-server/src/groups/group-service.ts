@@ -1,6 +1,6 @@
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
-import { GroupService } from '@milena/proto';
+import { GroupService } from '@milena/proto/admin/group';
 import type { GroupMember } from '@milena/proto/broker/broker_admin';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import { listGroupConfigs, updateGroupConfigs } from '../configs/group-configs';

@@ -1,5 +1,4 @@
-import { GroupState } from '@milena/proto';
-import { GroupType } from '@milena/proto/admin/group';
+import { GroupState, GroupType } from '@milena/proto/admin/group';
 
 const STATES: ReadonlyMap<string, GroupState> = new Map([
   ['Empty', GroupState.EMPTY],

@@ -1,8 +1,7 @@
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
 import { errorCode, NO_NODE, success, type Result } from '@milena/model';
-import { GroupStateSchema, type GroupService } from '@milena/proto';
-import { GroupTypeSchema } from '@milena/proto/admin/group';
+import { GroupStateSchema, type GroupService, GroupTypeSchema } from '@milena/proto/admin/group';
 import type { ListGroupsRequest } from '@milena/proto/broker/broker_admin';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

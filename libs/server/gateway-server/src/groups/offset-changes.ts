@@ -1,6 +1,7 @@
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { failure, success, type Result } from '@milena/model';
-import { ReadConsistency, type GroupService } from '@milena/proto';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
+import type { GroupService } from '@milena/proto/admin/group';
 import type { CommitGroupOffsetsRequest } from '@milena/proto/broker/broker_admin';
 import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

@@ -1,7 +1,7 @@
 import { timestampMs } from '@bufbuild/protobuf/wkt';
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { failure, NO_NODE, offset, success, type Result, type TopicPartition } from '@milena/model';
-import { LogPosition, type GroupService } from '@milena/proto';
+import { LogPosition, type GroupService } from '@milena/proto/admin/group';
 import type { PartitionOffset } from '@milena/proto/broker/broker_admin';
 import type { AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

@@ -1,6 +1,6 @@
 import { brokerAdminRpcs, describeQuorumRpc, nodeRpcs } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
-import type { ClusterHealth } from '@milena/proto';
+import type { ClusterHealth } from '@milena/proto/admin/cluster';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { clusterHealth, healthOf } from './cluster-health';

@@ -1,6 +1,6 @@
 import { create } from '@bufbuild/protobuf';
 import { isActiveBroker, type MetadataImage } from '@milena/metadata';
-import { ClusterHealth_Status, ClusterHealthSchema, type ClusterHealth } from '@milena/proto';
+import { ClusterHealth_Status, ClusterHealthSchema, type ClusterHealth } from '@milena/proto/admin/cluster';
 import { brokerFindings } from './broker-findings';
 import { corruptionFindings } from './corruption-findings';
 import { FINDING_CODES, type BrokerReports, type Finding } from './finding';

@@ -1,6 +1,6 @@
 import { equals } from '@bufbuild/protobuf';
 import { success } from '@milena/model';
-import { ClusterHealthSchema, type ClusterHealth, type ClusterService } from '@milena/proto';
+import { ClusterHealthSchema, type ClusterHealth, type ClusterService } from '@milena/proto/admin/cluster';
 import type { AdminStream, AdminStreamCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { checkHealth } from './check-health';

@@ -1,7 +1,7 @@
 import type { RetainedHistory } from '@milena/cluster-protocol';
 import { Explanation, historyRecord, type ControllerHistory, type HistoryRecord } from '@milena/metadata-history';
 import { failure, success, type OffsetAndEpoch } from '@milena/model';
-import type { MetadataService } from '@milena/proto';
+import type { MetadataService } from '@milena/proto/admin/metadata';
 import { notRetained } from '@milena/raft-driver';
 import type { AdminResponse } from '../admin-method';
 import { invalidField } from '../requests/invalid-field';

@@ -1,6 +1,6 @@
 import { historyRecord, type ControllerHistory } from '@milena/metadata-history';
 import { success, type Result } from '@milena/model';
-import type { MetadataService } from '@milena/proto';
+import type { MetadataService } from '@milena/proto/admin/metadata';
 import { notRetained } from '@milena/raft-driver';
 import type { AdminRequest, AdminResponse } from '../admin-method';
 import { requestedPage } from '../requests/paging';

@@ -1,6 +1,6 @@
 import { ControllerHistory, historyRecord } from '@milena/metadata-history';
 import { failure, success, type Result } from '@milena/model';
-import { MetadataService } from '@milena/proto';
+import { MetadataService } from '@milena/proto/admin/metadata';
 import { notRetained } from '@milena/raft-driver';
 import {
   adminMethods,

@@ -10,7 +10,7 @@ import {
   type HistorySubject,
 } from '@milena/metadata-history';
 import { failure, success, type Result } from '@milena/model';
-import { MetadataLogRecordSchema, type MetadataLogRecord } from '@milena/proto';
+import { MetadataLogRecordSchema, type MetadataLogRecord } from '@milena/proto/admin/metadata';
 import { isPathVisible } from '@milena/zookeeper';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

@@ -1,7 +1,7 @@
 import { nodeRpcs, type Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, parseLogLevel, success } from '@milena/model';
-import { NodeService } from '@milena/proto';
+import { NodeService } from '@milena/proto/admin/node';
 import type { GetDiagnosticsResponse, GetNodeResponse } from '@milena/proto/node/node';
 import { adminMethods, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

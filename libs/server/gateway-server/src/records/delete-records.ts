@@ -1,6 +1,6 @@
 import { brokerRecordRpcs, type Plain } from '@milena/cluster-protocol';
 import { offset, success, type Offset, type Result } from '@milena/model';
-import type { RecordService } from '@milena/proto';
+import type { RecordService } from '@milena/proto/admin/record';
 import type { LogRange } from '@milena/proto/broker/broker_records';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

@@ -1,6 +1,6 @@
 import { durationMs } from '@bufbuild/protobuf/wkt';
 import { failure, success, type Result } from '@milena/model';
-import type { RecordService } from '@milena/proto';
+import type { RecordService } from '@milena/proto/admin/record';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../requests/invalid-field';

@@ -1,6 +1,6 @@
 import { brokerRecordRpcs } from '@milena/cluster-protocol';
 import { NO_EPOCH, NO_NODE, success, timestampMs, ZERO_OFFSET, type Result } from '@milena/model';
-import type { RecordService } from '@milena/proto';
+import type { RecordService } from '@milena/proto/admin/record';
 import { encodeBatch, partitionOfKey, type NewRecord } from '@milena/record-batch';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

@@ -1,6 +1,6 @@
 import { brokerRecordRpcs, type Plain } from '@milena/cluster-protocol';
 import { offset, success, type Offset, type Result } from '@milena/model';
-import { IsolationLevel, IsolationLevelSchema, type RecordService } from '@milena/proto';
+import { IsolationLevel, IsolationLevelSchema, type RecordService } from '@milena/proto/admin/record';
 import type { LogRange } from '@milena/proto/broker/broker_records';
 import type { AdminRequest } from '../admin-method';
 import { invalidEnum, invalidField } from '../requests/invalid-field';

@@ -1,6 +1,6 @@
 import { success, type Result } from '@milena/model';
 import { compilePattern, patternProblem } from '@milena/patterns';
-import type { RecordService } from '@milena/proto';
+import type { RecordService } from '@milena/proto/admin/record';
 import type { LazyRecord } from '@milena/record-batch';
 import type { AdminRequest } from '../admin-method';
 import { invalidField } from '../requests/invalid-field';

@@ -1,5 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import type { AdminRecordSchema } from '@milena/proto';
+import type { RecordSchema } from '@milena/proto/admin/record';
 import type { LazyRecord } from '@milena/record-batch';
 import { isTimestamp } from '../requests/timestamp-field';
 import { timestampMessage } from '../timestamp';
@@ -16,7 +16,7 @@ const OVERHEAD_BYTES = 100;
  */
 const NOT_TEXT = /[^\P{Cc}\t\n\r]|\ufffd|^\ufeff/u;
 
-type RecordMessage = MessageInitShape<typeof AdminRecordSchema>;
+type RecordMessage = MessageInitShape<typeof RecordSchema>;
 
 /** When a page is full. A limit that is not set does not apply. */
 export interface PageLimits {

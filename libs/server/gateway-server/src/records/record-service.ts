@@ -1,4 +1,4 @@
-import { RecordService } from '@milena/proto';
+import { RecordService } from '@milena/proto/admin/record';
 import { adminMethods, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { BatchScanner } from './batch-scanner';

@@ -1,5 +1,5 @@
 import { success, type Failure, type Result } from '@milena/model';
-import type { RecordService } from '@milena/proto';
+import type { RecordService } from '@milena/proto/admin/record';
 import type { AdminRequest, AdminStream, AdminStreamCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../requests/invalid-field';

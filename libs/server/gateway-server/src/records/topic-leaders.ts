@@ -2,7 +2,7 @@ import { brokerRecordRpcs, type Plain, type Rpc } from '@milena/cluster-protocol
 import type { TopicImage } from '@milena/metadata';
 import { errorInfo, errorName, failure, NO_NODE, success, type Failure, type Result } from '@milena/model';
 import { sleep } from '@milena/platform';
-import { ReadConsistency } from '@milena/proto';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { PartitionFailure, TopicAccess } from '@milena/proto/broker/broker_records';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

@@ -1,7 +1,7 @@
 import { alterAclsRpc } from '@milena/cluster-protocol';
 import { aclKey, numberedAcl, parseAcl, type Acl } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
-import { AclService } from '@milena/proto';
+import { AclService } from '@milena/proto/admin/acl';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields } from '../lists/list-query';

@@ -1,7 +1,7 @@
 import { authorizerRpcs } from '@milena/cluster-protocol';
 import { CLUSTER_RESOURCE, isActiveBroker, parseAcl } from '@milena/metadata';
 import { addressBytes, failure, success } from '@milena/model';
-import { AccessCause, type UserService } from '@milena/proto';
+import { AccessDecision_Cause as AccessCause, type UserService } from '@milena/proto/admin/user';
 import { decideAccess } from '@milena/security';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

@@ -1,7 +1,8 @@
 import { alterClientQuotasRpc } from '@milena/cluster-protocol';
 import { quotaEntityKey, type ClientQuota, type QuotaEntity, type QuotaEntityType } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
-import { QuotaService, ReadConsistency, type AdminQuotaEntity } from '@milena/proto';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
+import { QuotaService, type QuotaEntity as AdminQuotaEntity } from '@milena/proto/admin/quota';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields } from '../lists/list-query';

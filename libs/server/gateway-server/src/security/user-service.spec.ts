@@ -2,7 +2,7 @@ import { create } from '@bufbuild/protobuf';
 import { alterUserScramCredentialsRpc, authorizerRpcs } from '@milena/cluster-protocol';
 import type { Acl, MetadataRecord, ScramMechanism } from '@milena/metadata';
 import { success } from '@milena/model';
-import { UserService } from '@milena/proto';
+import { UserService } from '@milena/proto/admin/user';
 import { withoutSecrets } from '@milena/security';
 import { broker, GatewayFixture, served } from '../testing/gateway-fixture';
 

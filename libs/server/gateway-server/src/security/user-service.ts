@@ -1,7 +1,8 @@
 import { alterUserScramCredentialsRpc } from '@milena/cluster-protocol';
 import type { MetadataImage, ScramCredential, ScramMechanism } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
-import { ReadConsistency, UserService } from '@milena/proto';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
+import { UserService } from '@milena/proto/admin/user';
 import { adminMethods, type AdminCall, type AdminMethod, type AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields } from '../lists/list-query';

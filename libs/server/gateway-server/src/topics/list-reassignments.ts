@@ -1,7 +1,7 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import type { MetadataImage, PartitionState, TopicImage } from '@milena/metadata';
 import { success, type Result, type TopicPartition } from '@milena/model';
-import type { ReassignmentSchema } from '@milena/proto';
+import type { ReassignmentSchema } from '@milena/proto/admin/placement';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { isPartitionKey, parsePartitionKey, partitionKey } from '../partition-key';

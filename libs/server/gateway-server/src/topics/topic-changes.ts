@@ -7,7 +7,8 @@ import {
 import type { CreatedTopic } from '@milena/controller';
 import { isInternalTopic } from '@milena/metadata';
 import { failure, success, type Failure, type Result } from '@milena/model';
-import { ReadConsistency, type TopicService } from '@milena/proto';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
+import type { TopicService } from '@milena/proto/admin/topic';
 import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
 import { configChanges } from '../config-changes';
 import type { GatewayContext, MetadataChange } from '../gateway-context';

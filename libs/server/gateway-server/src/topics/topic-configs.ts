@@ -3,8 +3,9 @@ import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { TOPIC_KEYS, topicKeyValidValues, type KeyTable } from '@milena/config-schema';
 import { isActiveBroker, type MetadataImage, type TopicImage } from '@milena/metadata';
 import { failure, success, ZERO_OFFSET, type Result } from '@milena/model';
-import { ReadConsistency, type AdminTopicConfigSchema, type TopicService } from '@milena/proto';
 import { ConfigSourceSchema } from '@milena/proto/admin/config';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
+import type { TopicConfigSchema, TopicService } from '@milena/proto/admin/topic';
 import type { TopicConfigValue } from '@milena/proto/broker/broker_admin';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import { sourceOf } from '../configs/config-list';
@@ -14,7 +15,7 @@ import type { ReadFields } from '../read-metadata';
 import { parseTopicConfigName, topicConfigName, topicName } from '../requests/resource-name';
 import { aboutTopic, findTopic } from './topic-message';
 
-type ConfigMessage = MessageInitShape<typeof AdminTopicConfigSchema>;
+type ConfigMessage = MessageInitShape<typeof TopicConfigSchema>;
 
 /** Maximum number of brokers to try. Any broker will do, because their configurations are usually identical. */
 const BROKERS_TRIED_MAX = 3;

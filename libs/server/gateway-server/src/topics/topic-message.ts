@@ -1,7 +1,7 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { isInternalTopic, type MetadataImage, type TopicImage } from '@milena/metadata';
 import { failure, success, type Failure, type Result } from '@milena/model';
-import type { TopicSchema } from '@milena/proto';
+import type { TopicSchema } from '@milena/proto/admin/topic';
 import type { Access } from '@milena/security';
 import { parseTopicName, topicName } from '../requests/resource-name';
 

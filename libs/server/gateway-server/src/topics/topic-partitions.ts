@@ -2,7 +2,7 @@ import type { MessageInitShape } from '@bufbuild/protobuf';
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import type { PartitionState } from '@milena/metadata';
 import { NO_NODE, success, type TopicPartition } from '@milena/model';
-import type { PartitionSchema, TopicService } from '@milena/proto';
+import type { PartitionSchema, TopicService } from '@milena/proto/admin/topic';
 import type { ReplicaLog } from '@milena/proto/broker/broker_admin';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

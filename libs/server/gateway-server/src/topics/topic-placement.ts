@@ -9,13 +9,13 @@ import {
 } from '@milena/controller';
 import type { TopicImage } from '@milena/metadata';
 import { success, type Failure, type Result } from '@milena/model';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
 import {
-  AdminElectionType,
-  AdminElectionTypeSchema,
-  ReadConsistency,
+  ElectLeadersRequest_ElectionType as AdminElectionType,
+  ElectLeadersRequest_ElectionTypeSchema as AdminElectionTypeSchema,
   type PartitionFailureSchema,
-  type TopicService,
-} from '@milena/proto';
+} from '@milena/proto/admin/placement';
+import type { TopicService } from '@milena/proto/admin/topic';
 import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { metadataOffsetField } from '../metadata-offset-field';

@@ -1,5 +1,5 @@
 import { success, type Result } from '@milena/model';
-import { TopicService } from '@milena/proto';
+import { TopicService } from '@milena/proto/admin/topic';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { Planner } from '../balancing/planner';
 import { setReplicationFactor } from '../balancing/set-replication-factor';

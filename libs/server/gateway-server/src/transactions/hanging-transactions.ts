@@ -5,7 +5,8 @@ import { durationMs } from '@bufbuild/protobuf/wkt';
 import { transactionAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, NO_NODE, success, type Result } from '@milena/model';
-import { ReadConsistency, type AdminTransactionService } from '@milena/proto';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
+import type { TransactionService } from '@milena/proto/admin/transaction';
 import type { ListOpenTransactionsRequest, PartitionProducer } from '@milena/proto/broker/transaction_admin';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
@@ -16,7 +17,7 @@ import { naturalField } from './natural-field';
 import { queryCoordinators } from './query-coordinators';
 import { producerMessage } from './transaction-messages';
 
-type Service = typeof AdminTransactionService;
+type Service = typeof TransactionService;
 
 /** Maximum number of open transactions that one call examines. */
 const EXAMINED_MAX = 1_000;

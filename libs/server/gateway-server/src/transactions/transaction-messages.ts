@@ -1,6 +1,6 @@
 import { durationFromMs } from '@bufbuild/protobuf/wkt';
 import type { Plain } from '@milena/cluster-protocol';
-import { AdminTransactionState as State } from '@milena/proto';
+import { TransactionState as State } from '@milena/proto/admin/transaction';
 import type { CoordinatedTransaction, PartitionProducer } from '@milena/proto/broker/transaction_admin';
 import type { Access } from '@milena/security';
 import { partitionName, transactionName } from '../requests/resource-name';

@@ -2,7 +2,7 @@ import { durationMs } from '@bufbuild/protobuf/wkt';
 import { transactionAdminRpcs } from '@milena/cluster-protocol';
 import { TRANSACTION_TOPIC } from '@milena/metadata';
 import { failure, groupPartition, NO_NODE, success } from '@milena/model';
-import { AdminTransactionService, AdminTransactionStateSchema } from '@milena/proto';
+import { TransactionService, TransactionStateSchema } from '@milena/proto/admin/transaction';
 import { adminMethods, type AdminCall, type AdminMethod, type AdminRequest, type AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidEnum } from '../requests/invalid-field';
@@ -14,10 +14,10 @@ import { naturalField } from './natural-field';
 import { queryCoordinators } from './query-coordinators';
 import { producerMessage, STATE_NAMES, transactionMessage } from './transaction-messages';
 
-type Service = typeof AdminTransactionService;
+type Service = typeof TransactionService;
 
 export function transactionService(context: GatewayContext): readonly AdminMethod[] {
-  return adminMethods(AdminTransactionService, {
+  return adminMethods(TransactionService, {
     listTransactions: (request, call) => listTransactions(context, request, call),
     getTransaction: ({ name }, call) => getTransaction(context, name, call),
     async listProducers(request, call) {
@@ -42,7 +42,7 @@ async function listTransactions(
   call: AdminCall,
 ): AdminResponse<Service, 'listTransactions'> {
   const statuses = request.states.flatMap((state) => STATE_NAMES.get(state) ?? []);
-  if (statuses.length < request.states.length) return invalidEnum('states', AdminTransactionStateSchema);
+  if (statuses.length < request.states.length) return invalidEnum('states', TransactionStateSchema);
   const producerIds: number[] = [];
   for (const given of request.producerIds) {
     const producerId = naturalField('producer_ids', given);

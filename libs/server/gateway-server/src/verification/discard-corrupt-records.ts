@@ -1,6 +1,6 @@
 import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { failure, success } from '@milena/model';
-import type { TopicService } from '@milena/proto';
+import type { TopicService } from '@milena/proto/admin/topic';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { TopicLeaders } from '../records/topic-leaders';

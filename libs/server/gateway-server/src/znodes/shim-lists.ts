@@ -1,8 +1,7 @@
 import { durationFromMs } from '@bufbuild/protobuf/wkt';
 import { nodeRpcs, watchKey, type Rpc } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
-import type { ZnodeService } from '@milena/proto';
-import { ZnodeWatch_Kind as WatchKind } from '@milena/proto/admin/znode';
+import { type ZnodeService, ZnodeWatch_Kind as WatchKind } from '@milena/proto/admin/znode';
 import { clientSessionId, isPathVisible, isZnodePath, sessionIdText } from '@milena/zookeeper';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

@@ -1,6 +1,6 @@
 import type { AclEntry, ZnodesImage } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
-import { ZnodeService } from '@milena/proto';
+import { ZnodeService } from '@milena/proto/admin/znode';
 import { ClientZnode, isZnodePath, maskedAclEntry, mayRead, sessionIdText, znodeStat } from '@milena/zookeeper';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
