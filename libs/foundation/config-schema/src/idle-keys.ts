@@ -13,7 +13,7 @@ type IdleDefinition = KeyDefinition & { readonly idle: string };
  * described as in Kafka, so that Kafka's config files and tools work. Passwords are marked sensitive.
  */
 export function idleKeys<Key extends string>(
-  why: string,
+  reason: string,
   keys: Readonly<Record<Key, IdleKey>>,
   scope: KeyDefinition['scope'] = 'broker',
 ): Readonly<Record<Key, IdleDefinition>> {
@@ -22,8 +22,8 @@ export function idleKeys<Key extends string>(
     ...key,
     ...(key.type === 'password' && { sensitive: true }),
     scope,
-    idle: why,
-    doc: `Has no effect: ${why}`,
+    idle: reason,
+    doc: `Has no effect: ${reason}`,
   });
   const defined = Object.entries<IdleKey>(keys).map(([name, key]) => [name, define(key)]);
   return Object.fromEntries(defined) as Readonly<Record<Key, IdleDefinition>>;

@@ -79,8 +79,8 @@ function valueOf(key: string, definition: KeyDefinition, entry: ConfigEntry | un
   return { origin, key, message: parsed.message, omitsValue: definition.sensitive === true };
 }
 
-function idle({ key, origin }: ConfigEntry, why: string): ConfigProblem {
-  return { origin, key, message: `has no effect: ${why}`, omitsValue: true };
+function idle({ key, origin }: ConfigEntry, reason: string): ConfigProblem {
+  return { origin, key, message: `has no effect: ${reason}`, omitsValue: true };
 }
 
 function unsupported({ key, origin }: ConfigEntry): ConfigProblem {

@@ -209,8 +209,8 @@ function failed(error: ChannelFailure): UnaryOutcome {
   return { ok: false, error };
 }
 
-function timedOut(method: string, why: ChannelFailure): ChannelFailure {
-  return { ...why, message: `${method} timed out: ${why.message}` };
+function timedOut(method: string, last: ChannelFailure): ChannelFailure {
+  return { ...last, message: `${method} timed out: ${last.message}` };
 }
 
 /** Whether a call should be retried: the attempt did not reach the active controller, or its outcome is unknown. */

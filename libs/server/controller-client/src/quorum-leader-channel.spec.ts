@@ -57,7 +57,7 @@ it('follows the leader hint of a controller that is not the leader', async () =>
   const { fixture, serve, send } = setUp();
   [1, 3].forEach(serve);
   fixture.leaderId = 3;
-  expect(await send('question')).toBe('NONE');
+  expect(await send('lookup')).toBe('NONE');
   expect(fixture.calls).toEqual([1, 3]);
 });
 
@@ -74,13 +74,13 @@ it('skips controllers that are down', async () => {
   network.join('controller-1');
   serve(2);
   fixture.leaderId = 2;
-  expect(await send('question')).toBe('NONE');
+  expect(await send('lookup')).toBe('NONE');
 });
 
 it('sends a query to each controller once, and retries a change until there is a leader', async () => {
   const { fixture, serve, send, timers } = setUp();
   [1, 2].forEach(serve);
-  expect(await send('question')).toBe('LEADER_NOT_AVAILABLE');
+  expect(await send('lookup')).toBe('LEADER_NOT_AVAILABLE');
   expect(fixture.calls).toEqual([1, 2]);
   timers.after(500, () => (fixture.leaderId = 2));
   expect(await send('change')).toBe('NONE');
@@ -112,7 +112,7 @@ it('tries an unresponsive controller only once per pass, even if others name it 
   silent.start();
   serve(2);
   fixture.leaderId = 1;
-  expect(await send('question', 10_000)).toBe('LEADER_NOT_AVAILABLE');
+  expect(await send('lookup', 10_000)).toBe('LEADER_NOT_AVAILABLE');
   expect(requested).toBe(1);
 });
 

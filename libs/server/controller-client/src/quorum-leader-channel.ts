@@ -24,7 +24,7 @@ import type { QuorumView } from './quorum-view';
 import { decodeOrUndefined } from './decode-or-undefined';
 
 /** Timeout of one attempt, by kind of call. After it, the next controller is tried. */
-const ATTEMPT_TIMEOUT_MS = { question: 2_000, read: 1_000 };
+const ATTEMPT_TIMEOUT_MS = { lookup: 2_000, read: 1_000 };
 /** Maximum number of leader hints followed in one pass. The leader may change during a pass. */
 const HINTS_MAX = 4;
 /** Backoff between two passes of a change or read that found no leader. */
@@ -39,7 +39,7 @@ const FORWARDED: ReadonlySet<ErrorName> = new Set([
 
 /**
  * The kind and timeout of a call to the quorum leader.
- * - `question`: read-only. Makes one pass over the controllers and skips those that fail.
+ * - `lookup`: read-only. Makes one pass over the controllers and skips those that fail.
  * - `read`: repeats the pass until a leader responds or the call times out. Also skips a leader that cannot confirm its
  * leadership in time (REQUEST_TIMED_OUT).
  * - `change`: retried while it is certain that no node executed it. Otherwise it is retried only if `alreadyMade` names
@@ -47,7 +47,7 @@ const FORWARDED: ReadonlySet<ErrorName> = new Set([
  * carries the leader's high watermark, so that a delayed one does not undo a later change of the voter set.
  */
 export interface LeaderCall {
-  readonly kind: 'question' | 'read' | 'change';
+  readonly kind: 'lookup' | 'read' | 'change';
   /** Bounds the entire call, including all retries and backoffs. */
   readonly timeoutMs: number;
   readonly trace?: TraceContext;
@@ -142,7 +142,7 @@ export function createQuorumLeaderChannel(options: QuorumLeaderChannelOptions): 
         }
         if ('response' in outcome) inDoubt = response;
         const pauseMs = PAUSE_MS.min + random.below(PAUSE_MS.max - PAUSE_MS.min);
-        const isLast = call.kind === 'question' || closed || clock.monotonicMs() + pauseMs >= deadlineMs;
+        const isLast = call.kind === 'lookup' || closed || clock.monotonicMs() + pauseMs >= deadlineMs;
         if (isLast) return inDoubt ?? response;
         await sleep(timers, pauseMs);
       }
@@ -168,7 +168,7 @@ async function fencingToken(
   call: PassOptions,
 ): Promise<Pick<CallOrigin, 'metadataOffset'>> {
   const request = describeQuorumRpc.encodeRequest({ type: 'describeQuorum' });
-  const outcome = await pass(describeQuorumRpc, request, { ...call, kind: 'question' });
+  const outcome = await pass(describeQuorumRpc, request, { ...call, kind: 'lookup' });
   const described = 'response' in outcome && outcome.response.ok ? outcome.response.value : undefined;
   return { metadataOffset: described?.highWatermark ?? 0 };
 }

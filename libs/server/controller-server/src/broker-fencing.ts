@@ -147,8 +147,8 @@ export class BrokerFencing {
     if (cause === 'session timeout') controller.sessions.end(broker.id);
     if (controller.latestImage.broker(broker.id)?.fenced !== false) return;
     this.counts[cause] += 1;
-    const why = LOGGED_CAUSES[cause];
-    controller.options.platform.logger.warn('fencing a broker', { broker: broker.id, epoch: broker.epoch, why });
+    const reason = LOGGED_CAUSES[cause];
+    controller.options.platform.logger.warn('fencing a broker', { broker: broker.id, epoch: broker.epoch, reason });
     controller.submitInBackground(
       'fence broker',
       (image) => fenceBroker(image, broker, controller.defaults, { expired }),

@@ -63,10 +63,10 @@ export class CoordinatorTopic {
     if (!this.exists) await this.#created();
     const nodeId = image().topicByName(this.kind.name)?.partition(this.partitionFor(key))?.leader ?? NO_NODE;
     if (nodeId !== NO_NODE && isActiveBroker(image().broker(nodeId))) return success({ nodeId });
-    const why = this.exists
+    const reason = this.exists
       ? `its partition of ${this.kind.name} has no leader`
       : `${this.kind.name} could not be created yet; see the broker's log`;
-    return failure('COORDINATOR_NOT_AVAILABLE', `'${key}' has no coordinator: ${why}`);
+    return failure('COORDINATOR_NOT_AVAILABLE', `'${key}' has no coordinator: ${reason}`);
   }
 
   /** Waits for the topic creation in progress, or starts one. */

@@ -217,8 +217,8 @@ class RunningNode implements ZookeeperNode {
     const { leadership, image } = begun;
     pushes.push({ delta: createDelta(image), image, ...(trace === undefined ? {} : { trace }) });
     void failover.endAfter({ leadership, controller: this.#controller, pushes });
-    void leadership.over.then((why) => {
-      platform.logger.info('controller leadership ended', { epoch: won.epoch, why });
+    void leadership.over.then((reason) => {
+      platform.logger.info('controller leadership ended', { epoch: won.epoch, reason });
       pushes.close();
     });
     const { logger } = platform;

@@ -49,7 +49,7 @@ export interface ZookeeperSessionOptions {
    * Called once, and never after `close`, when the session ends and its ephemeral znodes are lost. The caller must open
    * a new session to continue.
    */
-  readonly onEnded: (why: SessionEnd) => void;
+  readonly onEnded: (reason: SessionEnd) => void;
 }
 
 /** Opens a ZooKeeper session. Calls may be submitted immediately; they wait for the first connection. */
@@ -80,7 +80,7 @@ export class ZookeeperSession {
       credentials: [],
       ...options,
       chroot: address.chroot,
-      onEnded: (why) => this.#ended(why),
+      onEnded: (reason) => this.#ended(reason),
     });
     this.#silence = new DeadlineTimer({
       clock: platform.clock,
@@ -159,9 +159,9 @@ export class ZookeeperSession {
     if (silentAtMs !== undefined && silentAtMs <= this.options.platform.clock.monotonicMs()) this.#breakOff('silence');
   }
 
-  #breakOff(why: string): void {
+  #breakOff(reason: string): void {
     const { clock, logger } = this.options.platform;
-    logger.info('closing unhealthy connection to zookeeper; reconnecting', { session: sessionIdText(this.id), why });
+    logger.info('closing unhealthy connection to zookeeper; reconnecting', { session: sessionIdText(this.id), reason });
     this.#session.disconnected(clock.monotonicMs());
     this.#connection?.close();
   }
@@ -183,13 +183,13 @@ export class ZookeeperSession {
     });
   }
 
-  #ended(why: SessionEnd): void {
+  #ended(reason: SessionEnd): void {
     this.options.platform.logger.warn(
       'zookeeper session ended: it expired or authentication failed, and its ephemeral znodes are lost',
-      { session: sessionIdText(this.id), why },
+      { session: sessionIdText(this.id), reason },
     );
     void this.#leave();
-    this.options.onEnded(why);
+    this.options.onEnded(reason);
   }
 
   /** Releases the timers and the connection of a session that has ended. */

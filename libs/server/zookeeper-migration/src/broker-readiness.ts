@@ -57,7 +57,7 @@ export class BrokerReadiness {
     if (!outcome.ok)
       platform.logger.warn('failed to reach a broker in ZooKeeper mode; the migration waits for it', {
         broker: broker.brokerId,
-        why: outcome.error.message,
+        reason: outcome.error.message,
       });
     return outcome.ok;
   }

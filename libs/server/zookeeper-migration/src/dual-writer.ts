@@ -81,8 +81,8 @@ export class DualWriter extends FencedWriter {
     this.#pause.wake();
   }
 
-  override end(why: string): void {
-    super.end(why);
+  override end(reason: string): void {
+    super.end(reason);
     this.#backlog = undefined;
     this.#pushes.close();
     this.#pause.wake();

@@ -94,8 +94,8 @@ async function rollBack(
   if (validateOnly) return success(success(migration.status()));
   if (!wasEnded) platform.logger.info('committed the end of the migration to KRaft', { operation, principal });
   return statusOnceComplete(migration, 'ROLLED_BACK', deadlineMs, () => {
-    const why = migration.active?.facts.problem ?? `${migration.writeBehindLag} records are still to be written`;
-    return `the rollback is committed and continues in ZooKeeper: ${why}`;
+    const reason = migration.active?.facts.problem ?? `${migration.writeBehindLag} records are still to be written`;
+    return `the rollback is committed and continues in ZooKeeper: ${reason}`;
   });
 }
 

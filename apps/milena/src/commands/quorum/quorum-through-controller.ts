@@ -12,7 +12,7 @@ const DESCRIBE_TIMEOUT_MS = 3_000;
 export function quorumThroughController(options: ControllerOptions): QuorumAdmin {
   return {
     describe() {
-      const call = { kind: 'question', timeoutMs: DESCRIBE_TIMEOUT_MS } as const;
+      const call = { kind: 'lookup', timeoutMs: DESCRIBE_TIMEOUT_MS } as const;
       return callQuorumLeader(options, (quorum) => quorum.send(describeQuorumRpc, { type: 'describeQuorum' }, call));
     },
     async addVoter({ clusterId, voter, endpoint, timeoutMs }) {

@@ -52,7 +52,7 @@ function movesError(image: MetadataImage, moves: readonly BalanceMove[]): Result
   for (const move of moves) {
     const { topicId, partition, to, bytes } = move;
     const name = (): string => `${image.topicById(topicId)?.name ?? topicId}-${partition}`;
-    const invalid = (why: string) => failure('INVALID_REQUEST', `the move of partition ${name()} ${why}`);
+    const invalid = (reason: string) => failure('INVALID_REQUEST', `the move of partition ${name()} ${reason}`);
     const key = moveKey(move);
     totalBytes += bytes;
     if (seen.has(key)) return invalid('is listed twice');

@@ -75,8 +75,8 @@ function changesOf(
   for (const { key, value } of alterations) {
     if (seen.has(key)) return failure('INVALID_REQUEST', `duplicate quota key ${key}`);
     seen.add(key);
-    const why = value === undefined ? undefined : quotaValueError(keys, key, value);
-    if (why !== undefined) return failure('INVALID_REQUEST', `${key}: ${why}`);
+    const reason = value === undefined ? undefined : quotaValueError(keys, key, value);
+    if (reason !== undefined) return failure('INVALID_REQUEST', `${key}: ${reason}`);
     if (image.clientQuota(entity, key) === value) continue;
     records.push({ type: 'ClientQuotaRecord', entity, key, ...(value === undefined ? {} : { value }) });
   }

@@ -34,8 +34,8 @@ export function supportInCluster(
 /** The reason why a node does not support the finalized feature levels; undefined if it does (KIP-778). */
 export function finalizedFeaturesError(image: MetadataImage, support: FeatureSupport): string | undefined {
   for (const [name, level] of image.features()) {
-    const why = featureSupportError(support, name, level);
-    if (why !== undefined) return `the cluster is at level ${level} of ${name}, and ${why}`;
+    const reason = featureSupportError(support, name, level);
+    if (reason !== undefined) return `the cluster is at level ${level} of ${name}, and ${reason}`;
   }
   return undefined;
 }

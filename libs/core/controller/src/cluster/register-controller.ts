@@ -25,8 +25,8 @@ export function registerController(
 ): Decision<Result<null>> {
   const { controllerId, incarnationId, listeners, features } = request;
   if (request.clusterId !== clusterId) {
-    const why = `controller ${controllerId} belongs to cluster ${request.clusterId}, this is cluster ${clusterId}`;
-    return decide([], failure('INCONSISTENT_CLUSTER_ID', why));
+    const reason = `controller ${controllerId} belongs to cluster ${request.clusterId}, this is cluster ${clusterId}`;
+    return decide([], failure('INCONSISTENT_CLUSTER_ID', reason));
   }
   const known = image.controllers().find(({ id }) => id === controllerId);
   if (known?.incarnationId === incarnationId) return decide([], success(null));

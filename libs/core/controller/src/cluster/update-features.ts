@@ -88,17 +88,17 @@ function featureUpdateError(
 ): Failure | undefined {
   const { name, level } = update;
   const { supportedFeatures } = defaults;
-  const reject = (why: string): Failure =>
-    failure('INVALID_UPDATE_VERSION', `feature ${name} cannot be set to level ${level}: ${why}`).error;
+  const reject = (reason: string): Failure =>
+    failure('INVALID_UPDATE_VERSION', `feature ${name} cannot be set to level ${level}: ${reason}`).error;
   if (!supportedFeatures.some((feature) => feature.name === name)) return reject('there is no such feature');
   if (level < 0) return reject('the level must not be negative');
   if (level === image.featureLevel(name)) return undefined;
   if (image.zkMigration.state === 'MIGRATION') return reject('the migration from ZooKeeper must be finalized first');
   const unsupported = supportInCluster(image, supportedFeatures)
     .map((support) => featureSupportError(support, name, level))
-    .find((why) => why !== undefined);
-  const why = unsupported ?? unregisteredVoterError(image, update, voterIds) ?? directionError(image, update);
-  return why === undefined ? undefined : reject(why);
+    .find((reason) => reason !== undefined);
+  const reason = unsupported ?? unregisteredVoterError(image, update, voterIds) ?? directionError(image, update);
+  return reason === undefined ? undefined : reject(reason);
 }
 
 function unregisteredVoterError(

@@ -12,8 +12,8 @@ export function rollBackMigration(image: MetadataImage): Decision<Result<null>> 
   const { state, migrationId } = image.zkMigration;
   if (state === 'ROLLED_BACK') return decide([], success(null));
   if (state === 'NONE' || state === 'POST_MIGRATION') {
-    const why = state === 'NONE' ? 'this quorum was not created for one' : 'it has been finalized';
-    return decide([], failure('INVALID_REQUEST', `Cannot roll back the migration: ${why}.`));
+    const reason = state === 'NONE' ? 'this quorum was not created for one' : 'it has been finalized';
+    return decide([], failure('INVALID_REQUEST', `Cannot roll back the migration: ${reason}.`));
   }
   // A record inside the transaction would be discarded with it.
   if (image.openTransaction !== undefined)

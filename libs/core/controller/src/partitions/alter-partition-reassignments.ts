@@ -122,8 +122,8 @@ function changeOf(
 function replicationFactorError(before: PartitionState, target: readonly number[]): Failure | undefined {
   const { length } = targetReplicas(before);
   if (target.length === length) return undefined;
-  const why = `the reassignment would change the replication factor from ${length} to ${target.length}`;
-  return failure('INVALID_REPLICATION_FACTOR', why).error;
+  const reason = `the reassignment would change the replication factor from ${length} to ${target.length}`;
+  return failure('INVALID_REPLICATION_FACTOR', reason).error;
 }
 
 interface Change {

@@ -160,7 +160,7 @@ function isrError(state: PartitionState, { newIsr, leaderRecoveryState }: AlterP
 function ineligibleReplicaError(image: MetadataImage, { newIsr }: AlterPartitionProposal): Failure | undefined {
   for (const { brokerId, brokerEpoch } of newIsr) {
     const broker = image.broker(brokerId);
-    const ineligible = (why: string) => errorOf('INELIGIBLE_REPLICA', `broker ${brokerId} ${why}`);
+    const ineligible = (reason: string) => errorOf('INELIGIBLE_REPLICA', `broker ${brokerId} ${reason}`);
     if (broker === undefined) return ineligible('is not registered');
     if (!isActiveBroker(broker)) return ineligible(broker.fenced ? 'is fenced' : 'is shutting down');
     if (brokerEpoch !== -1 && brokerEpoch !== broker.epoch) {

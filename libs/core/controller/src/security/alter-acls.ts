@@ -59,9 +59,9 @@ export function alterAcls(
 ): Decision<AlterAclsResponse> {
   const { acls } = image;
   if (isStoredInZookeeper(image)) {
-    const why = creations.map(znodeError).find((each) => each !== undefined);
+    const reason = creations.map(znodeError).find((each) => each !== undefined);
     const until = image.zkMigration.state === 'MIGRATION' ? '; this applies until the migration is finalized' : '';
-    if (why !== undefined) return rejected('INVALID_REQUEST', why + until);
+    if (reason !== undefined) return rejected('INVALID_REQUEST', reason + until);
   } else if (image.featureLevel(ACL_FEATURE) < 1)
     return rejected('UNSUPPORTED_VERSION', `ACLs require the feature ${ACL_FEATURE} at level 1 or higher`);
   if (image.featureLevel(ACL_FEATURE) < 2 && creations.some(({ host }) => host.includes('/')))

@@ -58,13 +58,13 @@ export function replicaListError(
   }
   const cordoned = brokerIds.find((id) => !current.includes(id) && isCordoned(image, id));
   if (cordoned === undefined) return undefined;
-  const why =
+  const reason =
     image.brokerMode(cordoned)?.mode === 'DECOMMISSIONING'
       ? 'which is being decommissioned'
       : 'whose log directories are all cordoned';
-  return invalid(`partition ${partition} is assigned to broker ${cordoned}, ${why}`).error;
+  return invalid(`partition ${partition} is assigned to broker ${cordoned}, ${reason}`).error;
 }
 
-function invalid(why: string) {
-  return failure('INVALID_REPLICA_ASSIGNMENT', why);
+function invalid(reason: string) {
+  return failure('INVALID_REPLICA_ASSIGNMENT', reason);
 }

@@ -5,7 +5,7 @@ export const TOPIC_NAME_MAX_LENGTH = 249;
 
 /** The validation error for a topic name; undefined if the name is valid. */
 export function topicNameError(name: string): Failure | undefined {
-  const reject = (why: string) => failure('INVALID_TOPIC_EXCEPTION', why).error;
+  const reject = (reason: string) => failure('INVALID_TOPIC_EXCEPTION', reason).error;
   if (name === '') return reject('the empty string is not allowed as a topic name');
   if (name === '.' || name === '..') return reject(`'.' and '..' are not allowed as topic names`);
   if (name.length > TOPIC_NAME_MAX_LENGTH) {

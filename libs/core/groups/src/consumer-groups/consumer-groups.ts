@@ -45,8 +45,8 @@ export class ConsumerGroups {
     private readonly context: GroupContext,
     private readonly classicGroups: Groups,
   ) {
-    this.deadlines = new MemberDeadlines(context, (groupId, memberId, why) =>
-      this.#fenceMember(groupId, memberId, why),
+    this.deadlines = new MemberDeadlines(context, (groupId, memberId, reason) =>
+      this.#fenceMember(groupId, memberId, reason),
     );
     this.#lookups = new PatternLookups(context, (groupId) => this.edit(groupId));
   }
@@ -226,18 +226,18 @@ export class ConsumerGroups {
     this.deadlines.scheduleRebalanceTimeout(groupId, memberId, { timeoutMs, isNewStep });
   }
 
-  #fenceMember(groupId: string, memberId: string, why: string): void {
+  #fenceMember(groupId: string, memberId: string, reason: string): void {
     // Other members may have been fenced in this step. Flush, so that the image includes those records.
     this.context.outbox.flush();
     const edit = this.edit(groupId);
     const member = edit?.group.members.get(memberId);
     if (edit === undefined || member === undefined) return this.deadlines.cancelAll(groupId, memberId);
-    this.context.logger.info('fencing group member; removing it from the group', { groupId, memberId, why });
+    this.context.logger.info('fencing group member; removing it from the group', { groupId, memberId, reason });
     this.context.outbox.report({
       type: 'started',
       groupId,
       groupType: 'consumer',
-      cause: `member ${memberId} fenced: ${why}`,
+      cause: `member ${memberId} fenced: ${reason}`,
     });
     this.remove(edit, [memberId]);
     this.write(edit, 'consumer given up', () => {

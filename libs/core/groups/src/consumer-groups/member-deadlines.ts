@@ -19,7 +19,7 @@ export class MemberDeadlines {
 
   constructor(
     private readonly context: GroupContext,
-    private readonly onEnd: (groupId: string, memberId: string, why: string) => void,
+    private readonly onEnd: (groupId: string, memberId: string, reason: string) => void,
   ) {}
 
   /** The number of groups that have members. */

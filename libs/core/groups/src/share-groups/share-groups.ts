@@ -123,7 +123,7 @@ export class ShareGroups {
     this.context.logger.info('fencing group member; removing it from the group', {
       groupId,
       memberId,
-      why: 'session timeout expired',
+      reason: 'session timeout expired',
     });
     const edit = new ShareGroupEdit(groupId, group, this.#environment(groupId));
     this.context.outbox.report({

@@ -82,8 +82,8 @@ function* statusesOf(
     yield { code: 'STALE_TOPOLOGY', detail };
   }
   if (group.epoch > group.assignmentEpoch) {
-    const why = notes.firstSharing.isSet ? 'initial rebalance delay' : 'assignment interval';
-    yield { code: 'ASSIGNMENT_DELAYED', detail: `Assignment delayed due to the configured ${why}.` };
+    const reason = notes.firstSharing.isSet ? 'initial rebalance delay' : 'assignment interval';
+    yield { code: 'ASSIGNMENT_DELAYED', detail: `Assignment delayed due to the configured ${reason}.` };
   }
   if (configured.problem !== undefined) yield configured.problem;
   if (notes.stoppedBy !== undefined) {

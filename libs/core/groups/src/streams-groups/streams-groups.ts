@@ -51,8 +51,8 @@ export class StreamsGroups {
     private readonly context: GroupContext,
     private readonly classicGroups: Groups,
   ) {
-    this.#deadlines = new MemberDeadlines(context, (groupId, memberId, why) =>
-      this.#fenceMember(groupId, memberId, why),
+    this.#deadlines = new MemberDeadlines(context, (groupId, memberId, reason) =>
+      this.#fenceMember(groupId, memberId, reason),
     );
     this.#notes = new StreamsTransientStates(context, (groupId) => this.#computeInitialAssignment(groupId));
   }
@@ -172,18 +172,18 @@ export class StreamsGroups {
     this.#deadlines.scheduleRebalanceTimeout(groupId, memberId, { timeoutMs, isNewStep });
   }
 
-  #fenceMember(groupId: string, memberId: string, why: string): void {
+  #fenceMember(groupId: string, memberId: string, reason: string): void {
     // Other members may have been fenced in this step. Flush, so that the image includes those records.
     this.context.outbox.flush();
     const found = this.#existing(groupId);
     const member = found.ok ? found.value.edit.group.members.get(memberId) : undefined;
     if (!found.ok || member === undefined) return this.#deadlines.cancelAll(groupId, memberId);
-    this.context.logger.info('fencing group member; removing it from the group', { groupId, memberId, why });
+    this.context.logger.info('fencing group member; removing it from the group', { groupId, memberId, reason });
     this.context.outbox.report({
       type: 'started',
       groupId,
       groupType: 'streams',
-      cause: `member ${memberId} fenced: ${why}`,
+      cause: `member ${memberId} fenced: ${reason}`,
     });
     removeStreamsMember(found.value.edit, memberId);
     this.#write(found.value.edit, 'streams member given up', () => {

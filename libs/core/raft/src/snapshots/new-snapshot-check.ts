@@ -23,6 +23,6 @@ export function checkNewSnapshot(
   return success(undefined);
 }
 
-function reject(why: string): Result<undefined> {
-  return failure('INVALID_REQUEST', `the snapshot ${why}`);
+function reject(reason: string): Result<undefined> {
+  return failure('INVALID_REQUEST', `the snapshot ${reason}`);
 }

@@ -35,7 +35,7 @@ export interface ClientSessionOptions extends ClientSessionTimeouts, PendingCall
   /** Called when a one-time watch fires, before any response that reflects the change. */
   readonly onWatchEvent: (event: WatchEvent) => void;
   /** Called once when the session ends and its ephemeral znodes are lost, after all pending requests have failed. */
-  readonly onEnded: (why: SessionEnd) => void;
+  readonly onEnded: (reason: SessionEnd) => void;
 }
 
 /**
@@ -156,16 +156,16 @@ export class ClientSession {
   }
 
   /** Ends the session locally: stops sending and fails all pending requests with `why`. */
-  end(why: SessionEnd = 'SessionExpired'): void {
+  end(reason: SessionEnd = 'SessionExpired'): void {
     this.#phase = 'over';
-    this.#end = why;
+    this.#end = reason;
     this.contact.packetReceived();
-    for (const { onFailure } of this.#requests.takeAll()) onFailure(why);
+    for (const { onFailure } of this.#requests.takeAll()) onFailure(reason);
   }
 
-  #ended(why: SessionEnd): void {
-    this.end(why);
-    this.options.onEnded(why);
+  #ended(reason: SessionEnd): void {
+    this.end(reason);
+    this.options.onEnded(reason);
   }
 
   #handleConnectResponse(packet: Buffer): void {

@@ -21,7 +21,7 @@ export function quorumService(context: GatewayContext): readonly AdminMethod[] {
       const described = await context.quorum.send(
         describeQuorumRpc,
         { type: 'describeQuorum' },
-        leaderCall('question', DESCRIBE_TIMEOUT_MS, call),
+        leaderCall('lookup', DESCRIBE_TIMEOUT_MS, call),
       );
       return described.ok ? success({ quorum: quorumMessage(described.value) }) : described;
     },
@@ -52,7 +52,7 @@ export function quorumService(context: GatewayContext): readonly AdminMethod[] {
   });
 }
 
-function leaderCall(kind: 'question' | 'change', timeoutMs: number, { trace }: AdminCall) {
+function leaderCall(kind: 'lookup' | 'change', timeoutMs: number, { trace }: AdminCall) {
   return { kind, timeoutMs, ...(trace === undefined ? {} : { trace }) };
 }
 

@@ -44,7 +44,7 @@ function componentError(
   type: QuotaEntityType | undefined,
   wanted: ReadonlyMap<QuotaEntityType, Component>,
 ): Failure | undefined {
-  const reject = (why: string) => failure('INVALID_REQUEST', why).error;
+  const reject = (reason: string) => failure('INVALID_REQUEST', reason).error;
   if (entityType === '') return reject('the entity type of a filter component must not be empty');
   if (type === undefined) return failure('UNSUPPORTED_VERSION', `unknown quota entity type '${entityType}'`).error;
   if (wanted.has(type)) return reject(`duplicate entity type ${type} in the filter`);

@@ -20,7 +20,7 @@ export const describeQuorumApi: NodeApiHandler<typeof describeQuorum> = {
   api: describeQuorum,
   async handle({ topics }, { broker, trace }) {
     if (!requestsMetadataLog(topics)) return { errorCode: 0, topics: topics.map(unknownTopic), nodes: [] };
-    const call = { kind: 'question', timeoutMs: TIMEOUT_MS, ...(trace === undefined ? {} : { trace }) } as const;
+    const call = { kind: 'lookup', timeoutMs: TIMEOUT_MS, ...(trace === undefined ? {} : { trace }) } as const;
     const response = await broker.quorum.send(describeQuorumRpc, { type: 'describeQuorum' }, call);
     if (!response.ok) {
       return { errorCode: errorCode(response.error.code), errorMessage: response.error.message, topics: [], nodes: [] };

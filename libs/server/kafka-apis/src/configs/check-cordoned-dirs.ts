@@ -31,8 +31,8 @@ function checkAlreadyCordoned(
   const cordoned = split(image.configValue(resource, 'cordoned.log.dirs') ?? '');
   const added = split(value).find((entry) => entry !== '*' && !cordoned.includes(entry));
   if (added === undefined) return undefined;
-  const why = `only broker ${resource.name} can check that ${added} is one of its log directories`;
-  return failure('INVALID_CONFIG', `cannot add to cordoned.log.dirs on a controller listener: ${why}`);
+  const reason = `only broker ${resource.name} can check that ${added} is one of its log directories`;
+  return failure('INVALID_CONFIG', `cannot add to cordoned.log.dirs on a controller listener: ${reason}`);
 }
 
 function isOfBroker(context: NodeRequestContext): context is RequestContext {

@@ -57,8 +57,8 @@ function invalidUsers({ deletions, upsertions }: Request): ReadonlyMap<string, R
   }
   for (const { name, mechanism } of [...deletions, ...upsertions]) {
     if (scramMechanism(mechanism) !== undefined) continue;
-    const why = failure('UNSUPPORTED_SASL_MECHANISM', `unknown SCRAM mechanism ${mechanism}`);
-    rejected.set(name, name === '' ? failure('UNACCEPTABLE_CREDENTIAL', 'the user name must not be empty') : why);
+    const error = failure('UNSUPPORTED_SASL_MECHANISM', `unknown SCRAM mechanism ${mechanism}`);
+    rejected.set(name, name === '' ? failure('UNACCEPTABLE_CREDENTIAL', 'the user name must not be empty') : error);
   }
   return rejected;
 }

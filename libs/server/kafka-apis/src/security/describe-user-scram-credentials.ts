@@ -34,6 +34,6 @@ function describedUser(image: MetadataImage, user: string) {
   return { user, ...errorFields(success(null)), credentialInfos };
 }
 
-function errorResult(user: string, why: ReturnType<typeof failure>) {
-  return { user, ...errorFields(why), credentialInfos: [] };
+function errorResult(user: string, error: ReturnType<typeof failure>) {
+  return { user, ...errorFields(error), credentialInfos: [] };
 }

@@ -40,10 +40,10 @@ export function createTopicAutoCreation(broker: BrokerContext, throttle: ClientT
   /** The last creation error of each topic, until the next attempt. */
   const rejections = new Map<string, string>();
 
-  function remember(name: string, why: string): void {
+  function remember(name: string, reason: string): void {
     const [oldest = ''] = rejections.keys();
     if (rejections.size >= IN_FLIGHT_MAX) rejections.delete(oldest);
-    rejections.set(name, why);
+    rejections.set(name, reason);
   }
 
   async function attempt(topics: readonly WantedTopic[], principal: string): Promise<void> {
@@ -91,9 +91,9 @@ export function createTopicAutoCreation(broker: BrokerContext, throttle: ClientT
     },
     begin(topics, client) {
       const failures = topics.flatMap(({ name }) => {
-        const why = rejections.get(name);
+        const reason = rejections.get(name);
         rejections.delete(name);
-        return why === undefined ? [] : [`${name} (${why})`];
+        return reason === undefined ? [] : [`${name} (${reason})`];
       });
       begin(topics, client);
       return failures.slice(0, FAILURES_REPORTED_MAX);

@@ -89,20 +89,20 @@ export class SnapshotGenerator {
     this.#timer = undefined;
   }
 
-  #generate(why: 'bytes' | 'time'): void {
+  #generate(reason: 'bytes' | 'time'): void {
     if (!this.#hasNewRecords || this.#isBusy || this.#isClosed) return;
     const snapshot = this.options.snapshot();
     if (snapshot === undefined) return;
     this.#restart();
     this.#isBusy = true;
-    void this.#write(snapshot, why).finally(() => (this.#isBusy = false));
+    void this.#write(snapshot, reason).finally(() => (this.#isBusy = false));
   }
 
-  async #write({ id, records }: NewSnapshot, why: 'bytes' | 'time'): Promise<void> {
+  async #write({ id, records }: NewSnapshot, reason: 'bytes' | 'time'): Promise<void> {
     const { logger, clock } = this.options.platform;
     const beganMs = clock.monotonicMs();
     const written = await this.options.metadataLog.createSnapshot(id, records);
-    const facts = { offset: id.offset, epoch: id.epoch, why, tookMs: Math.round(clock.monotonicMs() - beganMs) };
+    const facts = { offset: id.offset, epoch: id.epoch, reason, tookMs: Math.round(clock.monotonicMs() - beganMs) };
     if (written.ok) logger.info('wrote metadata snapshot', facts);
     else if (written.error.code === 'KAFKA_STORAGE_ERROR')
       logger.warn('failed to write metadata snapshot; retrying when the next snapshot is due', facts);

@@ -7,7 +7,7 @@ const BURST_MS = 100;
 const GRANT_MS = 500;
 /** Bytes that were never delayed are forgotten after this long, as in Kafka's default quota window. */
 const WINDOW_MS = 11_000;
-/** Interval at which a replica that waits for a quota must request again, to show that it still needs the quota. */
+/** Interval at which a replica that waits for a quota must retry, to show that it still needs the quota. */
 export const QUOTA_RECHECK_MS = 1_000;
 const ABANDONED_MS = 5 * QUOTA_RECHECK_MS;
 /** Time without progress after which a quota counts as too low. */
@@ -15,7 +15,7 @@ const STALL_MS = 60_000;
 
 /** A replica that waits for its turn. */
 export interface QuotaWaiter {
-  /** Ends the wait. `bytes` were charged to the quota and may be fetched; 0 means that the replica must request again. */
+  /** Ends the wait. `bytes` were charged to the quota and may be fetched; 0 means that the replica must retry. */
   grant(bytes: number): void;
 }
 

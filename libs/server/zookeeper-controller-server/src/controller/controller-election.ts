@@ -84,7 +84,7 @@ export class ControllerElection {
           this.options.platform.logger.debug(
             'failed to delete /controller, which this broker owns without being the controller; retrying',
             {
-              why: released.error,
+              reason: released.error,
             },
           );
       } else {

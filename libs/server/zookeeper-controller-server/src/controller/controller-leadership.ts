@@ -85,8 +85,8 @@ export class ControllerLeadership extends FencedWriter {
     return success({ baseOffset, lastOffset });
   }
 
-  override end(why: string): void {
-    super.end(why);
+  override end(reason: string): void {
+    super.end(reason);
     this.#unwritten = [];
   }
 

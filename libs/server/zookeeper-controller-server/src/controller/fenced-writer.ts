@@ -21,7 +21,7 @@ export class FencedWriter {
   #isOver = false;
   /** The znode version of the counter; undefined before the first write. */
   #counter: number | undefined;
-  #resolveOver: (why: string) => void = () => undefined;
+  #resolveOver: (reason: string) => void = () => undefined;
 
   constructor(
     private readonly tracer: Tracer,
@@ -48,9 +48,9 @@ export class FencedWriter {
     return !this.#isOver;
   }
 
-  end(why: string): void {
+  end(reason: string): void {
     this.#isOver = true;
-    this.#resolveOver(why);
+    this.#resolveOver(reason);
   }
 
   async #writeOne({ steps }: MultiRequest): Promise<void> {

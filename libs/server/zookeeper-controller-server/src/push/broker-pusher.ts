@@ -120,7 +120,7 @@ export class BrokerPusher {
       const { platform } = this.options;
       platform.logger.debug('failed to push metadata to broker; retrying', {
         broker: this.broker.id,
-        why: outcome.error.message,
+        reason: outcome.error.message,
       });
       await sleep(platform.timers, RETRY_PAUSE_MS);
     }

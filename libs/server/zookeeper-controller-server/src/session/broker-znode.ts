@@ -99,7 +99,7 @@ export class BrokerZnode {
       if (found.ok && isOverdue && !this.#isPreviousIncarnation(found.value.data)) {
         return this.#settle(this.#duplicateIdError(found.value.data));
       }
-      logger.info('failed to create broker znode; waiting to retry', { path: this.#path, why: made.error });
+      logger.info('failed to create broker znode; waiting to retry', { path: this.#path, reason: made.error });
       await changed;
     }
     return false;

@@ -90,7 +90,7 @@ export class ZookeeperOperator {
     const { leaderEpoch, ...state } = readPartitionStateBody(found.value.data);
     const data = partitionStateBody({ ...state, leaderEpoch: leaderEpoch + 2 }, this.options.writer.epoch);
     const written = await session.request(callTo.setData(path, data, found.value.stat.version));
-    if (!written.ok) this.options.world.logger.debug('failed to edit partition state', { path, why: written.error });
+    if (!written.ok) this.options.world.logger.debug('failed to edit partition state', { path, reason: written.error });
   }
 
   /** Resolves to a session that has just received a response. */
