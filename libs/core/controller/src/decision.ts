@@ -1,5 +1,5 @@
 import type { MetadataRecord } from '@milena/metadata';
-import type { Offset } from '@milena/model';
+import type { Offset, ErrorName, Failure } from '@milena/model';
 import type { PartitionSweep } from './partitions/partition-sweep';
 
 /** The offsets at which a decision's records were appended, both inclusive. */
@@ -31,4 +31,9 @@ export interface Decision<Response> {
 /** Creates a decision whose response does not depend on the offsets of its records. */
 export function decide<Response>(records: readonly MetadataRecord[], response: Response): Decision<Response> {
   return { records, respond: () => response };
+}
+
+/** Creates the error with which a validation step rejects a request. */
+export function errorOf(code: ErrorName, message: string): Failure {
+  return { code, message };
 }

@@ -71,3 +71,4 @@ export {
   type Subtopology,
   type Topology,
 } from './streams-groups/topology';
+export { encodePartitions } from './records/member-values';

@@ -8,7 +8,6 @@ export {
   readControllerBody,
   readControllerEpochBody,
 } from './bodies/controller-bodies';
-export { unlessMalformed } from './bodies/json';
 export {
   migrationBody,
   readKraftControllerEpoch,

@@ -1,10 +1,4 @@
-/**
- * Thrown by decoders for invalid input, such as truncated data, a wrong length or a bad varint. Callers at the system's
- * edges catch it.
- */
-export class MalformedInput extends Error {
-  override readonly name = 'MalformedInput';
-}
+import { MalformedInput } from './malformed-input';
 
 /**
  * Reads big-endian values in order from a Buffer. Every read checks the bytes that remain, so a length declared by a

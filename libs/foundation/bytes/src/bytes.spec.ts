@@ -1,8 +1,9 @@
 import fc from 'fast-check';
-import { ByteReader, MalformedInput } from './byte-reader';
+import { ByteReader } from './byte-reader';
 import { ByteWriter } from './byte-writer';
 import { crc32c } from './crc32c';
 import { detachedBytes } from './detached-bytes';
+import { MalformedInput } from './malformed-input';
 
 function written(write: (writer: ByteWriter) => void): Buffer {
   const writer = new ByteWriter(1);

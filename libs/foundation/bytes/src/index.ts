@@ -1,6 +1,7 @@
-export { ByteReader, MalformedInput } from './byte-reader';
+export { ByteReader } from './byte-reader';
 export { ByteWriter } from './byte-writer';
 export { crc32 } from './crc32';
 export { crc32c } from './crc32c';
 export { detachedBytes } from './detached-bytes';
 export { loadBytes, materializeBytes, type LazyBytes } from './lazy-bytes';
+export { MalformedInput, unlessMalformed } from './malformed-input';

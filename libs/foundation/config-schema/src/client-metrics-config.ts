@@ -1,7 +1,7 @@
 import { failure, success, type Result } from '@milena/model';
 import { patternProblem } from '@milena/patterns';
 import { CLIENT_METRICS_KEYS } from './config-tables';
-import type { KeyDefinition } from './key-definition';
+import { definitionIn } from './key-definition';
 import { parseValue } from './parse-value';
 
 /** The client attributes that a subscription's `match` config can select on (KIP-714). */
@@ -20,7 +20,7 @@ const MATCHED: ReadonlySet<string> = new Set([
  */
 export function validateClientMetricsConfig(entries: Iterable<readonly [key: string, text: string]>): Result<void> {
   for (const [key, text] of entries) {
-    const definition = clientMetricsKey(key);
+    const definition = definitionIn(CLIENT_METRICS_KEYS, key);
     if (definition === undefined) return failure('INVALID_REQUEST', `unknown client metrics config ${key}`);
     const { min: _min, max: _max, ...unbounded } = definition;
     if (!parseValue(unbounded, text).ok) return failure('INVALID_CONFIG', `${key} must be a number`);
@@ -35,12 +35,6 @@ export function validateClientMetricsConfig(entries: Iterable<readonly [key: str
       );
   }
   return success(undefined);
-}
-
-function clientMetricsKey(key: string): KeyDefinition | undefined {
-  return Object.hasOwn(CLIENT_METRICS_KEYS, key)
-    ? (CLIENT_METRICS_KEYS as Record<string, KeyDefinition>)[key]
-    : undefined;
 }
 
 function isPattern(item: string): boolean {

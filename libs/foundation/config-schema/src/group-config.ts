@@ -1,16 +1,11 @@
 import { failure, success, type Result } from '@milena/model';
 import { GROUP_CONFIG_KEYS, type SERVER_KEYS } from './config-tables';
-import type { KeyDefinition } from './key-definition';
+import { definitionIn } from './key-definition';
 import { parseValue } from './parse-value';
 import { serverKey } from './server-config-layers';
 import type { ServerConfig } from './typed-config';
 
 type ServerKey = keyof typeof SERVER_KEYS;
-
-/** The definition of a group config; undefined for an unknown name. */
-function groupKey(key: string): KeyDefinition | undefined {
-  return Object.hasOwn(GROUP_CONFIG_KEYS, key) ? (GROUP_CONFIG_KEYS as Record<string, KeyDefinition>)[key] : undefined;
-}
 
 /**
  * The broker config that provides the default of a group config, or undefined if there is none. It is the same name
@@ -33,7 +28,7 @@ export function validateGroupConfig(
 }
 
 function groupConfigError(key: string, text: string, server: ServerConfig): string | undefined {
-  const definition = groupKey(key);
+  const definition = definitionIn(GROUP_CONFIG_KEYS, key);
   if (definition === undefined) return `unknown group config ${key}`;
   const parsed = parseValue(definition, text);
   if (!parsed.ok) return `${key} ${parsed.message}`;

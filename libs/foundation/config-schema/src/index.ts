@@ -5,7 +5,7 @@ export { hasConfigVariable, replaceConfigVariables, type ConfigVariable } from '
 export type { ServerConfig, TopicConfig } from './typed-config';
 export { resolveServerConfig } from './resolve-server-config';
 export { resolveTopicConfig, topicKey, topicKeyValidValues, validateTopicConfig } from './topic-config';
-export { parseValue } from './parse-value';
+export { listItems, parseValue } from './parse-value';
 export { DISK_RESERVE_RESUME_FACTOR, diskReserveBytes } from './disk-reserve-bytes';
 export { jaasLoginModule, jaasUsers } from './security/jaas-config';
 export { nearestKey } from './nearest-key';

@@ -81,3 +81,8 @@ export type Present<Definition extends KeyDefinition, Value> = Definition extend
   { readonly default: string } | { readonly required: true }
   ? Value
   : Value | undefined;
+
+/** Looks up a name, which may come from a client, in a table of configs. Returns undefined for an unknown name. */
+export function definitionIn(table: Readonly<Record<string, KeyDefinition>>, key: string): KeyDefinition | undefined {
+  return Object.hasOwn(table, key) ? table[key] : undefined;
+}

@@ -129,3 +129,11 @@ function hasForm({ form }: KeyDefinition, text: string): boolean {
 function withinRange({ min, max, also }: KeyDefinition, value: number): boolean {
   return value === also || ((min === undefined || value >= min) && (max === undefined || value <= max));
 }
+
+/** Splits the text of a list-valued config at its commas. Items are trimmed, and empty ones are dropped. */
+export function listItems(text: string): readonly string[] {
+  return text
+    .split(',')
+    .map((item) => item.trim())
+    .filter((item) => item !== '');
+}

@@ -1,6 +1,6 @@
 import { SERVER_KEYS } from './config-tables';
 import type { ConfigValue } from './config-value';
-import type { KeyDefinition } from './key-definition';
+import { definitionIn, type KeyDefinition } from './key-definition';
 import { parseValue } from './parse-value';
 import type { ServerConfig } from './typed-config';
 
@@ -38,7 +38,7 @@ export function layeredServerConfig({ server, cluster, broker }: ServerConfigLay
  * clients and could be `constructor`.
  */
 export function serverKey(key: string): KeyDefinition | undefined {
-  return Object.hasOwn(SERVER_KEYS, key) ? (SERVER_KEYS as Record<string, KeyDefinition>)[key] : undefined;
+  return definitionIn(SERVER_KEYS, key);
 }
 
 /** The definition of a server config that can be updated dynamically; undefined for any other name. */

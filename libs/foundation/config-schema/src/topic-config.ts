@@ -1,7 +1,7 @@
 import { failure, success, type Result } from '@milena/model';
 import { TOPIC_KEYS } from './config-tables';
 import type { ConfigValue } from './config-value';
-import type { KeyDefinition } from './key-definition';
+import { definitionIn, type KeyDefinition } from './key-definition';
 import { nearestKey } from './nearest-key';
 import { validValuesText, parseValue } from './parse-value';
 import { TOPIC_SYNONYMS } from './topic-synonyms';
@@ -64,7 +64,7 @@ export function resolveTopicConfig(own: ReadonlyMap<string, string>, server: Ser
  * clients and could be `constructor`.
  */
 export function topicKey(key: string): KeyDefinition | undefined {
-  return Object.hasOwn(TOPIC_KEYS, key) ? (TOPIC_KEYS as Record<string, KeyDefinition>)[key] : undefined;
+  return definitionIn(TOPIC_KEYS, key);
 }
 
 function ownValue(key: string, definition: KeyDefinition, own: ReadonlyMap<string, string>): ConfigValue | undefined {

@@ -1,4 +1,4 @@
-import { MalformedInput } from '@milena/bytes';
+import { unlessMalformed } from '@milena/bytes';
 import { describeQuorumRpc } from '@milena/cluster-protocol';
 import { endpointText, isClusterId, type Endpoint } from '@milena/model';
 import { Waiters, type Channel, type Connector, type Platform } from '@milena/platform';
@@ -63,11 +63,6 @@ export function requestClusterId(options: ClusterIdRequestOptions): ClusterIdReq
 }
 
 function clusterIdIn(bytes: Uint8Array): string | undefined {
-  try {
-    const { clusterId } = describeQuorumRpc.decodeResponse(bytes);
-    return isClusterId(clusterId) ? clusterId : undefined;
-  } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
-  }
+  const response = unlessMalformed(() => describeQuorumRpc.decodeResponse(bytes));
+  return response !== undefined && isClusterId(response.clusterId) ? response.clusterId : undefined;
 }

@@ -7,7 +7,6 @@ export {
 export { callController } from './call-controller';
 export { callFailure, decodePeerResponse } from './call-failure';
 export { createChannelCache, type ChannelCache } from './channel-cache';
-export { decodeOrUndefined } from './decode-or-undefined';
 export { observeQuorum } from './observe-quorum';
 export { createQuorumLeaderChannel, type QuorumLeaderChannel } from './quorum-leader-channel';
 export type { LeaderInfo, QuorumLink, QuorumView } from './quorum-view';

@@ -1,3 +1,4 @@
+import { unlessMalformed } from '@milena/bytes';
 import { describeQuorumRpc, type Rpc } from '@milena/cluster-protocol';
 import {
   endpointText,
@@ -21,7 +22,6 @@ import {
 import type { DescribeQuorumResponse, RaftResponseBase } from '@milena/raft';
 import { createChannelCache } from './channel-cache';
 import type { QuorumView } from './quorum-view';
-import { decodeOrUndefined } from './decode-or-undefined';
 
 /** Timeout of one attempt, by kind of call. After it, the next controller is tried. */
 const ATTEMPT_TIMEOUT_MS = { lookup: 2_000, read: 1_000 };
@@ -196,7 +196,7 @@ function classifyResponse<Request, Response extends RaftResponseBase>(
   { kind, peer }: { readonly kind: LeaderCall['kind']; readonly peer: string },
 ): Outcome<Response> {
   if (!outcome.ok) return classifyFailure(outcome.error, kind, peer);
-  const response = decodeOrUndefined((bytes) => rpc.decodeResponse(bytes), outcome.value);
+  const response = unlessMalformed(() => rpc.decodeResponse(outcome.value));
   if (response === undefined) return { response: failure('UNKNOWN_SERVER_ERROR', `${peer} sent a malformed response`) };
   const { error, leaderEndpoint } = response;
   const isPassedOn = FORWARDED.has(error) || (kind === 'read' && error === 'REQUEST_TIMED_OUT');

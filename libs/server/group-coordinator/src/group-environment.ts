@@ -1,4 +1,5 @@
 import type { BrokerConfig } from '@milena/broker-lifecycle';
+import { listItems } from '@milena/config-schema';
 import { GroupConfigs } from '@milena/coordinator-runtime';
 import type { ConsumerGroupTimes, ShareGroupSettings, StreamsGroupTimes, TopicsView } from '@milena/groups';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
@@ -55,7 +56,7 @@ export class GroupEnvironment {
       assignmentIntervalMs: this.#configs.number(groupId, 'streams.assignment.interval.ms'),
       initialRebalanceDelayMs: this.#configs.number(groupId, 'streams.initial.rebalance.delay.ms'),
       standbyReplicas: this.#configs.number(groupId, 'streams.num.standby.replicas'),
-      requiredTags: tags.split(',').flatMap((tag) => (tag.trim() === '' ? [] : [tag.trim()])),
+      requiredTags: listItems(tags),
     };
   }
 

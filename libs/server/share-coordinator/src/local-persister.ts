@@ -1,4 +1,4 @@
-import { MalformedInput } from '@milena/bytes';
+import { unlessMalformed } from '@milena/bytes';
 import type { SharePartitionId, PersistedShareState } from '@milena/cluster-protocol';
 import { failure, success, type ErrorName, type Result } from '@milena/model';
 import {
@@ -41,7 +41,7 @@ export class LocalPersister implements Persister {
   }
 
   async write({ key, batches, ...request }: Parameters<Persister['write']>[0]): Promise<ErrorName> {
-    const parsed = parseBatches(batches);
+    const parsed = unlessMalformed(() => stateBatchesFromWire(batches));
     if (parsed === undefined) return 'INVALID_REQUEST';
     const write = { ...request, batches: parsed };
     return errorOf(
@@ -59,16 +59,6 @@ export class LocalPersister implements Persister {
       return failure(coordinator, 'This broker is not the active share coordinator for the share partition.');
     const decided = await coordinator.decide(operation, decide);
     return decided.ok ? decided.value : failure(toCoordinatorError(decided.error.code), decided.error.message);
-  }
-}
-
-/** The state batches of a request; undefined if one has an unknown state or impossible offsets. */
-function parseBatches(batches: Parameters<typeof stateBatchesFromWire>[0]) {
-  try {
-    return stateBatchesFromWire(batches);
-  } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
   }
 }
 

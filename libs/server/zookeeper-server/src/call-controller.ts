@@ -1,4 +1,4 @@
-import { MalformedInput } from '@milena/bytes';
+import { unlessMalformed } from '@milena/bytes';
 import type { Rpc } from '@milena/cluster-protocol';
 import type { ControllerCalls } from '@milena/controller-client';
 import { sleep, type ChannelFailure, type Platform, type TraceContext } from '@milena/platform';
@@ -27,7 +27,7 @@ export function createCallController(
     const deadlineMs = clock.monotonicMs() + timeoutMs;
     for (let leftMs = timeoutMs; leftMs > 0; leftMs = deadlineMs - clock.monotonicMs()) {
       const outcome = await channel.unary(rpc.method, bytes, leftMs, trace);
-      if (outcome.ok) return decoded(rpc, outcome.value);
+      if (outcome.ok) return unlessMalformed(() => rpc.decodeResponse(outcome.value));
       if (!isBusy(outcome.error)) {
         logger.debug('failed to call the active controller', { method: rpc.method, reason: outcome.error.message });
         return undefined;
@@ -41,16 +41,4 @@ export function createCallController(
 /** Whether the controller throttled the call, without executing it, because too many requests are in flight. */
 function isBusy({ failure }: ChannelFailure): boolean {
   return failure?.code === 'THROTTLING_QUOTA_EXCEEDED';
-}
-
-function decoded<Response>(
-  rpc: Pick<Rpc<unknown, Response>, 'decodeResponse'>,
-  bytes: Uint8Array,
-): Response | undefined {
-  try {
-    return rpc.decodeResponse(bytes);
-  } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
-  }
 }

@@ -1,8 +1,7 @@
-import { ByteReader } from '@milena/bytes';
+import { ByteReader, unlessMalformed } from '@milena/bytes';
 import {
   createAccessCheck,
   isZnodePath,
-  MalformedInput,
   readRequest,
   readRequestHeader,
   type ClientIdentity,
@@ -54,7 +53,7 @@ export function handleRequest(
   if (needsAuthentication(context.parts.logins, context.session) && operation !== 'sasl' && operation !== 'auth')
     return { ...rejected('SessionClosedRequireSaslAuth'), zxid: 0, closing: 'SASL authentication required' };
   if (operation === undefined) return rejected('Unimplemented');
-  const request = readable(operation, packet);
+  const request = tryReadRequest(operation, packet);
   return request === undefined ? rejected('MarshallingError') : dispatch(request, context);
 }
 
@@ -166,13 +165,8 @@ function setWatchesOutcome(isSet: boolean): RequestOutcome {
 }
 
 /** Parses the request in a packet. Returns undefined if its body is malformed. */
-export function readable(operation: Operation, packet: Buffer): ZookeeperRequest | undefined {
+export function tryReadRequest(operation: Operation, packet: Buffer): ZookeeperRequest | undefined {
   const reader = new ByteReader(packet);
   readRequestHeader(reader);
-  try {
-    return readRequest(operation, reader);
-  } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
-  }
+  return unlessMalformed(() => readRequest(operation, reader));
 }

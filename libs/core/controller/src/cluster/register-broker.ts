@@ -7,10 +7,10 @@ import {
   type RegisterBrokerRecord,
   type SupportedFeature,
 } from '@milena/metadata';
-import { endpointText, failure, NO_OFFSET, ZERO_UUID, type Failure, type Result, type Uuid } from '@milena/model';
+import { endpointText, NO_OFFSET, ZERO_UUID, type Failure, type Result, type Uuid } from '@milena/model';
 import { modeRecord } from '../balancing/mode-record';
 import type { ControllerDefaults } from '../controller-defaults';
-import { decide, type Decision } from '../decision';
+import { decide, errorOf, type Decision } from '../decision';
 import { brokerChange, continueBrokerChange } from '../partitions/broker-change';
 import type { PartitionSweep, SweepStepLimits } from '../partitions/partition-sweep';
 import { isStoredInZookeeper } from './feature-levels';
@@ -298,8 +298,4 @@ function zookeeperHolderError(holder: BrokerRegistration, context: RegisterBroke
 
 function addressOf({ listeners }: BrokerRegistration): string {
   return listeners.map(endpointText).join(', ') || 'an unknown address';
-}
-
-function errorOf(code: Failure['code'], message: string): Failure {
-  return failure(code, message).error;
 }

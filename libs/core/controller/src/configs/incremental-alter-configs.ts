@@ -1,3 +1,4 @@
+import { listItems } from '@milena/config-schema';
 import type { ConfigResource, MetadataImage } from '@milena/metadata';
 import { failure, success, unreachable, type Failure, type Result } from '@milena/model';
 import type { Decision } from '../decision';
@@ -85,7 +86,7 @@ function applyChange(
   }
   if (!rules.isList(name))
     return failure('INVALID_CONFIG', `cannot ${operation} to ${name}, which is not a list`).error;
-  const before = items(after.get(name) ?? rules.inherited(name) ?? '');
+  const before = listItems(after.get(name) ?? rules.inherited(name) ?? '');
   // Keep empty items, so that appending an empty value fails validation.
   const named = new Set(value.split(',').map((item) => item.trim()));
   switch (operation) {
@@ -98,11 +99,4 @@ function applyChange(
     default:
       return unreachable(operation);
   }
-}
-
-function items(text: string): readonly string[] {
-  return text
-    .split(',')
-    .map((item) => item.trim())
-    .filter((item) => item !== '');
 }

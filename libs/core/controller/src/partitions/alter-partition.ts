@@ -11,7 +11,7 @@ import { failure, success, type Failure, type Offset, NO_OFFSET, type Result, ty
 import { defaultDirectory } from '../cluster/default-directory';
 import { checkBrokerEpoch } from '../cluster/check-broker-epoch';
 import type { ControllerDefaults } from '../controller-defaults';
-import { decide, type Decision } from '../decision';
+import { decide, errorOf, type Decision } from '../decision';
 import { endedThrottleRecords } from './ended-throttle-records';
 import { partitionChange } from './partition-change';
 import { partitionRules, type PartitionRules } from './partition-rules';
@@ -244,8 +244,4 @@ function currentDirectories(
 
 function sameMembers(isr: readonly number[], members: ReadonlySet<number>): boolean {
   return isr.length === members.size && isr.every((id) => members.has(id));
-}
-
-function errorOf(code: Failure['code'], message: string): Failure {
-  return failure(code, message).error;
 }

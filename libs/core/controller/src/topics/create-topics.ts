@@ -1,7 +1,7 @@
 import { type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { failure, NO_OFFSET, success, type Failure, type Offset, type Result, type Uuid } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
-import type { Decision } from '../decision';
+import { errorOf, type Decision } from '../decision';
 import { checkManualAssignment, type ReplicaAssignment } from './manual-assignment';
 import { newTopicRecords } from './new-topic-records';
 import { placementBrokers } from './placement-brokers';
@@ -194,8 +194,4 @@ function placed(
   const brokers = placementBrokers(image, replicationFactor);
   if (!brokers.ok) return brokers;
   return success(placeReplicas({ partitions, replicationFactor, brokers: brokers.value, draw }));
-}
-
-function errorOf(code: Failure['code'], message: string): Failure {
-  return failure(code, message).error;
 }

@@ -1,17 +1,16 @@
 import { unreachable } from '@milena/model';
 import { appendVoters } from './append-voters';
-import { validateAddVoter, withAddedVoter } from './add-voter';
 import { respondToVoterChange, endVoterChange } from './end-voter-change';
 import { completeDelayedFetches, maybeAdvanceHighWatermark } from '../replication/fetch-requests';
 import { announceVoter } from './kraft-upgrade';
-import type { VoterChangeRequest } from '../messages';
+import type { VoterChangeRequest, AddVoterRequest, RemoveVoterRequest, UpdateVoterRequest } from '../messages';
+import { SUPPORTED_KRAFT_VERSIONS, supportsDynamicVoters } from './kraft-versions';
 import { sendProbe } from './probe-voter';
 import type { RaftContext } from '../raft-context';
 import type { RaftSettings } from '../raft-options';
+import type { ReplicaKey } from './replica-key';
 import { voterChangeError, type VoterChangeError } from './voter-change-error';
-import { validateRemoveVoter, withoutVoter } from './remove-voter';
 import type { Leader, VoterChange } from '../roles/leader';
-import { validateUpdateVoter, withUpdate } from './update-voter';
 import type { VoterSet } from './voter-set';
 
 /** Upper limit on the timeout of an AddVoter request, which blocks all other voter changes while it runs. */
@@ -146,11 +145,15 @@ function append(context: RaftContext, leader: Leader, change: VoterChange): void
 function changed(voters: VoterSet, { request, kraftVersions }: VoterChange): VoterSet {
   switch (request.type) {
     case 'addVoter':
-      return withAddedVoter(voters, request, kraftVersions);
+      return voters.with({
+        key: request.voter,
+        endpoint: request.endpoint,
+        kraftVersions: kraftVersions ?? SUPPORTED_KRAFT_VERSIONS,
+      });
     case 'removeVoter':
-      return withoutVoter(voters, request);
+      return voters.without(request.voter.id);
     case 'updateVoter':
-      return withUpdate(voters, request);
+      return voters.with({ key: request.voter, endpoint: request.endpoint, kraftVersions: request.kraftVersions });
     default:
       return unreachable(request);
   }
@@ -182,4 +185,56 @@ export function abortVoterChange(context: RaftContext, leader: Leader): void {
 export function isLeaderRemoved(context: RaftContext, leader: Leader): boolean {
   const { history, self } = context;
   return history.isWritten && !history.latest.includes(self) && isCommitted(context, leader);
+}
+
+/** Validates an AddVoter request. Node ids are unique, so a voter with a replaced disk must be removed first. */
+function validateAddVoter(voters: VoterSet, { voter }: AddVoterRequest): VoterChangeError | undefined {
+  if (voters.voter(voter.id) === undefined) return undefined;
+  return voterChangeError('DUPLICATE_VOTER', `a voter with id ${voter.id} is already in the voter set`);
+}
+
+/** Validates a RemoveVoter request against the voter set. Returns the error, if any. */
+function validateRemoveVoter(context: RaftContext, request: RemoveVoterRequest): VoterChangeError | undefined {
+  const { voter, onlyIfInactive } = request;
+  const voters = context.history.latest;
+  if (!voters.includes(voter)) return voterNotFound(voter);
+  if (voters.size === 1) return voterChangeError('INVALID_REQUEST', 'the only voter cannot be removed');
+  if (onlyIfInactive === true && isActive(context, voter)) {
+    return voterChangeError(
+      'DUPLICATE_VOTER',
+      `voter ${voter.id} with directory id ${voter.directoryId} is still running; every controller needs its own node.id`,
+    );
+  }
+  return undefined;
+}
+
+/**
+ * Whether the voter is the leader or has fetched within two fetch timeouts. A new leader gives every voter the full
+ * time, and a leader that has just stalled may not have read the voter's fetch yet.
+ */
+function isActive({ quorum, nowMs, settings }: RaftContext, voter: ReplicaKey): boolean {
+  const { role } = quorum;
+  if (role.name !== 'leader' || nowMs < role.stallGraceEndMs) return true;
+  const progress = role.voter(voter);
+  return progress === undefined || nowMs - (progress.lastContactMs ?? role.sinceMs) < 2 * settings.fetchTimeoutMs;
+}
+
+/** Validates an UpdateVoter request. Returns the error, if any. */
+function validateUpdateVoter(
+  { quorum, history }: RaftContext,
+  { epoch, voter, kraftVersions }: UpdateVoterRequest,
+): VoterChangeError | undefined {
+  if (epoch < quorum.epoch)
+    return voterChangeError('FENCED_LEADER_EPOCH', "the voter's epoch is older than the leader's");
+  if (epoch > quorum.epoch)
+    return voterChangeError('UNKNOWN_LEADER_EPOCH', "the voter's epoch is newer than the leader's");
+  if (!history.latest.includes(voter)) return voterNotFound(voter);
+  if (history.isWritten && !supportsDynamicVoters(kraftVersions)) {
+    return voterChangeError('INVALID_REQUEST', 'a voter must support kraft.version 1');
+  }
+  return undefined;
+}
+
+function voterNotFound({ id }: ReplicaKey): VoterChangeError {
+  return voterChangeError('VOTER_NOT_FOUND', `the voter set has no voter with id ${id} and the given directory id`);
 }

@@ -1,6 +1,7 @@
+import { unlessMalformed } from '@milena/bytes';
 import type { MetadataRecord, RegisterBrokerRecord } from '@milena/metadata';
 import { uuidFromBytes, type Uuid } from '@milena/model';
-import { readClusterIdBody, unlessMalformed } from '@milena/zookeeper';
+import { readClusterIdBody } from '@milena/zookeeper';
 import { CLUSTER_ID_PATH, DELETIONS_PATH, MIGRATION_PATH } from '../kafka-paths';
 import type { ClusterZnodes } from '../load/cluster-znodes';
 import { copyCluster } from './copy-cluster';

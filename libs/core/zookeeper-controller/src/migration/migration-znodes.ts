@@ -1,8 +1,8 @@
+import { unlessMalformed } from '@milena/bytes';
 import {
   readControllerEpochBody,
   readKraftControllerEpoch,
   readMigrationBody,
-  unlessMalformed,
   type MigrationBody,
   type ZnodeStat,
 } from '@milena/zookeeper';

@@ -1,10 +1,10 @@
+import { unlessMalformed } from '@milena/bytes';
 import type { Provenance } from '@milena/metadata';
 import { failure, producerId, success, type Result } from '@milena/model';
 import {
   controllerEpochBody,
   producerIdBlockBody,
   readProducerIdBlockBody,
-  unlessMalformed,
   type MultiRequest,
   type TransactionStep,
 } from '@milena/zookeeper';

@@ -1,12 +1,7 @@
+import { unlessMalformed } from '@milena/bytes';
 import type { MetadataImage, PartitionState, TopicImage } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
-import {
-  partitionStateBody,
-  readPartitionStateBody,
-  readTopicBody,
-  topicBody,
-  unlessMalformed,
-} from '@milena/zookeeper';
+import { partitionStateBody, readPartitionStateBody, readTopicBody, topicBody } from '@milena/zookeeper';
 import {
   deletionPath,
   DELETIONS_PATH,

@@ -1,3 +1,4 @@
+import { unlessMalformed } from '@milena/bytes';
 import { parentPath, znodeName, type MetadataImage } from '@milena/metadata';
 import { producerId } from '@milena/model';
 import {
@@ -5,7 +6,6 @@ import {
   producerIdBlockBody,
   readConfigBody,
   readProducerIdBlockBody,
-  unlessMalformed,
   type TransactionStep,
 } from '@milena/zookeeper';
 import { ACL_KINDS, ACL_PATHS, entityAt } from '../client-paths';

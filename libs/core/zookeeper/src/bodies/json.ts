@@ -26,16 +26,6 @@ export function readJsonBody(data: Buffer | undefined): JsonObject {
   return object(value, 'data');
 }
 
-/** Returns the result of `read`, or undefined if it throws MalformedInput. */
-export function unlessMalformed<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (thrown) {
-    if (thrown instanceof MalformedInput) return undefined;
-    throw thrown;
-  }
-}
-
 /** Reads a required field. Throws MalformedInput if it is absent or null. */
 export function required<T>(fields: JsonObject, name: string, read: ReadValue<T>): T {
   const value = optional(fields, name, read);

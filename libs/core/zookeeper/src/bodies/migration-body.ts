@@ -1,5 +1,5 @@
-import { MalformedInput } from '@milena/bytes';
-import { integer, jsonBody, readJsonBody, required, text, unlessMalformed } from './json';
+import { MalformedInput, unlessMalformed } from '@milena/bytes';
+import { integer, jsonBody, readJsonBody, required, text } from './json';
 
 /** The content of /migration (KIP-866): which KRaft quorum controls the cluster, and how current ZooKeeper is. */
 export interface MigrationBody {

@@ -1,4 +1,4 @@
-import { ByteReader, MalformedInput } from '@milena/bytes';
+import { ByteReader, unlessMalformed } from '@milena/bytes';
 import type { Steps } from '@milena/model';
 import { operationOf } from '../protocol/operation';
 import type { Reply, StepResult } from '../protocol/reply';
@@ -21,12 +21,7 @@ export function parseWrite(packet: Buffer): ParsedWrite {
   const reader = new ByteReader(packet);
   const { xid, operationId } = readRequestHeader(reader);
   const operation = operationOf(operationId);
-  try {
-    return { xid, request: operation === undefined ? undefined : readRequest(operation, reader) };
-  } catch (error) {
-    if (error instanceof MalformedInput) return { xid, request: undefined };
-    throw error;
-  }
+  return { xid, request: operation && unlessMalformed(() => readRequest(operation, reader)) };
 }
 
 /** Applies a write request to the draft and returns the reply. A failed request changes nothing. */

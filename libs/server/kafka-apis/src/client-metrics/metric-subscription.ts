@@ -1,4 +1,5 @@
 import { crc32c } from '@milena/bytes';
+import { listItems } from '@milena/config-schema';
 import type { MetadataImage } from '@milena/metadata';
 import { compilePattern, type TextPattern } from '@milena/patterns';
 
@@ -67,19 +68,12 @@ function configuredSubscriptions(image: MetadataImage): readonly ConfiguredSubsc
   for (const resource of image.configuredResources()) {
     if (resource.type !== 'CLIENT_METRICS') continue;
     const config = image.config(resource);
-    const patterns = items(config.get('match')).map((item) => {
+    const patterns = listItems(config.get('match') ?? '').map((item) => {
       const [name = '', pattern = ''] = item.split('=');
       return { name: name.trim() as keyof TelemetryClient, pattern: compilePattern(pattern) };
     });
     const intervalMs = Number(config.get('interval.ms') ?? DEFAULT_INTERVAL_MS);
-    wanted.push({ patterns, metrics: items(config.get('metrics')), intervalMs });
+    wanted.push({ patterns, metrics: listItems(config.get('metrics') ?? ''), intervalMs });
   }
   return wanted;
-}
-
-function items(text = ''): readonly string[] {
-  return text
-    .split(',')
-    .map((item) => item.trim())
-    .filter((item) => item !== '');
 }

@@ -1,8 +1,8 @@
 import { describeClientQuotas } from '@milena/kafka-protocol';
+import { QUOTA_ENTITY_TYPES, type QuotaEntity } from '@milena/metadata';
 import { success } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { errorFields } from '../error-fields';
-import { entityComponents } from './entity-components';
 import { quotaFilter } from './quota-filter';
 
 /** DescribeClientQuotas: served from this broker's metadata image. */
@@ -19,3 +19,11 @@ export const describeClientQuotasApi: ApiHandler<typeof describeClientQuotas> = 
     return { throttleTimeMs: 0, ...errorFields(success(null)), entries };
   },
 };
+
+/** Converts a quota entity to the component list of the Kafka protocol. A null name means the default entity. */
+function entityComponents(entity: QuotaEntity) {
+  return QUOTA_ENTITY_TYPES.flatMap((entityType) => {
+    const entityName = entity[entityType];
+    return entityName === undefined ? [] : [{ entityType, entityName }];
+  });
+}

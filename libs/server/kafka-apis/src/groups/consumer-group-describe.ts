@@ -1,10 +1,10 @@
-import type { Partitions } from '@milena/group-metadata';
 import type { ConsumerGroupDescription, DescribedConsumer } from '@milena/groups';
 import { consumerGroupDescribe, NO_AUTHORIZED_OPERATIONS, type ResponseInputOf } from '@milena/kafka-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { errorCode, errorInfo } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { mapInSlices } from '../map-in-slices';
+import { namedPartitions } from '../named-partitions';
 import { isRebalanceProtocolEnabled } from './group-protocol';
 
 type GroupResponse = ResponseInputOf<typeof consumerGroupDescribe>['groups'][number];
@@ -63,17 +63,8 @@ function memberResponse(member: DescribedConsumer, image: MetadataImage): GroupR
     clientHost: member.clientHost,
     subscribedTopicNames: member.topicNames,
     subscribedTopicRegex: member.topicPattern,
-    assignment: { topicPartitions: named(member.assigned, image) },
-    targetAssignment: { topicPartitions: named(member.target, image) },
+    assignment: { topicPartitions: namedPartitions(member.assigned, image) },
+    targetAssignment: { topicPartitions: namedPartitions(member.target, image) },
     memberType: member.classic === undefined ? CONSUMER_MEMBER : CLASSIC_MEMBER,
   };
-}
-
-/** Adds topic names to an assignment, and drops topics that no longer exist. */
-function named(partitions: Partitions, image: MetadataImage) {
-  return [...partitions].flatMap(([topicId, ofTopic]) => {
-    const topicName = image.topicById(topicId)?.name;
-    const sorted = [...ofTopic].sort((left, right) => left - right);
-    return topicName === undefined ? [] : [{ topicId, topicName, partitions: sorted }];
-  });
 }

@@ -1,10 +1,9 @@
-import type { Partitions } from '@milena/group-metadata';
+import { encodePartitions, type Partitions } from '@milena/group-metadata';
 import { consumerGroupHeartbeat, type RequestOf } from '@milena/kafka-protocol';
 import { errorCode, errorInfo } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { clientHost } from '../client-host';
 import { distinctPartitions } from '../distinct-partitions';
-import { listedPartitions } from '../listed-partitions';
 import { isRebalanceProtocolEnabled } from './group-protocol';
 
 type Request = RequestOf<typeof consumerGroupHeartbeat>;
@@ -46,7 +45,7 @@ export const consumerGroupHeartbeatApi: ApiHandler<typeof consumerGroupHeartbeat
       memberId: memberId === '' ? null : memberId,
       memberEpoch,
       heartbeatIntervalMs,
-      assignment: assigned === undefined ? null : { topicPartitions: listedPartitions(assigned) },
+      assignment: assigned === undefined ? null : { topicPartitions: encodePartitions(assigned) },
     };
   },
 };

@@ -1,8 +1,9 @@
 import { missingShareGroup, type ShareGroupDescription } from '@milena/groups';
 import { NO_AUTHORIZED_OPERATIONS, shareGroupDescribe, type ResponseInputOf } from '@milena/kafka-protocol';
+import type { MetadataImage } from '@milena/metadata';
 import { errorCode, errorInfo } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
-import { listedPartitions } from '../listed-partitions';
+import { namedPartitions } from '../named-partitions';
 import { areShareGroupsEnabled } from './are-share-groups-enabled';
 import { mapInSlices } from '../map-in-slices';
 
@@ -17,7 +18,6 @@ export const shareGroupDescribeApi: ApiHandler<typeof shareGroupDescribe> = {
   async handle({ groupIds, includeAuthorizedOperations }, context) {
     const { broker, access } = context;
     const image = broker.image();
-    const topicName = (topicId: string): string | undefined => image.topicById(topicId)?.name;
     const operations = (groupId: string): number =>
       includeAuthorizedOperations ? access.operationBits('GROUP', groupId) : NO_AUTHORIZED_OPERATIONS;
     const groups = await mapInSlices(context, new Set(groupIds), async (groupId) => {
@@ -26,7 +26,7 @@ export const shareGroupDescribeApi: ApiHandler<typeof shareGroupDescribe> = {
         : groupId === ''
           ? missingShareGroup(groupId, 'INVALID_GROUP_ID')
           : await broker.groups.describeShareGroup(groupId);
-      return { ...groupResponse(described, topicName), authorizedOperations: operations(groupId) };
+      return { ...groupResponse(described, image), authorizedOperations: operations(groupId) };
     });
     return { groups };
   },
@@ -34,7 +34,7 @@ export const shareGroupDescribeApi: ApiHandler<typeof shareGroupDescribe> = {
 
 function groupResponse(
   { error, groupId, state, epoch, assignmentEpoch, members }: ShareGroupDescription,
-  topicName: (topicId: string) => string | undefined,
+  image: MetadataImage,
 ): GroupResponse {
   const isThere = error === 'NONE';
   return {
@@ -50,13 +50,7 @@ function groupResponse(
       rackId: rackId ?? null,
       memberEpoch,
       subscribedTopicNames: topicNames,
-      assignment: {
-        // Omit deleted topics, whose names are no longer known.
-        topicPartitions: listedPartitions(assigned).flatMap((listed) => {
-          const name = topicName(listed.topicId);
-          return name === undefined ? [] : [{ ...listed, topicName: name }];
-        }),
-      },
+      assignment: { topicPartitions: namedPartitions(assigned, image) },
     })),
   };
 }

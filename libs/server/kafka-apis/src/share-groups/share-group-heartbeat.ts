@@ -1,8 +1,8 @@
+import { encodePartitions } from '@milena/group-metadata';
 import { shareGroupHeartbeat } from '@milena/kafka-protocol';
 import { errorCode, errorInfo } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { clientHost } from '../client-host';
-import { listedPartitions } from '../listed-partitions';
 import { areShareGroupsEnabled, SHARE_GROUPS_DISABLED } from './are-share-groups-enabled';
 
 /** ShareGroupHeartbeat: a share group member joins, heartbeats or leaves, and receives its assignment. */
@@ -27,7 +27,7 @@ export const shareGroupHeartbeatApi: ApiHandler<typeof shareGroupHeartbeat> = {
       memberId: response.memberId === '' ? null : response.memberId,
       memberEpoch: response.memberEpoch,
       heartbeatIntervalMs: response.heartbeatIntervalMs,
-      assignment: assigned === undefined ? null : { topicPartitions: listedPartitions(assigned) },
+      assignment: assigned === undefined ? null : { topicPartitions: encodePartitions(assigned) },
     };
   },
 };

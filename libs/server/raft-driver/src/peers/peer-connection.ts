@@ -1,4 +1,4 @@
-import { decodeOrUndefined } from '@milena/controller-client';
+import { unlessMalformed } from '@milena/bytes';
 import { type Endpoint, endpointText, NO_NODE, type Uuid } from '@milena/model';
 import type {
   Channel,
@@ -129,7 +129,7 @@ export class PeerConnection {
       if (breaksConnection(outcome.error.reason)) this.#disconnect(channel);
       return outcome;
     }
-    const value = decodeOrUndefined(decode, outcome.value);
+    const value = unlessMalformed(() => decode(outcome.value));
     if (value !== undefined) return { ok: true, value };
     return { ok: false, error: { reason: 'status', message: 'the response is malformed' } };
   }

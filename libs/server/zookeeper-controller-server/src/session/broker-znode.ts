@@ -1,13 +1,7 @@
+import { unlessMalformed } from '@milena/bytes';
 import { endpointText, failure, success, type Result } from '@milena/model';
 import { sleep, type Clock, type Logger, type Timers } from '@milena/platform';
-import {
-  brokerBody,
-  callTo,
-  MalformedInput,
-  readBrokerBody,
-  type BrokerBody,
-  type ZookeeperError,
-} from '@milena/zookeeper';
+import { brokerBody, callTo, readBrokerBody, type BrokerBody, type ZookeeperError } from '@milena/zookeeper';
 import { BROKERS_PATH, type ZnodeAcl } from '@milena/zookeeper-controller';
 import { isPermanentError } from './permanent-errors';
 import type { NodeSession } from './node-session';
@@ -151,10 +145,5 @@ function addressesOf({ listeners }: Pick<BrokerBody, 'listeners'>): string {
 }
 
 function addressIn(data: Buffer | undefined): string {
-  try {
-    return addressesOf(readBrokerBody(data));
-  } catch (error) {
-    if (error instanceof MalformedInput) return 'an unknown address';
-    throw error;
-  }
+  return unlessMalformed(() => addressesOf(readBrokerBody(data))) ?? 'an unknown address';
 }

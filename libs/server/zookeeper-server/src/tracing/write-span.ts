@@ -1,6 +1,6 @@
 import type { Span, Tracer } from '@milena/platform';
 import { MalformedInput, readWriteOutcome, sessionIdText, type Operation } from '@milena/zookeeper';
-import { readable } from '../handle-request';
+import { tryReadRequest } from '../handle-request';
 import { pathAttribute } from './path-attribute';
 
 /** A client's write request, as a packet without the length prefix. */
@@ -16,7 +16,7 @@ export function startWriteSpan(tracer: Tracer, write: ReceivedWrite): Span | und
   const { operation, packet, sessionId, remoteAddress } = write;
   const name = `zookeeper ${operation}`;
   if (!tracer.admits(name)) return undefined;
-  const request = readable(operation, packet);
+  const request = tryReadRequest(operation, packet);
   const first = request?.operation === 'multi' ? request.steps[0] : request;
   const attributes = {
     'rpc.system.name': 'zookeeper',

@@ -1,4 +1,4 @@
-import { MalformedInput } from '@milena/bytes';
+import { unlessMalformed } from '@milena/bytes';
 import type { ConsumerGroup, ConsumerMember } from '@milena/group-metadata';
 import { consumerSubscription } from '@milena/kafka-protocol';
 import { failure, success, type Result } from '@milena/model';
@@ -62,12 +62,7 @@ export function hasCommonProtocol(
 function subscriptionOf(group: ConsumerGroup, memberId: string, request: JoinGroupRequest): Subscription | undefined {
   const [first] = request.protocols;
   if (first === undefined || !hasCommonProtocol(group, memberId, request)) return undefined;
-  try {
-    return consumerSubscription.decode(first.metadata);
-  } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
-  }
+  return unlessMalformed(() => consumerSubscription.decode(first.metadata));
 }
 
 function admit(
