@@ -24,6 +24,7 @@ export {
 } from './definitions/option-kinds';
 export { partitionNumber, placement } from './definitions/partition-numbers';
 export { type ProgramContext } from './definitions/program-context';
+export { idIn, resourceId, resourceIds } from './definitions/resource-arguments';
 export {
   dataText,
   printable,

@@ -4,4 +4,5 @@ export { isAbout, topicOf, znodePaths, type HistorySubject, type TopicNameOf } f
 export { metadataAt, Replay, type HistoryPoint, type MetadataMoment } from './metadata-at';
 export { RECORD_SCOPES, recordSummary } from './record-summary';
 export { shownFields } from './shown-fields';
+export { subjectOfResourceName } from './subject-of-resource-name';
 export { Explanation, why, type WhyLink } from './why';

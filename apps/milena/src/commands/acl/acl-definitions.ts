@@ -1,4 +1,4 @@
-import { clusterCommand, type MilenaCommand } from '@milena/cli-runtime';
+import { clusterCommand, type MilenaCommand, resourceId } from '@milena/cli-runtime';
 import { Option } from 'commander';
 
 /** `milena acl`. */
@@ -7,7 +7,7 @@ export function addAcl(program: MilenaCommand): void {
   const commands = () => import('./acl-commands.js');
   const aclCommand = (verb: 'allow' | 'deny' | 'remove' | 'why', description: string, host: string): MilenaCommand =>
     clusterCommand(acl, verb, description)
-      .argument('<user>', "User name, or '*' for all users")
+      .argument('<user>', "User name, or '*' for all users", resourceId('users'))
       .argument(
         '<operations>',
         'Comma-separated operations, such as READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE or ALL',

@@ -1,10 +1,11 @@
 import {
   adminCommand,
   clusterCommand,
-  nodeId,
-  nonNegativeInteger,
   type GatewayOptions,
   type MilenaCommand,
+  nodeId,
+  nonNegativeInteger,
+  resourceIds,
 } from '@milena/cli-runtime';
 import type { ClusterOptions } from '@milena/cli-runtime/kafka';
 import { Option } from 'commander';
@@ -25,7 +26,7 @@ export function addBroker(program: MilenaCommand): void {
     .action(async (options: ClusterOptions) => (await commands()).listBrokers(options));
   clusterCommand(broker, 'describe', 'Show the details of brokers')
     .example('Show broker 1, including its free disk space', 'milena broker describe 1')
-    .argument('<broker...>', 'Broker ids')
+    .argument('<broker...>', 'Broker ids', resourceIds('brokers'))
     .action(async (ids: string[], options: ClusterOptions) => (await commands()).describeBrokers(ids, options));
   clusterCommand(broker, 'restart-check', 'Check whether a broker or controller may stop now; exit code 0 if it may')
     .example('List the partitions that depend on broker 1', 'milena broker restart-check 1')

@@ -1,4 +1,4 @@
-import { clusterCommand, repeated, type MilenaCommand } from '@milena/cli-runtime';
+import { clusterCommand, idIn, type MilenaCommand, repeated } from '@milena/cli-runtime';
 import { Argument } from 'commander';
 import type { ConfigGetOptions, ConfigResource, ConfigSetOptions } from './config-commands';
 
@@ -17,7 +17,7 @@ export function addConfig(program: MilenaCommand): void {
     .argument('[key...]', 'Config keys (default: all keys)')
     .option('--changed', 'Show only keys that override the built-in default')
     .action(async (kind: ConfigResource, name: string, keys: string[], options: ConfigGetOptions) =>
-      (await commands()).getConfig(kind, name, keys, options),
+      (await commands()).getConfig(kind, idIn(`${kind}s`, name), keys, options),
     );
   clusterCommand(config, 'set', 'Set or delete config keys; other keys are not changed')
     .example('Retain records for one day', 'milena config set topic orders retention.ms=86400000')
@@ -33,6 +33,6 @@ export function addConfig(program: MilenaCommand): void {
     .option('--delete <key>', 'Reset a key to its default; repeatable', repeated, [])
     .option('--dry-run', 'Validate the change without applying it')
     .action(async (kind: ConfigResource, name: string, settings: string[], options: ConfigSetOptions) =>
-      (await commands()).setConfig(kind, name, settings, options),
+      (await commands()).setConfig(kind, idIn(`${kind}s`, name), settings, options),
     );
 }

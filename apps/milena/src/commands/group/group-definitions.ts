@@ -1,4 +1,4 @@
-import { adminCommand, clusterCommand, type MilenaCommand } from '@milena/cli-runtime';
+import { adminCommand, clusterCommand, type MilenaCommand, resourceId, resourceIds } from '@milena/cli-runtime';
 import type { ClusterOptions } from '@milena/cli-runtime/kafka';
 import { addListOptions, type ListOptions } from '../list-options';
 import type { ResetOffsetsOptions } from './group-offsets';
@@ -11,21 +11,21 @@ export function addGroup(program: MilenaCommand): void {
     .action(async (options: ClusterOptions) => (await import('./group-list.js')).listGroupsCommand(options));
   clusterCommand(group, 'describe', 'Show members, assignments, committed offsets and lag')
     .example('Show the members and lag of a group', 'milena group describe billing')
-    .argument('<group...>', 'Group ids')
+    .argument('<group...>', 'Group ids', resourceIds('groups'))
     .action(async (ids: string[], options: ClusterOptions) =>
       (await import('./group-describe.js')).describeGroupsCommand(ids, options),
     );
   clusterCommand(group, 'delete', 'Delete inactive groups and their committed offsets')
     .example('Delete a group that has no members', 'milena group delete billing')
-    .argument('<group...>', 'Group ids')
+    .argument('<group...>', 'Group ids', resourceIds('groups'))
     .action(async (ids: string[], options: ClusterOptions) =>
       (await import('./group-delete.js')).deleteGroupsCommand(ids, options),
     );
   const offsets = () => import('./group-offsets.js');
   const ofOffsets = (name: string, description: string) =>
     clusterCommand(group, name, description)
-      .argument('<group>', 'Group id')
-      .argument('<topic>', 'Topic name')
+      .argument('<group>', 'Group id', resourceId('groups'))
+      .argument('<topic>', 'Topic name', resourceId('topics'))
       .argument('[partition...]', 'Partition numbers (default: all partitions)');
   ofOffsets('reset-offsets', 'Reset the committed offsets of an inactive consumer group')
     .example('Reprocess a topic from the beginning', 'milena group reset-offsets billing orders --to start')

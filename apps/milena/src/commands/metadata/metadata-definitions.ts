@@ -12,7 +12,8 @@ import type { TailOptions } from './metadata-tail';
 import type { RecordFilter } from './through-gateway';
 
 const LINES = 10;
-const SUBJECTS = 'partition (orders-3), broker:ID, znode:/PATH, or config (topic:NAME/KEY, broker:ID/KEY)';
+const SUBJECTS =
+  'partition (orders-3), broker:ID, znode:/PATH, config (topic:NAME/KEY, broker:ID/KEY), or resource name';
 
 const throughGateway = () => import('./through-gateway.js');
 

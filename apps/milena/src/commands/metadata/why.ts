@@ -1,5 +1,11 @@
 import { CommandFailure, dataText, type OutputFormat } from '@milena/cli-runtime';
-import { metadataHistory, why, type WhyLink, type HistorySubject } from '@milena/metadata-history';
+import {
+  type HistorySubject,
+  metadataHistory,
+  subjectOfResourceName,
+  why,
+  type WhyLink,
+} from '@milena/metadata-history';
 import { printRecord, readingLog, recordData } from './metadata-records';
 import { storagePlatform } from '../storage/storage-platform';
 
@@ -25,9 +31,11 @@ function linkData(link: WhyLink): Readonly<Record<string, unknown>> {
 
 /**
  * Parses a subject such as `orders-3`, `broker:1`, `znode:/locks`, `topic:orders`, `topic:orders/retention.ms` or
- * `broker:1/log.retention.ms`.
+ * `broker:1/log.retention.ms`, or a resource name of the admin API.
  */
 export function subjectOfArgument(text: string): HistorySubject {
+  const named = subjectOfResourceName(text);
+  if (named !== undefined) return named;
   if (text.startsWith('znode:/')) return { kind: 'znode', path: text.slice('znode:'.length) };
   const config = /^(topic|broker):([^/]*)(?:\/(.+))?$/.exec(text);
   if (config !== null) {

@@ -1,4 +1,4 @@
-import { adminCommand, type MilenaCommand } from '@milena/cli-runtime';
+import { adminCommand, type MilenaCommand, resourceId } from '@milena/cli-runtime';
 import { Option } from 'commander';
 import { addListOptions, type ListOptions } from '../list-options';
 import type { QuotaOptions } from './quota-commands';
@@ -40,7 +40,7 @@ export function addQuota(program: MilenaCommand): void {
 
 function addEntityOptions(command: MilenaCommand): MilenaCommand {
   return command
-    .option('--user <name>', 'User name')
+    .option('--user <name>', 'User name', resourceId('users'))
     .addOption(new Option('--default-user', 'Every user that has no quota of its own').conflicts('user'))
     .option('--client-id <id>', 'Client id')
     .addOption(new Option('--default-client-id', 'Every client id that has no quota of its own').conflicts('clientId'))

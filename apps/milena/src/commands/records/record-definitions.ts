@@ -1,10 +1,12 @@
 import {
   addConnectionOptions,
+  type MilenaCommand,
   nonNegativeInteger,
   outputOption,
   repeated,
   repeatedIntegers,
-  type MilenaCommand,
+  resourceId,
+  resourceIds,
 } from '@milena/cli-runtime';
 import { Option } from 'commander';
 import type { ConsumeOptions } from './consume';
@@ -16,7 +18,7 @@ export function addRecords(program: MilenaCommand): void {
     .description('Produce one record per line of standard input')
     .example('Produce one record', 'echo hello | milena produce orders')
     .example('Produce a record with a key and a header', "echo 'alice:paid' | milena produce orders -k : -H source:cli")
-    .argument('<topic>', 'Topic name')
+    .argument('<topic>', 'Topic name', resourceId('topics'))
     .option('-k, --key-separator <text>', 'Split each line into key and value at the first occurrence of this text')
     .option('-H, --header <name:value>', 'Add a header to every record; repeatable', repeated, [])
     .option(
@@ -42,14 +44,18 @@ export function addRecords(program: MilenaCommand): void {
       'Consume in a group, printing partition, offset and value',
       "milena consume orders -g billing -f '%p %o %v\\n'",
     )
-    .argument('<topic...>', 'Topic names')
+    .argument('<topic...>', 'Topic names', resourceIds('topics'))
     .option(
       '-o, --offset <position>',
       'Start position: start, end, N (offset N), -N (the last N records), +N (skip N records) or an ISO 8601 time',
       'start',
     )
     .option('-p, --partition <n>', 'Partition to read (default: all partitions); repeatable', repeatedIntegers, [])
-    .option('-g, --group <group>', 'Join this consumer group and commit the offsets of printed records')
+    .option(
+      '-g, --group <group>',
+      'Join this consumer group and commit the offsets of printed records',
+      resourceId('groups'),
+    )
     .option('-n, --count <n>', 'Exit after this many records', nonNegativeInteger)
     .option(
       '-f, --format <format>',

@@ -2,12 +2,14 @@ import {
   adminCommand,
   clusterCommand,
   count,
+  type MilenaCommand,
   nonNegativeInteger,
   partitionIndex,
   pointInTime,
   repeated,
   repeatedIntegers,
-  type MilenaCommand,
+  resourceId,
+  resourceIds,
 } from '@milena/cli-runtime';
 import type { ClusterOptions } from '@milena/cli-runtime/kafka';
 import { Option } from 'commander';
@@ -29,7 +31,7 @@ export function addTopic(program: MilenaCommand): void {
   clusterCommand(topic, 'create', 'Create a topic')
     .example('Create a replicated topic', 'milena topic create orders --partitions 6 --replication-factor 3')
     .example('Create a compacted topic', 'milena topic create customers --config cleanup.policy=compact')
-    .argument('<name>', 'Name of the new topic')
+    .argument('<name>', 'Name of the new topic', resourceId('topics'))
     .option('--partitions <n>', "Number of partitions (default: the broker's num.partitions)", count)
     .option(
       '--replication-factor <n>',
@@ -45,11 +47,11 @@ export function addTopic(program: MilenaCommand): void {
     .action(async (options: ClusterOptions) => (await commands()).listTopics(options));
   clusterCommand(topic, 'describe', 'Show the leader, replicas and ISR of each partition')
     .example('Show the partitions of a topic', 'milena topic describe orders')
-    .argument('<topic...>', 'Topic names')
+    .argument('<topic...>', 'Topic names', resourceIds('topics'))
     .action(async (names: string[], options: ClusterOptions) => (await commands()).describeTopics(names, options));
   clusterCommand(topic, 'add-partitions', 'Increase the partition count of a topic')
     .example('Grow a topic to 12 partitions', 'milena topic add-partitions orders --total 12')
-    .argument('<topic>', 'Topic name')
+    .argument('<topic>', 'Topic name', resourceId('topics'))
     .requiredOption('--total <n>', 'New total number of partitions', count)
     .action(async (name: string, options: ClusterOptions & { total: number }) =>
       (await commands()).addPartitions(name, options),
@@ -57,7 +59,7 @@ export function addTopic(program: MilenaCommand): void {
   addPlacement(topic);
   clusterCommand(topic, 'delete', 'Delete topics and all their records')
     .example('Delete two topics', 'milena topic delete orders customers')
-    .argument('<topic...>', 'Topic names')
+    .argument('<topic...>', 'Topic names', resourceIds('topics'))
     .action(async (names: string[], options: ClusterOptions) => (await commands()).removeTopics(names, options));
   addSizes(topic);
   addSetReplicationFactor(topic);
@@ -71,7 +73,7 @@ function addPlacement(topic: MilenaCommand): void {
     .example('Move partition 0 to brokers 2, 3 and 4, and wait', 'milena topic reassign orders 0=2,3,4 --wait')
     .example('Move it at 10 MB/s', 'milena topic reassign orders 0=2,3,4 --throttle 10000000')
     .example('Cancel the reassignment of partition 0', 'milena topic reassign orders 0 --cancel')
-    .argument('<topic>', 'Topic name')
+    .argument('<topic>', 'Topic name', resourceId('topics'))
     .argument(
       '[partition=brokers...]',
       'New replicas, preferred leader first, such as 0=1,2,3; with --cancel, partition numbers',
@@ -89,7 +91,7 @@ function addPlacement(topic: MilenaCommand): void {
     );
   clusterCommand(topic, 'reassignments', 'List partition reassignments in progress')
     .example('List the reassignments of all topics', 'milena topic reassignments')
-    .argument('[topic...]', 'Topic names (default: all topics)')
+    .argument('[topic...]', 'Topic names (default: all topics)', resourceIds('topics'))
     .action(async (names: string[], options: ClusterOptions) =>
       (await reassigning()).listReassignments(names, options),
     );
@@ -99,7 +101,7 @@ function addPlacement(topic: MilenaCommand): void {
       'Bring a partition online, accepting data loss',
       'milena topic elect-leader orders --partition 0 --unclean',
     )
-    .argument('[topic]', 'Topic name (default: all topics)')
+    .argument('[topic]', 'Topic name (default: all topics)', resourceId('topics'))
     .option('--partition <n>', 'Partition number (default: all partitions); repeatable', repeated, [])
     .option('--unclean', 'Elect the replica with the longest log for each offline partition; records may be lost')
     .action(async (name: string | undefined, options: ElectLeaderOptions) =>
@@ -120,7 +122,7 @@ function addSizes(topic: MilenaCommand): void {
 function addSetReplicationFactor(topic: MilenaCommand): void {
   const command = adminCommand(topic, 'set-replication-factor', 'Add or remove replicas of every partition of a topic')
     .example('Raise the replication factor to 3', 'milena topic set-replication-factor orders 3 --wait')
-    .argument('<topic>', 'Topic name')
+    .argument('<topic>', 'Topic name', resourceId('topics'))
     .argument('<factor>', 'New replication factor', count)
     .option('--wait', 'Show the progress until every partition has changed')
     .addOption(new Option('--dry-run', 'Show what would be copied and change nothing').conflicts('wait'));
@@ -136,7 +138,7 @@ function addRecordCommands(topic: MilenaCommand): void {
       'Search the keys of recent records',
       "milena topic search orders --key '^eu-' --regex --since 2026-01-31T12:00Z",
     )
-    .argument('<topic>', 'Topic name')
+    .argument('<topic>', 'Topic name', resourceId('topics'))
     .argument('[text]', 'Text to find in the key, the value or a header')
     .option('--key <text>', 'Text to find in the key')
     .option('--value <text>', 'Text to find in the value')
@@ -163,7 +165,7 @@ function addRecordCommands(topic: MilenaCommand): void {
       'Delete the start of one partition',
       'milena topic delete-records orders --partition 0 --before-offset 1000',
     )
-    .argument('<topic>', 'Topic name')
+    .argument('<topic>', 'Topic name', resourceId('topics'))
     .option('-p, --partition <n>', 'Partition (default: all partitions); repeatable', repeatedIntegers, [])
     .option('--before-offset <offset>', 'Delete the records before this offset; needs --partition', nonNegativeInteger)
     .option('--before-time <time>', 'Delete the records before this ISO 8601 time', pointInTime)
@@ -182,7 +184,7 @@ function addVerification(topic: MilenaCommand): void {
   )
     .example('Verify a topic', 'milena topic verify orders')
     .example('Verify one partition', 'milena topic verify orders --partition 3')
-    .argument('<topic>', 'Topic name')
+    .argument('<topic>', 'Topic name', resourceId('topics'))
     .option('-p, --partition <n>', 'Partition to verify (default: all partitions); repeatable', repeatedIntegers, [])
     .action(async (name: string, options: VerifyOptions) =>
       (await import('./verify-topic.js')).verifyTopic(name, options),
@@ -194,7 +196,7 @@ function addVerification(topic: MilenaCommand): void {
   )
     .example('Show which offsets would be lost', 'milena topic discard-corrupt orders --partition 3 --dry-run')
     .example('Let a group coordinator load again', 'milena topic discard-corrupt __consumer_offsets --partition 12')
-    .argument('<topic>', 'Topic name')
+    .argument('<topic>', 'Topic name', resourceId('topics'))
     .requiredOption('-p, --partition <n>', 'Partition', partitionIndex)
     .option('--dry-run', 'Show which offsets would be lost without changing anything', false)
     .action(async (name: string, options: DiscardCorruptOptions) =>

@@ -1,4 +1,4 @@
-import { clusterCommand, type MilenaCommand } from '@milena/cli-runtime';
+import { clusterCommand, type MilenaCommand, resourceId } from '@milena/cli-runtime';
 
 /** `milena user`. */
 export function addUser(program: MilenaCommand): void {
@@ -10,7 +10,7 @@ export function addUser(program: MilenaCommand): void {
       'milena user set alice --command-config cluster/admin.properties',
     )
     .example('Set a password from a file', 'cat password.txt | milena user set alice --password-stdin')
-    .argument('<user>', 'User name')
+    .argument('<user>', 'User name', resourceId('users'))
     .option('--password-stdin', 'Read the password from standard input instead of generating one')
     .option(
       '--mechanism <list>',
@@ -22,6 +22,6 @@ export function addUser(program: MilenaCommand): void {
     .action(async (options) => (await commands()).listUsers(options));
   clusterCommand(user, 'delete', 'Delete all SCRAM credentials of a user')
     .example('Delete a user', 'milena user delete alice')
-    .argument('<user>', 'User name')
+    .argument('<user>', 'User name', resourceId('users'))
     .action(async (name, options) => (await commands()).deleteUser(name, options));
 }

@@ -13,8 +13,10 @@ export function nonNegativeInteger(text: string): number {
   return Number(text);
 }
 
-/** Parses a node id from 0 to 2147483647. */
-export const nodeId = nonNegativeInt32;
+/** Parses a node id from 0 to 2147483647, or a resource name such as `brokers/1` or `nodes/1`. */
+export function nodeId(text: string): number {
+  return nonNegativeInt32(text.replace(/^(brokers|nodes)\//, ''));
+}
 
 /** Parses a partition index from 0 to 2147483647. */
 export const partitionIndex = nonNegativeInt32;
