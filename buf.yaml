@@ -5,6 +5,9 @@ lint:
   use:
     - STANDARD
     - COMMENTS
+  # Written by tools/generate/validate-proto.mjs.
+  ignore:
+    - proto/buf
   # Brokers and controllers serve CallNode in their own packages, because the package selects the server's role in TLS.
   ignore_only:
     RPC_REQUEST_RESPONSE_UNIQUE:
@@ -13,3 +16,5 @@ lint:
 breaking:
   use:
     - FILE
+  ignore:
+    - proto/buf

@@ -34,8 +34,9 @@ export async function encodeDescriptorSet(modules) {
   };
   for (const exported of loaded.modules.flatMap(Object.values)) if (exported.kind === 'file') add(exported);
 
-  // Packages, such as the one of the well-known types, have the JSDoc in their declaration files.
-  const documented = Object.keys(metafile.inputs).filter((path) => /_pb\.[jt]s$/.test(path));
+  // Packages, such as the one of the well-known types, have the JSDoc in their declaration files. That of
+  // protovalidate is a whole manual, which grpcurl would download for every call.
+  const documented = Object.keys(metafile.inputs).filter((path) => /(?<!validate)_pb\.[jt]s$/.test(path));
   const comments = new Map(documented.flatMap((path) => readComments(join(root, path.replace(/\.js$/, '.d.ts')))));
   const file = [...files].map((each) => ({ ...each.proto, sourceCodeInfo: sourceCodeInfo(each, comments) }));
   return toBinary(FileDescriptorSetSchema, create(FileDescriptorSetSchema, { file }));

@@ -4,6 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { writeValidateProto } from '../generate/validate-proto.mjs';
 
 const root = join(import.meta.dirname, '..', '..');
 const buf = join(root, 'node_modules', '@bufbuild', 'buf', 'bin', 'buf');
@@ -12,10 +13,12 @@ const baseline = join(root, 'proto', 'baseline.binpb');
 
 const { values, positionals } = parseArgs({ options: { update: { type: 'boolean' } }, allowPositionals: true });
 const args = values.update
-  ? ['build', '--exclude-source-info', '--output', baseline]
+  ? ['build', '--path', 'proto/milena', '--exclude-imports', '--exclude-source-info', '--output', baseline]
   : ['breaking', '--against', baseline];
+const directory = positionals[0] ?? root;
+writeValidateProto(directory);
 const { status, error } = spawnSync(process.execPath, [buf, ...args], {
-  cwd: positionals[0] ?? root,
+  cwd: directory,
   stdio: 'inherit',
 });
 if (error) throw error;

@@ -14,6 +14,7 @@ import { renderDashboards } from './dashboards.mjs';
 import { licencesPage, renderLicencesPage } from './licences.mjs';
 import { packageNamesModule, renderPackageNames } from './package-names.mjs';
 import { renderCoveragePages } from './protocol-coverage.mjs';
+import { writeValidateProto } from './validate-proto.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const buf = join(root, 'node_modules', '@bufbuild', 'buf', 'bin', 'buf');
@@ -55,8 +56,9 @@ async function renderPages() {
 }
 
 const check = process.argv.includes('--check');
+writeValidateProto(root);
 run('lint');
-run('format', ...(check ? ['--diff', '--exit-code'] : ['--write']), 'proto');
+run('format', ...(check ? ['--diff', '--exit-code'] : ['--write']), '--path', 'proto/milena');
 if (check) {
   const target = mkdtempSync(join(tmpdir(), 'milena-generate-'));
   try {

@@ -2,7 +2,6 @@ import type { DescMessage, DescMethod, DescService, MessageInitShape, MessageSha
 import { invariant, type Result } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
 import type { Access } from '@milena/security';
-import { tooManyElements } from './requests/request-limits';
 
 /** The caller of an admin API method. */
 export interface AdminCaller {
@@ -87,22 +86,9 @@ export function adminMethods<S extends AdminServiceDescriptor>(
   return Object.entries(service.method).map(([name, method]): AdminMethod => {
     // The descriptor's values match its types, but the compiler cannot prove that.
     const handler: unknown = handlers[name as keyof S['method']];
-    if (isKind(method, 'server_streaming')) {
-      const open = handler as StreamingMethod['open'];
-      return {
-        method,
-        async *open(request, call) {
-          const invalid = tooManyElements(method.input, request);
-          yield* invalid === undefined ? open(request, call) : [invalid];
-        },
-      };
-    }
+    if (isKind(method, 'server_streaming')) return { method, open: handler as StreamingMethod['open'] };
     invariant(isKind(method, 'unary'), 'the admin API has no client streams', { service: service.typeName, name });
-    const handle = handler as UnaryMethod['handle'];
-    return {
-      method,
-      handle: async (request, call) => tooManyElements(method.input, request) ?? (await handle(request, call)),
-    };
+    return { method, handle: handler as UnaryMethod['handle'] };
   });
 }
 

@@ -8,20 +8,11 @@ const schema = TopicService.method.updateTopicConfigs.input;
 
 it('combines set, delete and alterations', () => {
   const alterations = [{ key: 'c', operation: ConfigOperation.APPEND, value: '3' }];
-  expect(configChanges(create(schema, { set: { a: '1' }, delete: ['b'], alterations }))).toEqual({
-    ok: true,
-    value: [
-      { name: 'a', operation: 'SET', value: '1' },
-      { name: 'b', operation: 'DELETE', value: undefined },
-      { name: 'c', operation: 'APPEND', value: '3' },
-    ],
-  });
-});
-
-it('lists the operations as a caller types them', () => {
-  expect(configChanges(create(schema, { alterations: [{ key: 'a' }] }))).toMatchObject({
-    error: { message: expect.stringContaining('must be one of OPERATION_SET, OPERATION_DELETE') },
-  });
+  expect(configChanges(create(schema, { set: { a: '1' }, delete: ['b'], alterations }))).toEqual([
+    { name: 'a', operation: 'SET', value: '1' },
+    { name: 'b', operation: 'DELETE', value: undefined },
+    { name: 'c', operation: 'APPEND', value: '3' },
+  ]);
 });
 
 it('audits the keys of set, but not its values', () => {

@@ -33,6 +33,7 @@ import { NodeCalls } from './nodes/node-calls';
 import { nodeService } from './nodes/node-service';
 import { readMetadata } from './read-metadata';
 import { recordService } from './records/record-service';
+import { createRequestValidator, validated } from './requests/request-validator';
 import { aclService } from './security/acl-service';
 import { guarded } from './security/permissions';
 import { quotaService } from './security/quota-service';
@@ -139,7 +140,8 @@ export class GatewayServer {
     };
     // One planner for all services, because it limits the plans that a gateway holds in memory.
     const planner = new Planner(context);
-    const methods = SERVICES.flatMap((service) => service(context, planner));
+    const validate = createRequestValidator();
+    const methods = SERVICES.flatMap((service) => service(context, planner)).map((each) => validated(each, validate));
     this.methods = methods.flatMap((method) => ('handle' in method ? [guarded(method, guarding)] : []));
     this.#openStreams = new OpenStreams(server, platform.meter);
     const streaming = { ...guarding, timers: platform.timers, streams: this.#openStreams };

@@ -2,10 +2,9 @@ import { readIndexRpc } from '@milena/cluster-protocol';
 import type { QuorumLeaderChannel } from '@milena/controller-client';
 import { errorInfo, failure, type Failure, type Result } from '@milena/model';
 import type { Clock } from '@milena/platform';
-import { ReadConsistency, ReadConsistencySchema } from '@milena/proto/admin/consistency';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { AdminCall } from './admin-method';
 import type { AppliedMetadata } from './applied-metadata';
-import { invalidEnum } from './requests/invalid-field';
 
 /** Total timeout of a linearizable read: getting the read index plus waiting until the gateway's image reaches it. */
 const TIMEOUT_MS = 5_000;
@@ -42,7 +41,6 @@ export async function readMetadata(
 ): Promise<Result<AppliedMetadata>> {
   const own = applied();
   if (!own.ok || consistency === ReadConsistency.STALE) return own;
-  if (!isLinearizable(consistency)) return invalidEnum('read_consistency', ReadConsistencySchema);
   const deadline = clock.monotonicMs() + TIMEOUT_MS;
   const response = await quorum.send(
     readIndexRpc,
@@ -54,10 +52,6 @@ export async function readMetadata(
   if (error !== 'NONE' || readIndex === undefined) return withAdvice(failure(error, errorInfo(error).text).error);
   if (await waitForEnd(readIndex, Math.max(0, deadline - clock.monotonicMs()))) return applied();
   return withAdvice(failure('BROKER_NOT_AVAILABLE', `this gateway has not applied offset ${readIndex - 1} yet`).error);
-}
-
-function isLinearizable(consistency: ReadConsistency): boolean {
-  return consistency === ReadConsistency.UNSPECIFIED || consistency === ReadConsistency.LINEARIZABLE;
 }
 
 function withAdvice(problem: Failure): { ok: false; error: Failure } {

@@ -2,7 +2,6 @@ import { planBalance, type Move, type Plan, type PlanRequest } from '@milena/bal
 import { crc32c } from '@milena/bytes';
 import { failure, success, type Result, type Steps } from '@milena/model';
 import type { AdminCall } from '../admin-method';
-import { invalidField } from '../requests/invalid-field';
 import type { ComputedPlan, Planner } from './planner';
 
 /** Maximum number of cached plans. The largest plan takes about 30 MB. */
@@ -28,11 +27,8 @@ export class BalancePlans {
     return success({ ...plan.value, name });
   }
 
-  /** The moves of the plan whose name is in the request field `field`. */
-  async moves(name: string, field: string, call: AdminCall): Promise<Result<readonly Move[]>> {
-    if (!/^balancePlans\/\d{1,6}-[0-9a-f]{8}$/.test(name)) {
-      return invalidField(field, 'must be the name that PlanBalance returned, such as balancePlans/12-5f3a9c01');
-    }
+  /** The moves of the plan with this name. */
+  async moves(name: string, call: AdminCall): Promise<Result<readonly Move[]>> {
     const cached = this.#movesByName.get(name);
     if (cached !== undefined) return success(cached);
     const plan = await this.create(call);

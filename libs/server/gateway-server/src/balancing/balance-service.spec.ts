@@ -93,8 +93,8 @@ describe('BalanceService', () => {
 
   it.each([
     [{ name: '' }, 'name'],
-    [{ maxConcurrentMoves: -1 }, 'max_concurrent_moves'],
-    [{ throttleBytesPerSecond: 2n ** 63n - 1n }, 'throttle_bytes_per_second'],
+    [{ name: 'balancePlans/1-00000000', maxConcurrentMoves: -1 }, 'max_concurrent_moves'],
+    [{ name: 'balancePlans/1-00000000', throttleBytesPerSecond: 2n ** 63n - 1n }, 'throttle_bytes_per_second'],
   ])('rejects the invalid request %#', async (request, field) => {
     const { fixture } = await cluster(1);
     expect((await fixture.call('BalanceService/ExecuteBalance', request)).failure?.violations).toMatchObject([

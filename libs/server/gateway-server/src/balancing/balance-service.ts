@@ -23,7 +23,7 @@ export function balanceService(context: GatewayContext, planner: Planner): reado
     async listPlannedMoves({ parent, ...fields }, call) {
       const page = requestedPage(fields, `${parent}/moves`, isNumberKey);
       if (!page.ok) return page;
-      const all = await plans.moves(parent, 'parent', call);
+      const all = await plans.moves(parent, call);
       if (!all.ok) return all;
       const start = Number(page.value.after ?? -1) + 1;
       const end = start + page.value.size;
@@ -37,11 +37,8 @@ export function balanceService(context: GatewayContext, planner: Planner): reado
     },
     async executeBalance({ name, validateOnly, ...fields }, call) {
       const limits = moveLimits(fields);
-      if (!limits.ok) return limits;
-      const moves = await plans.moves(name, 'name', call);
-      return moves.ok
-        ? await startBalance(context, { ...limits.value, moves: moves.value, validateOnly }, call)
-        : moves;
+      const moves = await plans.moves(name, call);
+      return moves.ok ? await startBalance(context, { ...limits, moves: moves.value, validateOnly }, call) : moves;
     },
     async getBalance(request, call) {
       const metadata = await context.read(request, call);

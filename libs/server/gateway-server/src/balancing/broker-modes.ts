@@ -6,7 +6,7 @@ import type { Result } from '@milena/model';
 import { Broker_Mode as AdminBrokerMode, type BrokerSchema } from '@milena/proto/admin/broker';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import { parseBrokerName } from '../requests/resource-name';
+import { nodeIdIn } from '../requests/resource-name';
 import { balancingOutcome } from './balancing-outcome';
 import { moveLimits, type MoveLimitFields } from './move-limits';
 
@@ -26,11 +26,9 @@ export async function setBrokerMode(
   { name, validateOnly, allowRackLoss = false, ...fields }: ModeRequest,
   call: AdminCall,
 ): Promise<Result<{ readonly metadataOffset?: bigint }>> {
-  const id = parseBrokerName(name, 'name');
-  if (!id.ok) return id;
+  const id = nodeIdIn(name);
   const limits = moveLimits({ maxConcurrentMoves: 0, throttleBytesPerSecond: 0n, ...fields });
-  if (!limits.ok) return limits;
-  const request = { ...limits.value, brokerId: id.value, change, validateOnly, allowRackLoss };
+  const request = { ...limits, brokerId: id, change, validateOnly, allowRackLoss };
   const outcome = balancingOutcome(await context.change(setBrokerModeRpc, request, call));
   return outcome.ok ? outcome : { ok: false, error: { ...outcome.error, about: { broker: name } } };
 }

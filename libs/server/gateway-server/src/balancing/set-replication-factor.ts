@@ -4,7 +4,7 @@ import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { TopicService } from '@milena/proto/admin/topic';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import { parseTopicName, topicConfigName } from '../requests/resource-name';
+import { resourceId, topicConfigName } from '../requests/resource-name';
 import { getTopicConfig } from '../topics/topic-configs';
 import { findTopic, ofTopic } from '../topics/topic-message';
 import { moveLimits } from './move-limits';
@@ -17,12 +17,10 @@ export async function setReplicationFactor(
   { name, replicationFactor, validateOnly, ...fields }: AdminRequest<typeof TopicService, 'setReplicationFactor'>,
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'setReplicationFactor'> {
-  const parsed = parseTopicName(name, 'name');
-  if (!parsed.ok) return parsed;
+  const id = resourceId(name);
   const limits = moveLimits(fields);
-  if (!limits.ok) return limits;
   // A broker is queried, because the value may come from the brokers' configuration files.
-  const configName = topicConfigName(parsed.value, 'min.insync.replicas');
+  const configName = topicConfigName(id, 'min.insync.replicas');
   const minIsr = await getTopicConfig(
     context,
     { name: configName, readConsistency: ReadConsistency.LINEARIZABLE },
@@ -31,12 +29,12 @@ export async function setReplicationFactor(
   if (!minIsr.ok) return minIsr;
   const minInsyncReplicas = Number(minIsr.value.config?.value);
   function* steps(request: PlanRequest): Steps<Result<Plan>> {
-    const topic = findTopic(request.image, name, 'name');
+    const topic = findTopic(request.image, name);
     if (!topic.ok) return topic;
     return yield* planReplicationFactor({ ...request, topic: topic.value, replicationFactor, minInsyncReplicas });
   }
   const plan = await planner.plan(steps, call);
-  if (!plan.ok) return ofTopic(plan.error, parsed.value);
-  const started = await startBalance(context, { ...limits.value, moves: plan.value.moves, validateOnly }, call);
-  return started.ok ? success({ plan: plan.value.summary, ...started.value }) : ofTopic(started.error, parsed.value);
+  if (!plan.ok) return ofTopic(plan.error, id);
+  const started = await startBalance(context, { ...limits, moves: plan.value.moves, validateOnly }, call);
+  return started.ok ? success({ plan: plan.value.summary, ...started.value }) : ofTopic(started.error, id);
 }

@@ -42,7 +42,7 @@ describe('BrokerService', () => {
   it.each([
     [{ parent: 'brokers/-', directories: ['a'] }, 'parent'],
     [{ parent: 'brokers/1', directories: [] }, 'directories'],
-    [{ parent: 'brokers/1', directories: ['../orders-0'] }, 'directories'],
+    [{ parent: 'brokers/1', directories: ['../orders-0'] }, 'directories[0]'],
     [{ parent: 'brokers/1', directories: Array.from({ length: 101 }, () => 'a') }, 'directories'],
   ])('rejects a malformed deletion of stray directories (%#)', async (request, field) => {
     const fixture = await GatewayFixture.with([broker(1)]);

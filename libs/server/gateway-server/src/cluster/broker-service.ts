@@ -17,7 +17,7 @@ import { listBrokerConfigs, updateBrokerConfigs } from '../configs/broker-config
 import type { GatewayContext } from '../gateway-context';
 import { enumField, listQuery, type ListFields, type QueryFields } from '../lists/list-query';
 import type { ReadFields } from '../read-metadata';
-import { brokerName, parseBrokerName } from '../requests/resource-name';
+import { brokerName, nodeIdIn } from '../requests/resource-name';
 import { listLogDirectories } from './log-directories';
 import { listReplicaLogs } from './replica-logs';
 import { deleteStrayDirectories, listStrayDirectories } from './stray-directories';
@@ -73,17 +73,16 @@ async function getBroker(
   { name, ...fields }: ReadFields & { readonly name: string },
   call: AdminCall,
 ): Promise<Result<{ broker: BrokerMessage }>> {
-  const id = parseBrokerName(name, 'name');
-  if (!id.ok) return id;
+  const id = nodeIdIn(name);
   const metadata = await context.read(fields, call);
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
-  const broker = image.broker(id.value);
+  const broker = image.broker(id);
   if (broker !== undefined) return success({ broker: brokerMessage(image, broker) });
-  const mode = brokerModeFields(image, id.value);
-  if (mode.decommission === undefined) return unknownBroker(id.value);
-  const replicaCount = image.hostedPartitionCount(id.value);
-  return success({ broker: { name, brokerId: id.value, state: AdminBrokerState.UNREGISTERED, replicaCount, ...mode } });
+  const mode = brokerModeFields(image, id);
+  if (mode.decommission === undefined) return unknownBroker(id);
+  const replicaCount = image.hostedPartitionCount(id);
+  return success({ broker: { name, brokerId: id, state: AdminBrokerState.UNREGISTERED, replicaCount, ...mode } });
 }
 
 async function unregisterBroker(
@@ -91,13 +90,12 @@ async function unregisterBroker(
   { name, validateOnly }: { readonly name: string; readonly validateOnly: boolean },
   call: AdminCall,
 ): AdminResponse<typeof BrokerService, 'unregisterBroker'> {
-  const id = parseBrokerName(name, 'name');
-  if (!id.ok) return id;
+  const id = nodeIdIn(name);
   const found = await getBroker(context, { name, readConsistency: ReadConsistency.LINEARIZABLE }, call);
   if (!found.ok) return found;
-  if (found.value.broker.state === AdminBrokerState.UNREGISTERED) return unknownBroker(id.value);
+  if (found.value.broker.state === AdminBrokerState.UNREGISTERED) return unknownBroker(id);
   if (validateOnly) return success({});
-  const response = await context.change(unregisterBrokerRpc, { brokerId: id.value }, call);
+  const response = await context.change(unregisterBrokerRpc, { brokerId: id }, call);
   const outcome = response.ok ? response.value.result : response;
   if (!outcome.ok) return { ok: false, error: { ...outcome.error, about: { broker: name } } };
   return success(response.ok ? { metadataOffset: BigInt(response.value.metadataOffset) } : {});

@@ -2,19 +2,14 @@ import type { MessageShape } from '@bufbuild/protobuf';
 import { updateFeaturesRpc } from '@milena/cluster-protocol';
 import type { FeatureUpgradeType } from '@milena/controller';
 import { SUPPORTED_FEATURES, type MetadataImage, type SupportedFeature } from '@milena/metadata';
-import { failure, success, type Result } from '@milena/model';
-import {
-  UpdateFeatureRequest_Direction as FeatureDirection,
-  UpdateFeatureRequest_DirectionSchema as FeatureDirectionSchema,
-  type ClusterService,
-} from '@milena/proto/admin/cluster';
+import { failure, invariant, type Result, success } from '@milena/model';
+import { UpdateFeatureRequest_Direction as FeatureDirection, type ClusterService } from '@milena/proto/admin/cluster';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { metadataOffsetField } from '../metadata-offset-field';
 import type { ReadFields } from '../read-metadata';
-import { invalidEnum, invalidField } from '../requests/invalid-field';
 import { pageOf, requestedPage, type PageFields } from '../requests/paging';
-import { featureName, parseFeatureName } from '../requests/resource-name';
+import { featureName, resourceId } from '../requests/resource-name';
 
 interface FeatureMessage {
   readonly name: string;
@@ -44,10 +39,9 @@ export async function getFeature(
   { name, ...fields }: ReadFields & { readonly name: string },
   call: AdminCall,
 ): AdminResponse<typeof ClusterService, 'getFeature'> {
-  const parsed = parseFeatureName(name, 'name');
-  if (!parsed.ok) return parsed;
+  const id = resourceId(name);
   const metadata = await context.read(fields, call);
-  return metadata.ok ? featureIn(metadata.value.image, parsed.value) : metadata;
+  return metadata.ok ? featureIn(metadata.value.image, id) : metadata;
 }
 
 function featureIn(image: MetadataImage, name: string): Result<{ feature: FeatureMessage }> {
@@ -58,15 +52,13 @@ function featureIn(image: MetadataImage, name: string): Result<{ feature: Featur
 /** Changes the finalized level of a feature. */
 export async function updateFeature(
   context: GatewayContext,
-  { name, level = -1, direction, validateOnly }: MessageShape<(typeof ClusterService.method)['updateFeature']['input']>,
+  { name, level = 0, direction, validateOnly }: MessageShape<(typeof ClusterService.method)['updateFeature']['input']>,
   call: AdminCall,
 ): AdminResponse<typeof ClusterService, 'updateFeature'> {
-  const parsed = parseFeatureName(name, 'name');
-  if (!parsed.ok) return parsed;
+  const id = resourceId(name);
   const upgradeType = UPGRADE_TYPES.get(direction);
-  if (upgradeType === undefined) return invalidEnum('direction', FeatureDirectionSchema);
-  if (level < 0) return invalidField('level', 'is required, and must not be negative');
-  const updates = [{ name: parsed.value, level, upgradeType }];
+  invariant(upgradeType !== undefined, 'a valid direction has an upgrade type', { direction });
+  const updates = [{ name: id, level, upgradeType }];
   const response = await context.change(updateFeaturesRpc, { updates, validateOnly }, call);
   const outcome = response.ok ? response.value.result : response;
   if (!outcome.ok) {
@@ -75,7 +67,7 @@ export async function updateFeature(
   const metadataOffset = response.ok ? response.value.metadataOffset : -1;
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
-  const feature = featureIn(metadata.value.image, parsed.value);
+  const feature = featureIn(metadata.value.image, id);
   if (!feature.ok) return feature;
   return success({ ...feature.value, ...metadataOffsetField(metadataOffset) });
 }

@@ -3,8 +3,7 @@ import { success, type Result } from '@milena/model';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields, type QueryFields } from '../lists/list-query';
-import { invalidField } from '../requests/invalid-field';
-import { brokerName, parseBrokerName } from '../requests/resource-name';
+import { brokerName, nodeIdIn } from '../requests/resource-name';
 
 /** An item with the id of the broker that reported it. */
 export type OfBroker<Item> = Item & { readonly brokerId: number };
@@ -27,8 +26,7 @@ export async function listFromBrokers<Item>(
   call: AdminCall,
 ): Promise<Result<{ items: readonly OfBroker<Item>[]; nextPageToken: string; unreachable: string[] }>> {
   const { parent } = request;
-  const only = parent === 'brokers/-' ? undefined : parseBrokerName(parent, 'parent');
-  if (only?.ok === false) return invalidField('parent', 'must be brokers/<id>, or brokers/- for all brokers');
+  const only = parent === 'brokers/-' ? undefined : nodeIdIn(parent);
   const query = listQuery(request, {
     listing: `${parent}/${collection}`,
     fields,
@@ -37,7 +35,7 @@ export async function listFromBrokers<Item>(
   if (!query.ok) return query;
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
-  const ids = only === undefined ? metadata.value.image.brokers().map(({ id }) => id) : [only.value];
+  const ids = only === undefined ? metadata.value.image.brokers().map(({ id }) => id) : [only];
   const responses = await Promise.all(
     ids.map(async (brokerId) => ({
       brokerId,

@@ -1,12 +1,11 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { durationMs } from '@bufbuild/protobuf/wkt';
 import { addVoterRpc, describeQuorumRpc, removeVoterRpc } from '@milena/cluster-protocol';
-import { errorInfo, failure, isUuid, success, type Result } from '@milena/model';
+import { errorInfo, failure, success, type Result } from '@milena/model';
 import { QuorumService, type QuorumReplicaSchema } from '@milena/proto/admin/quorum';
 import type { DescribeQuorumResponse, ReplicaProgress, VoterChangeResponse } from '@milena/raft';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import { invalidField } from '../requests/invalid-field';
+import { requestedMs } from '../requests/timestamp-field';
 import { timestampMessage } from '../timestamp';
 
 const DESCRIBE_TIMEOUT_MS = 5_000;
@@ -25,13 +24,8 @@ export function quorumService(context: GatewayContext): readonly AdminMethod[] {
       );
       return described.ok ? success({ quorum: quorumMessage(described.value) }) : described;
     },
-    async addVoter({ nodeId, directoryId, host, port, timeout }, call) {
-      if (nodeId === undefined) return invalidField('node_id', 'is required');
-      const wanted = timeout === undefined ? 0 : durationMs(timeout);
-      if (!isUuid(directoryId)) return invalidField('directory_id', 'must be a uuid of 22 characters');
-      if (host === '') return invalidField('host', 'must be a host name or address');
-      if (port < 1 || port > 65_535) return invalidField('port', 'must be from 1 to 65535');
-      if (wanted < 0) return invalidField('timeout', 'must not be negative');
+    async addVoter({ nodeId = 0, directoryId, host, port, timeout }, call) {
+      const wanted = timeout === undefined ? 0 : requestedMs(timeout);
       const timeoutMs = Math.min(wanted === 0 ? CHANGE_TIMEOUT_MS.default : wanted, CHANGE_TIMEOUT_MS.max);
       const request = {
         type: 'addVoter',
@@ -42,9 +36,7 @@ export function quorumService(context: GatewayContext): readonly AdminMethod[] {
       } as const;
       return changed(await context.quorum.send(addVoterRpc, request, leaderCall('change', timeoutMs + GRACE_MS, call)));
     },
-    async removeVoter({ nodeId, directoryId }, call) {
-      if (nodeId === undefined) return invalidField('node_id', 'is required');
-      if (!isUuid(directoryId)) return invalidField('directory_id', 'must be a uuid of 22 characters');
+    async removeVoter({ nodeId = 0, directoryId }, call) {
       const request = { type: 'removeVoter', voter: { id: nodeId, directoryId } } as const;
       const limits = leaderCall('change', CHANGE_TIMEOUT_MS.default, call);
       return changed(await context.quorum.send(removeVoterRpc, request, limits));

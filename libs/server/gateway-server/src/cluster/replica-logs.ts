@@ -5,7 +5,7 @@ import type { ReplicaLog } from '@milena/proto/broker/broker_admin';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { partitionFields, partitionQuery } from '../lists/partition-query';
-import { brokerName, parseBrokerName } from '../requests/resource-name';
+import { brokerName, nodeIdIn } from '../requests/resource-name';
 
 /** Maximum number of logs that a broker returns in one response. */
 const LOGS_PER_REQUEST = 1_001;
@@ -16,9 +16,8 @@ export async function listReplicaLogs(
   request: AdminRequest<typeof BrokerService, 'listReplicaLogs'>,
   call: AdminCall,
 ): AdminResponse<typeof BrokerService, 'listReplicaLogs'> {
-  const id = parseBrokerName(request.parent, 'parent');
-  if (!id.ok) return id;
-  const query = partitionQuery<Plain<ReplicaLog>>(request, `${brokerName(id.value)}/logs`, {
+  const id = nodeIdIn(request.parent);
+  const query = partitionQuery<Plain<ReplicaLog>>(request, `${brokerName(id)}/logs`, {
     size_bytes: { type: 'number', of: ({ sizeBytes }) => sizeBytes },
     leader: { type: 'boolean', of: ({ isLeader }) => isLeader },
   });
@@ -31,7 +30,7 @@ export async function listReplicaLogs(
   while (logs.length < needed.limit) {
     const after = logs.at(-1)?.topicPartition ?? needed.after;
     const response = await context.callBroker(
-      id.value,
+      id,
       brokerAdminRpcs.listReplicaLogs,
       { ...(after && { after }), limit },
       call,

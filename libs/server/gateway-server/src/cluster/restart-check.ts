@@ -7,16 +7,14 @@ import type { ClusterService } from '@milena/proto/admin/cluster';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { AdminCall, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import { invalidField } from '../requests/invalid-field';
 import { partitionName } from '../requests/resource-name';
 
 /** The handler of GetRestartCheck. Without a quorum it responds that the node must not stop, instead of failing. */
 export async function getRestartCheck(
   context: GatewayContext,
-  { nodeId }: { readonly nodeId?: number | undefined },
+  { nodeId = 0 }: { readonly nodeId?: number | undefined },
   call: AdminCall,
 ): AdminResponse<typeof ClusterService, 'getRestartCheck'> {
-  if (nodeId === undefined || nodeId < 0) return invalidField('node_id', 'must be the id of a broker or controller');
   const checked = await check(context, nodeId, call);
   if (!checked.ok) return checked;
   const { safe, reasons, warnings, offline, underMinIsr, neverSafe, quorum } = checked.value;

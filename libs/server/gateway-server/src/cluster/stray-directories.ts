@@ -5,15 +5,10 @@ import type { StrayDirectory } from '@milena/proto/broker/broker_state';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import type { ListFields } from '../lists/list-query';
-import { invalidField } from '../requests/invalid-field';
-import { parseBrokerName } from '../requests/resource-name';
+import { nodeIdIn } from '../requests/resource-name';
 import { listFromBrokers, type OfBroker } from './list-from-brokers';
 
-/** Maximum number of directories in one deletion, so that it ends within its timeout. */
-const DELETIONS_MAX = 100;
 const DELETE_TIMEOUT_MS = 25_000;
-/** Maximum length of a directory name on common file systems. */
-const NAME_LENGTH_MAX = 255;
 
 const FIELDS: ListFields<OfBroker<Plain<StrayDirectory>>> = {
   broker_id: { type: 'number', of: ({ brokerId }) => brokerId },
@@ -42,15 +37,7 @@ export async function deleteStrayDirectories(
   { parent, directories: names, validateOnly }: AdminRequest<typeof BrokerService, 'deleteStrayDirectories'>,
   call: AdminCall,
 ): AdminResponse<typeof BrokerService, 'deleteStrayDirectories'> {
-  const id = parseBrokerName(parent, 'parent');
-  if (!id.ok) return id;
-  if (names.length === 0 || names.length > DELETIONS_MAX) {
-    return invalidField('directories', `must have 1 to ${DELETIONS_MAX} names`);
-  }
-  if (names.some((name) => name.includes('/') || name.length > NAME_LENGTH_MAX)) {
-    return invalidField('directories', 'must be names of stray directories, without a path');
-  }
-  const brokerId = id.value;
+  const brokerId = nodeIdIn(parent);
   const request = { names, validateOnly };
   const deleted = await context.callBroker(
     brokerId,

@@ -7,8 +7,7 @@ import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import { unknownBroker } from '../broker-calls';
 import { configChanges } from '../config-changes';
 import type { GatewayContext } from '../gateway-context';
-import { invalidField } from '../requests/invalid-field';
-import { parseBrokerName } from '../requests/resource-name';
+import { nodeIdIn } from '../requests/resource-name';
 import { listConfigs } from './config-list';
 import { updateConfigs } from './update-configs';
 
@@ -23,12 +22,10 @@ export async function listBrokerConfigs(
   request: AdminRequest<Service, 'listBrokerConfigs'>,
   call: AdminCall,
 ): AdminResponse<Service, 'listBrokerConfigs'> {
-  const id = parseTarget(request.parent, 'parent');
-  if (!id.ok) return id;
   return listConfigs(context, request, call, async (image, metadataEnd) =>
-    id.value === 'default'
+    request.parent === 'brokers/default'
       ? success({ configs: describeClusterConfigEntries(image.config(CLUSTER_DEFAULTS)).map(withSourceIds) })
-      : context.callBroker(id.value, brokerAdminRpcs.listConfigs, { groupId: '', metadataEnd }, call),
+      : context.callBroker(nodeIdIn(request.parent), brokerAdminRpcs.listConfigs, { groupId: '', metadataEnd }, call),
   );
 }
 
@@ -38,14 +35,13 @@ export async function updateBrokerConfigs(
   request: AdminRequest<Service, 'updateBrokerConfigs'>,
   call: AdminCall,
 ): AdminResponse<Service, 'updateBrokerConfigs'> {
-  const id = parseTarget(request.name, 'name');
-  if (!id.ok) return id;
-  if (id.value === 'default') return updateConfigs(context, CLUSTER_DEFAULTS, request, call);
+  if (request.name === 'brokers/default') return updateConfigs(context, CLUSTER_DEFAULTS, request, call);
+  const id = nodeIdIn(request.name);
   const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
   if (!metadata.ok) return metadata;
-  if (metadata.value.image.broker(id.value) === undefined) return unknownBroker(id.value);
-  const checked = await checkCordonedDirs(context, id.value, request, call);
-  return checked.ok ? updateConfigs(context, { type: 'BROKER', name: String(id.value) }, request, call) : checked;
+  if (metadata.value.image.broker(id) === undefined) return unknownBroker(id);
+  const checked = await checkCordonedDirs(context, id, request, call);
+  return checked.ok ? updateConfigs(context, { type: 'BROKER', name: String(id) }, request, call) : checked;
 }
 
 /** Rejects a misspelt path, which would cordon nothing. Only the broker knows its paths, so it must be running. */
@@ -56,9 +52,8 @@ async function checkCordonedDirs(
   call: AdminCall,
 ): Promise<Result<null>> {
   const changes = configChanges(request);
-  if (!changes.ok) return changes;
   const { value = '' } =
-    changes.value.find(({ name, operation }) => name === 'cordoned.log.dirs' && operation !== 'SUBTRACT') ?? {};
+    changes.find(({ name, operation }) => name === 'cordoned.log.dirs' && operation !== 'SUBTRACT') ?? {};
   if (value === '' || value === '*') return success(null);
   const listed = await context.callBroker(brokerId, brokerAdminRpcs.listLogDirectories, {}, call);
   if (!listed.ok) return listed;
@@ -68,10 +63,4 @@ async function checkCordonedDirs(
     listed.value.directories.map(({ path }) => path),
   );
   return problem === undefined ? success(null) : failure('INVALID_REQUEST', problem);
-}
-
-function parseTarget(name: string, field: string): Result<number | 'default'> {
-  if (name === 'brokers/default') return success('default');
-  const id = parseBrokerName(name, field);
-  return id.ok ? id : invalidField(field, 'must be brokers/<id> or brokers/default');
 }

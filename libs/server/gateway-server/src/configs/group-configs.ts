@@ -5,7 +5,7 @@ import type { GroupService } from '@milena/proto/admin/group';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { coordinatorOf } from '../groups/call-coordinator';
-import { parseGroupName } from '../requests/resource-name';
+import { resourceId } from '../requests/resource-name';
 import { listConfigs } from './config-list';
 import { updateConfigs } from './update-configs';
 
@@ -20,22 +20,20 @@ export async function listGroupConfigs(
   request: AdminRequest<Service, 'listGroupConfigs'>,
   call: AdminCall,
 ): AdminResponse<Service, 'listGroupConfigs'> {
-  const groupId = parseGroupName(request.parent, 'parent');
-  if (!groupId.ok) return groupId;
+  const groupId = resourceId(request.parent);
   return listConfigs(context, request, call, async (image, metadataEnd) => {
-    const coordinator = coordinatorOf(image, groupId.value);
+    const coordinator = coordinatorOf(image, groupId);
     const brokerId = coordinator.ok ? coordinator.value : image.brokers().find(isActiveBroker)?.id;
     if (brokerId === undefined) return failure('BROKER_NOT_AVAILABLE', 'no broker is active');
-    return context.callBroker(brokerId, brokerAdminRpcs.listConfigs, { groupId: groupId.value, metadataEnd }, call);
+    return context.callBroker(brokerId, brokerAdminRpcs.listConfigs, { groupId, metadataEnd }, call);
   });
 }
 
 /** Changes configs of a group, which need not exist yet. */
-export async function updateGroupConfigs(
+export function updateGroupConfigs(
   context: GatewayContext,
   request: AdminRequest<Service, 'updateGroupConfigs'>,
   call: AdminCall,
 ): AdminResponse<Service, 'updateGroupConfigs'> {
-  const groupId = parseGroupName(request.name, 'name');
-  return groupId.ok ? updateConfigs(context, { type: 'GROUP', name: groupId.value }, request, call) : groupId;
+  return updateConfigs(context, { type: 'GROUP', name: resourceId(request.name) }, request, call);
 }

@@ -16,9 +16,8 @@ export async function updateConfigs(
   call: AdminCall,
 ): Promise<Result<{ readonly metadataOffset?: bigint }>> {
   const changes = configChanges(request);
-  if (!changes.ok) return changes;
   const { name, validateOnly } = request;
-  const resources = [{ resource, changes: changes.value }];
+  const resources = [{ resource, changes }];
   const response = await context.change(incrementalAlterConfigsRpc, { resources, validateOnly }, call);
   if (!response.ok) return response;
   const { resources: results, metadataOffset } = response.value;

@@ -8,7 +8,7 @@ import type { GatewayContext } from '../gateway-context';
 import type { QueryFields } from '../lists/list-query';
 import { partitionFields, partitionQuery } from '../lists/partition-query';
 import { partitionKey } from '../partition-key';
-import { groupName, parseGroupName } from '../requests/resource-name';
+import { groupName, resourceId } from '../requests/resource-name';
 import { callCoordinator } from './call-coordinator';
 import { lagOf, logEnds, type LogEnds } from './offset-lag';
 
@@ -24,9 +24,7 @@ export async function listGroupOffsets(
   { parent, ...fields }: QueryFields & { readonly parent: string },
   call: AdminCall,
 ): AdminResponse<typeof GroupService, 'listGroupOffsets'> {
-  const parsed = parseGroupName(parent, 'parent');
-  if (!parsed.ok) return parsed;
-  const groupId = parsed.value;
+  const groupId = resourceId(parent);
   const query = partitionQuery<Plain<GroupOffset> & { readonly lag?: number | undefined }>(
     fields,
     `${groupName(groupId)}/offsets`,

@@ -5,7 +5,7 @@ import type { GroupMember } from '@milena/proto/broker/broker_admin';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import { listGroupConfigs, updateGroupConfigs } from '../configs/group-configs';
 import type { GatewayContext } from '../gateway-context';
-import { groupName, parseGroupName } from '../requests/resource-name';
+import { groupName, resourceId } from '../requests/resource-name';
 import { callCoordinator } from './call-coordinator';
 import { checkEmpty } from './check-empty';
 import { groupMemberMessage } from './group-member-message';
@@ -29,21 +29,14 @@ export function groupService(context: GatewayContext): readonly AdminMethod[] {
 }
 
 async function getGroup(context: GatewayContext, name: string, call: AdminCall) {
-  const groupId = parseGroupName(name, 'name');
-  if (!groupId.ok) return groupId;
-  const reply = await callCoordinator(
-    context,
-    groupId.value,
-    brokerAdminRpcs.describeGroup,
-    { groupId: groupId.value },
-    call,
-  );
+  const groupId = resourceId(name);
+  const reply = await callCoordinator(context, groupId, brokerAdminRpcs.describeGroup, { groupId }, call);
   if (!reply.ok) return reply;
   const { coordinatorId, response } = reply.value;
   const { state, type, protocolType, protocolName, members } = response;
   const group = {
-    name: groupName(groupId.value),
-    groupId: groupId.value,
+    name: groupName(groupId),
+    groupId,
     type: groupTypeMessage(type),
     state: groupStateMessage(state),
     protocolType,
@@ -63,9 +56,7 @@ async function deleteGroup(
   { name, validateOnly }: { readonly name: string; readonly validateOnly: boolean },
   call: AdminCall,
 ) {
-  const parsed = parseGroupName(name, 'name');
-  if (!parsed.ok) return parsed;
-  const groupId = parsed.value;
+  const groupId = resourceId(name);
   const deleted = await (validateOnly
     ? checkEmpty(context, groupId, call)
     : callCoordinator(context, groupId, brokerAdminRpcs.deleteGroup, { groupId }, call));

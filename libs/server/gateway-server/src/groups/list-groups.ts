@@ -6,8 +6,7 @@ import type { ListGroupsRequest } from '@milena/proto/broker/broker_admin';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { enumField, listQuery, type ListFields } from '../lists/list-query';
-import { invalidEnum } from '../requests/invalid-field';
-import { brokerName, groupName, parseTopicName, partitionName } from '../requests/resource-name';
+import { brokerName, groupName, partitionName, resourceId } from '../requests/resource-name';
 import { withLag, type GroupListing, type ListedGroup } from './group-lag';
 import { groupStateMessage, groupStateName, groupTypeMessage } from './group-state';
 
@@ -29,15 +28,10 @@ export async function listGroups(
   request: AdminRequest<typeof GroupService, 'listGroups'>,
   call: AdminCall,
 ): AdminResponse<typeof GroupService, 'listGroups'> {
-  const names = request.states.map(groupStateName);
-  const unknown = names.indexOf(undefined);
-  if (unknown >= 0) return invalidEnum(`states[${unknown}]`, GroupStateSchema);
-  const states = names.filter((name) => name !== undefined).sort();
+  const states = request.states.flatMap((state) => groupStateName(state) ?? []).sort();
   // Brokers sort group ids by their UTF-8 bytes. A latin1 string of those bytes has the same order.
   const key = ({ groupId }: ListedGroup) => [Buffer.from(groupId).toString('latin1')];
-  const topic = request.topic === '' ? success(undefined) : parseTopicName(request.topic, 'topic');
-  if (!topic.ok) return topic;
-  const topics = topic.value === undefined ? undefined : new Set([topic.value]);
+  const topics = request.topic === '' ? undefined : new Set([resourceId(request.topic)]);
   const query = listQuery(request, {
     listing: `groups?states=${states.join(',')}&${request.topic}`,
     fields: FIELDS,

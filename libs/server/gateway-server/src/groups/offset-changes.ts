@@ -8,7 +8,7 @@ import type { GatewayContext } from '../gateway-context';
 import { partitionFields } from '../lists/partition-query';
 import { partitionKey } from '../partition-key';
 import { invalidField } from '../requests/invalid-field';
-import { parseGroupName, parseTopicName, topicName } from '../requests/resource-name';
+import { resourceId, topicName } from '../requests/resource-name';
 import { findTopic } from '../topics/topic-message';
 import { callCoordinator } from './call-coordinator';
 import { checkEmpty } from './check-empty';
@@ -33,14 +33,12 @@ async function selectOffsets(
   request: Pick<AdminRequest<Service, 'deleteGroupOffsets'>, 'name' | 'topic' | 'partitionIndexes'>,
   call: AdminCall,
 ): Promise<Result<OffsetSelection>> {
-  const groupId = parseGroupName(request.name, 'name');
-  const topic = parseTopicName(request.topic, 'topic');
-  if (!groupId.ok) return groupId;
-  if (!topic.ok) return topic;
-  const denial = call.access.denial('READ', 'TOPIC', topic.value);
+  const groupId = resourceId(request.name);
+  const topic = resourceId(request.topic);
+  const denial = call.access.denial('READ', 'TOPIC', topic);
   if (denial !== undefined) return failure(denial, `${call.principal} may not read ${request.topic}`);
   const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
-  const found = metadata.ok ? findTopic(metadata.value.image, request.topic, 'topic') : metadata;
+  const found = metadata.ok ? findTopic(metadata.value.image, request.topic) : metadata;
   if (!found.ok) return found;
   const named = [...new Set(request.partitionIndexes)].sort((left, right) => left - right);
   const partitions: ResetPartition[] = [];
@@ -52,9 +50,9 @@ async function selectOffsets(
         `${request.topic} has no partition ${partition}`,
         'UNKNOWN_TOPIC_OR_PARTITION',
       );
-    partitions.push({ topicPartition: { topic: topic.value, partition }, leaderId: state.leader });
+    partitions.push({ topicPartition: { topic, partition }, leaderId: state.leader });
   }
-  return success({ groupId: groupId.value, topic: topic.value, partitions });
+  return success({ groupId, topic, partitions });
 }
 
 /** Selects the partitions that have a committed offset, by topic. */
@@ -63,13 +61,10 @@ async function selectCommitted(
   request: AdminRequest<Service, 'resetGroupOffsets'>,
   call: AdminCall,
 ): Promise<Result<readonly OffsetSelection[]>> {
-  if (request.allTopics && (request.topic !== '' || request.partitionIndexes.length > 0))
-    return invalidField('all_topics', 'cannot be combined with topic or partition_indexes');
-  const groupId = parseGroupName(request.name, 'name');
-  if (!groupId.ok) return groupId;
-  const denial = call.access.denial('DESCRIBE', 'GROUP', groupId.value);
+  const groupId = resourceId(request.name);
+  const denial = call.access.denial('DESCRIBE', 'GROUP', groupId);
   if (denial !== undefined) return failure(denial, `${call.principal} may not describe ${request.name}`);
-  const visible = await visibleOffsets(context, { groupId: groupId.value, limit: COMMITTED_MAX + 1 }, call);
+  const visible = await visibleOffsets(context, { groupId, limit: COMMITTED_MAX + 1 }, call);
   if (!visible.ok) return visible;
   if (visible.value.length > COMMITTED_MAX)
     return failure('POLICY_VIOLATION', `${request.name} has too many offsets for shift and all_topics`);

@@ -1,4 +1,3 @@
-import { timestampMs } from '@bufbuild/protobuf/wkt';
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { failure, NO_NODE, offset, success, type Result, type TopicPartition } from '@milena/model';
 import { LogPosition, type GroupService } from '@milena/proto/admin/group';
@@ -6,8 +5,8 @@ import type { PartitionOffset } from '@milena/proto/broker/broker_admin';
 import type { AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { partitionKey } from '../partition-key';
-import { invalidField } from '../requests/invalid-field';
 import { partitionName } from '../requests/resource-name';
+import { requestedMs } from '../requests/timestamp-field';
 import { leaderLogs, type PartitionWithLeader } from '../topics/topic-partitions';
 
 /** A partition to reset. `committedOffset` is required for a shift. */
@@ -29,17 +28,11 @@ export async function targetOffsets(
 ): Found {
   const unled = partitions.find(({ leaderId }) => leaderId === NO_NODE);
   if (unled !== undefined) return noLeader(unled.topicPartition);
-  if (target.case === 'time') return atTime(context, partitions, timestampMs(target.value), call);
-  if (target.case === 'offset' && target.value < 0n) return invalidField('offset', 'must not be negative');
+  if (target.case === 'time') return atTime(context, partitions, requestedMs(target.value), call);
   if (target.case === 'offset') return nearest(context, partitions, () => Number(target.value), call);
   if (target.case === 'shift')
     return nearest(context, partitions, ({ committedOffset = 0n }) => Number(committedOffset + target.value), call);
-  if (target.value === LogPosition.START) return nearest(context, partitions, () => 0, call);
-  if (target.value === LogPosition.END) return nearest(context, partitions, () => Infinity, call);
-  return invalidField(
-    'position',
-    'must be LOG_POSITION_START or LOG_POSITION_END, unless offset, time or shift is set',
-  );
+  return nearest(context, partitions, () => (target.value === LogPosition.START ? 0 : Infinity), call);
 }
 
 async function nearest(
@@ -66,7 +59,6 @@ async function atTime(
   timestamp: number,
   call: AdminCall,
 ): Found {
-  if (timestamp < 0 || !Number.isSafeInteger(timestamp)) return invalidField('time', 'is out of range');
   const topic = partitions[0]?.topicPartition.topic ?? '';
   const offsets: (readonly Plain<PartitionOffset>[])[] = [];
   for (const leader of new Set(partitions.map(({ leaderId }) => leaderId))) {

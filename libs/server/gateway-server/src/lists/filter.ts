@@ -3,8 +3,7 @@ import { invalidField } from '../requests/invalid-field';
 import { compileComparison } from './comparison';
 import { findField, unknownField, type ListFields } from './list-field';
 
-/** These limits bound the work per item and the depth of the parser's recursion. */
-const CHARACTERS_MAX = 1024;
+/** Bounds the work per item. The rule for the length of `filter` bounds the depth of the parser's recursion. */
 const COMPARISONS_MAX = 32;
 /** A quoted string, an operator, a parenthesis, a word, or a single stray character. */
 const TOKEN = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|<=|>=|!=|[=<>:()]|[^\s"'=<>!:()]+|\S/g;
@@ -29,7 +28,6 @@ interface Filter<Item> {
  *     term   = [ "NOT" ] ( field operator value | "(" filter ")" )
  */
 export function parseFilter<Item>(text: string, fields: ListFields<Item>): Result<Filter<Item>> {
-  if (text.length > CHARACTERS_MAX) return invalidField('filter', `must have at most ${CHARACTERS_MAX} characters`);
   const tokens = text.match(TOKEN);
   if (tokens === null) return success({ matches: () => true, names: [] });
   const parser = new FilterParser(tokens, fields);

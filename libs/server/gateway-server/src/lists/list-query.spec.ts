@@ -59,7 +59,6 @@ it.each([
   [{ filter: 'state = full' }, 'one of STATE_EMPTY, STATE_ENDED'],
   [{ filter: 'tags = x' }, 'tags does not support "="; use :'],
   [{ filter: '('.repeat(1024) }, 'expected a field name'],
-  [{ filter: '('.repeat(1025) }, 'at most 1024 characters'],
   [{ filter: Array(33).fill('name=a').join(' OR ') }, 'at most 32 comparisons'],
   [{ orderBy: 'name size_bytes' }, 'separate fields with commas'],
   [{ orderBy: 'tags' }, 'repeated field'],

@@ -1,8 +1,7 @@
 import type { Timestamp } from '@bufbuild/protobuf/wkt';
 import type { ControllerHistory } from '@milena/metadata-history';
 import { success, type Result } from '@milena/model';
-import { invalidField } from '../requests/invalid-field';
-import { requestedTime } from '../requests/timestamp-field';
+import { requestedMs } from '../requests/timestamp-field';
 
 /** A oneof of a request that holds an offset or a time. */
 interface Position {
@@ -16,17 +15,11 @@ interface Position {
  */
 export async function offsetOf(
   history: ControllerHistory,
-  { case: name = '', value }: Position,
+  { value }: Position,
   afterMs = 0,
 ): Promise<Result<number | undefined>> {
   if (value === undefined) return success(undefined);
-  const field = name.replace(/[A-Z]/, (letter) => `_${letter.toLowerCase()}`);
-  if (typeof value === 'bigint') {
-    if (value < 0n) return invalidField(field, 'must not be negative');
-    return success(Math.min(Number(value), Number.MAX_SAFE_INTEGER - 1));
-  }
-  const time = requestedTime(value, field);
-  if (!time.ok) return time;
-  const retained = await history.describe(time.value + afterMs);
+  if (typeof value === 'bigint') return success(Math.min(Number(value), Number.MAX_SAFE_INTEGER - 1));
+  const retained = await history.describe(requestedMs(value) + afterMs);
   return retained.ok ? success(retained.value.offsetAtTime) : retained;
 }

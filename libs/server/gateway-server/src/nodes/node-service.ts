@@ -7,7 +7,7 @@ import { adminMethods, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields } from '../lists/list-query';
 import { invalidField } from '../requests/invalid-field';
-import { nodeName, parseNodeName } from '../requests/resource-name';
+import { nodeIdIn, nodeName } from '../requests/resource-name';
 import { timestampMessage } from '../timestamp';
 
 /** A broker renders its metrics between other work, which takes seconds if it is busy and has many partitions. */
@@ -35,27 +35,24 @@ export function nodeService(context: GatewayContext): readonly AdminMethod[] {
       return success({ nodes: items.map(nodeMessage), nextPageToken, unreachable: names });
     },
     async getNode({ name }, call) {
-      const id = parseNodeName(name, 'name');
-      if (!id.ok) return id;
-      const node = await context.nodes.call(id.value, nodeRpcs.getNode, {}, call);
+      const id = nodeIdIn(name);
+      const node = await context.nodes.call(id, nodeRpcs.getNode, {}, call);
       return node.ok ? success({ node: nodeMessage(node.value) }) : node;
     },
     async getNodeDiagnostics({ name }, call) {
-      const id = parseNodeName(name, 'name');
-      if (!id.ok) return id;
-      const diagnostics = await context.nodes.call(id.value, nodeRpcs.getDiagnostics, {}, call, DIAGNOSTICS_TIMEOUT_MS);
+      const id = nodeIdIn(name);
+      const diagnostics = await context.nodes.call(id, nodeRpcs.getDiagnostics, {}, call, DIAGNOSTICS_TIMEOUT_MS);
       return diagnostics.ok ? success(diagnosticsMessage(diagnostics.value)) : diagnostics;
     },
     async setLogLevel(request, call) {
-      const id = parseNodeName(request.name, 'name');
-      if (!id.ok) return id;
+      const id = nodeIdIn(request.name);
       const logLevel = parseLogLevel(request.logLevel);
       if (logLevel === undefined)
         return invalidField('log_level', 'must be "debug", "info", "warn" or "error"', 'INVALID_CONFIG');
       const metadata = context.metadata();
       // Kafka requires CLUSTER_ACTION to change the loggers of a node that is reached only on its controller listener.
       const denial =
-        metadata.ok && isOnlyController(metadata.value.image, id.value)
+        metadata.ok && isOnlyController(metadata.value.image, id)
           ? call.access.denial('CLUSTER_ACTION', 'CLUSTER')
           : undefined;
       if (denial !== undefined)
@@ -64,10 +61,10 @@ export function nodeService(context: GatewayContext): readonly AdminMethod[] {
           `${call.principal} needs CLUSTER_ACTION on the cluster to change the log level of a controller`,
         );
       if (request.validateOnly) {
-        const node = await context.nodes.call(id.value, nodeRpcs.getNode, {}, call);
+        const node = await context.nodes.call(id, nodeRpcs.getNode, {}, call);
         return node.ok ? success({ previousLogLevel: node.value.logLevel }) : node;
       }
-      return context.nodes.call(id.value, nodeRpcs.setLogLevel, { logLevel, principal: call.principal }, call);
+      return context.nodes.call(id, nodeRpcs.setLogLevel, { logLevel, principal: call.principal }, call);
     },
   });
 }

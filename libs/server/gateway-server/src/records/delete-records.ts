@@ -5,7 +5,7 @@ import type { LogRange } from '@milena/proto/broker/broker_records';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../requests/invalid-field';
-import { requestedTime } from '../requests/timestamp-field';
+import { requestedMs } from '../requests/timestamp-field';
 import { logRanges, TopicLeaders } from './topic-leaders';
 
 /** Timeout of the call to a leader, which writes to its disk for each partition. */
@@ -23,21 +23,13 @@ export async function deleteRecords(
   call: AdminCall,
 ): AdminResponse<typeof RecordService, 'deleteRecords'> {
   const { range, partitionIndexes, validateOnly } = request;
-  if (range.case === undefined || range.value === false)
-    return invalidField('before_offset', 'set before_offset or before_time, or set all to true');
-  if (range.case === 'beforeOffset' && partitionIndexes.length === 0)
-    return invalidField(
-      'partition_indexes',
-      'must be set with before_offset, because each partition has its own offsets',
-    );
-  const time = range.case === 'beforeTime' ? requestedTime(range.value, 'before_time') : success(undefined);
-  if (!time.ok) return time;
+  const time = range.case === 'beforeTime' ? requestedMs(range.value) : undefined;
   const leaders = await TopicLeaders.of(context, request.parent, call);
   if (!leaders.ok) return leaders;
   const selected = leaders.value.select(partitionIndexes);
   if (!selected.ok) return selected;
   const plans = new Map<number, { readonly start: Offset; readonly before: Offset }>();
-  for (const [partition, log] of await leaders.value.sendWithRetries(selected.value, logRanges(false, time.value))) {
+  for (const [partition, log] of await leaders.value.sendWithRetries(selected.value, logRanges(false, time))) {
     if (!log.ok) return log;
     const before = firstRetained(range, partition, log.value);
     if (!before.ok) return before;

@@ -1,10 +1,9 @@
-import { durationMs } from '@bufbuild/protobuf/wkt';
 import { failure, success, type Result } from '@milena/model';
 import type { RecordService } from '@milena/proto/admin/record';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import { invalidField } from '../requests/invalid-field';
 import { requestedPage } from '../requests/paging';
+import { requestedMs } from '../requests/timestamp-field';
 import type { BatchScanner } from './batch-scanner';
 import { readOptions } from './read-options';
 import { recordFilter, type RecordTest } from './record-filter';
@@ -75,18 +74,17 @@ export class RecordLister {
     const { clock } = this.context.platform;
     const deadlineMs = clock.monotonicMs() + timeMs;
     const options = readOptions(request, { offset: 0 });
-    if (!options.ok) return options;
     const found = await TopicLeaders.of(this.context, request.parent, call);
     if (!found.ok) return found;
     const leaders = found.value;
     const partitions = leaders.select(request.partitionIndexes);
     if (!partitions.ok) return partitions;
-    const listing = [leaders.topic.id, request.partitionIndexes, options.value, 'filter' in request && request.filter];
+    const listing = [leaders.topic.id, request.partitionIndexes, options, 'filter' in request && request.filter];
     const paging = requestedPage(request, JSON.stringify(listing), (key) => parseCursor(key) !== undefined);
     if (!paging.ok) return paging;
     const page = new RecordPage({ ...budgets, records: paging.value.size }, filter);
     const parts = { leaders, scanner: this.scanner, clock, partitions: partitions.value, page, deadlineMs };
-    const cursor = await new TopicScan({ ...options.value, ...parts }).run(parseCursor(paging.value.after ?? ''));
+    const cursor = await new TopicScan({ ...options, ...parts }).run(parseCursor(paging.value.after ?? ''));
     if (!cursor.ok) return cursor;
     return success({ page, nextPageToken: cursor.value ? paging.value.tokenAfter(cursorKey(cursor.value)) : '' });
   }
@@ -94,13 +92,9 @@ export class RecordLister {
 
 function requestedSearch(request: SearchRequest): Result<Search> {
   const { maxScannedRecords: records, maxScannedBytes: bytes, maxDuration } = request;
-  const timeMs = maxDuration === undefined ? 0 : durationMs(maxDuration);
-  const budgets = { max_scanned_records: records, max_scanned_bytes: bytes, max_duration: timeMs };
-  const negative = Object.entries(budgets).find(([, budget]) => budget < 0);
-  if (negative !== undefined) return invalidField(negative[0], 'must not be negative');
+  const timeMs = maxDuration === undefined ? 0 : requestedMs(maxDuration);
   const filter = recordFilter(request.filter);
   if (!filter.ok) return filter;
-  if (filter.value === undefined) return invalidField('filter', 'set at least one of text, key, value and header');
   return success({
     filter: filter.value,
     budgets: {

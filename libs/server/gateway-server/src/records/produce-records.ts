@@ -1,3 +1,4 @@
+import { timestampMs as timeMs } from '@bufbuild/protobuf/wkt';
 import { brokerRecordRpcs } from '@milena/cluster-protocol';
 import { NO_EPOCH, NO_NODE, success, timestampMs, ZERO_OFFSET, type Result } from '@milena/model';
 import type { RecordService } from '@milena/proto/admin/record';
@@ -5,7 +6,7 @@ import { encodeBatch, partitionOfKey, type NewRecord } from '@milena/record-batc
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../requests/invalid-field';
-import { requestedTime } from '../requests/timestamp-field';
+import { isTimestamp } from '../requests/timestamp-field';
 import { logRanges, TopicLeaders } from './topic-leaders';
 
 /** How long a leader waits for its in-sync replicas. */
@@ -28,7 +29,6 @@ export async function produceRecords(
   request: ProduceRequest,
   call: AdminCall,
 ): AdminResponse<typeof RecordService, 'produceRecords'> {
-  if (request.records.length === 0) return invalidField('records', 'must have at least one record');
   const found = await TopicLeaders.of(context, request.parent, call);
   if (!found.ok) return found;
   const leaders = found.value;
@@ -90,15 +90,15 @@ function anyPartition({ topic }: TopicLeaders, random: Uint8Array): number {
 }
 
 function newRecord(message: RecordMessage, field: string): Result<NewRecord & { readonly key: Buffer | null }> {
-  // Copying such a record from a response would write a tombstone.
-  if (message.contentOmitted) return invalidField(`${field}.content_omitted`, 'must not be set');
-  const time = message.time && requestedTime(message.time, `${field}.time`);
-  if (time?.ok === false) return time;
+  const time = message.time && timeMs(message.time);
+  // A CEL rule for each of 10,000 records would hold the event loop for too long.
+  if (time !== undefined && !isTimestamp(time))
+    return invalidField(`${field}.time`, 'must be in the years 1970 to 9999');
   return success({
     key: bytesOf(message.keyData),
     value: bytesOf(message.valueData),
     headers: message.headers.map(({ key, valueData }) => ({ key, value: bytesOf(valueData) })),
-    ...(time && { timestamp: timestampMs(time.value) }),
+    ...(time !== undefined && { timestamp: timestampMs(time) }),
   });
 }
 

@@ -1,10 +1,9 @@
 import { brokerRecordRpcs, type Plain } from '@milena/cluster-protocol';
-import { offset, success, type Offset, type Result } from '@milena/model';
-import { IsolationLevel, IsolationLevelSchema, type RecordService } from '@milena/proto/admin/record';
+import { offset, type Offset } from '@milena/model';
+import { IsolationLevel, type RecordService } from '@milena/proto/admin/record';
 import type { LogRange } from '@milena/proto/broker/broker_records';
 import type { AdminRequest } from '../admin-method';
-import { invalidEnum, invalidField } from '../requests/invalid-field';
-import { requestedTime } from '../requests/timestamp-field';
+import { requestedMs } from '../requests/timestamp-field';
 import { type LeaderRequestOf } from './topic-leaders';
 
 /** Size of one read from a broker. What does not fit in a page is read again for the next page, so it is small. */
@@ -27,18 +26,13 @@ export interface ReadOptions {
   readonly readCommitted: boolean;
 }
 
-/** Validates the start position and the isolation level of a request. */
-export function readOptions({ start, isolationLevel }: ReadFields, defaultStart: StartPosition): Result<ReadOptions> {
-  if (!(isolationLevel in IsolationLevel)) return invalidEnum('isolation_level', IsolationLevelSchema);
+/** Reads the start position and the isolation level of a request. */
+export function readOptions({ start, isolationLevel }: ReadFields, defaultStart: StartPosition): ReadOptions {
   const readCommitted = isolationLevel !== IsolationLevel.READ_UNCOMMITTED;
   const position = start?.position;
-  if (position?.case === undefined) return success({ start: defaultStart, readCommitted });
-  if (position.case === 'time') {
-    const time = requestedTime(position.value, 'start.time');
-    return time.ok ? success({ start: { timestamp: time.value }, readCommitted }) : time;
-  }
-  if (position.value < 0n) return invalidField(`start.${position.case}`, 'must not be negative');
-  return success({ start: { [position.case]: Number(position.value) }, readCommitted });
+  if (position?.case === undefined) return { start: defaultStart, readCommitted };
+  if (position.case === 'time') return { start: { timestamp: requestedMs(position.value) }, readCommitted };
+  return { start: { [position.case]: Number(position.value) }, readCommitted };
 }
 
 /** Resolves a start position to an offset within the log. `range` must have been looked up with its timestamp. */

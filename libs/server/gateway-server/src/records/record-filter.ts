@@ -5,7 +5,6 @@ import type { LazyRecord } from '@milena/record-batch';
 import type { AdminRequest } from '../admin-method';
 import { invalidField } from '../requests/invalid-field';
 
-const CHARACTERS_MAX = 1_000;
 const HEADERS_MAX = 1_000;
 /** The fixed cost of one match of a regular expression, in bytes of input. */
 const MATCH_OVERHEAD_BYTES = 16;
@@ -49,7 +48,6 @@ export function recordFilter(
 }
 
 function searchFor(text: string, field: string, isRegex: boolean): Result<Search> {
-  if (text.length > CHARACTERS_MAX) return invalidField(field, `must have at most ${CHARACTERS_MAX} characters`);
   if (!isRegex) {
     const wanted = Buffer.from(text);
     return success((texts) => texts.some((each) => each.includes(wanted)));

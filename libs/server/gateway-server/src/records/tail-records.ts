@@ -24,15 +24,14 @@ export async function* tailRecords(
   call: AdminStreamCall,
 ): AdminStream<typeof RecordService, 'tailRecords'> {
   const options = readOptions(request, { newest: 0 });
-  if (!options.ok) return yield options;
   const filter = recordFilter(request.filter);
   if (!filter.ok) return yield filter;
   const leaders = await TopicLeaders.of(context, request.parent, call);
   if (!leaders.ok) return yield leaders;
-  const starts = requestedStarts(request, leaders.value, options.value.start);
+  const starts = requestedStarts(request, leaders.value, options.start);
   if (!starts.ok) return yield starts;
   const followsNew = request.partitionIndexes.length === 0;
-  const tail = new Tail(starts.value, { ...options.value, leaders: leaders.value, scanner, followsNew });
+  const tail = new Tail(starts.value, { ...options, leaders: leaders.value, scanner, followsNew });
   for (let isFirst = true, isIdle = false; await call.sleep(isIdle ? POLL_INTERVAL_MS : 0); isFirst = false) {
     const resolved = await tail.resolveStarts();
     if (!resolved.ok) return yield resolved;

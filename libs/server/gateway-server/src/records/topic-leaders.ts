@@ -7,7 +7,7 @@ import type { PartitionFailure, TopicAccess } from '@milena/proto/broker/broker_
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../requests/invalid-field';
-import { parseTopicName, partitionName, topicName } from '../requests/resource-name';
+import { partitionName, resourceId, topicName } from '../requests/resource-name';
 
 /** How long a unary call waits for a leader change or for the caller's quota. */
 const RETRY_TIMEOUT_MS = 5_000;
@@ -49,17 +49,16 @@ export class TopicLeaders {
 
   /** Finds the topic named `parent`. The controllers are needed only if the gateway does not know the topic yet. */
   static async of(context: GatewayContext, parent: string, call: AdminCall): Promise<Result<TopicLeaders>> {
-    const name = parseTopicName(parent, 'parent');
-    if (!name.ok) return name;
+    const name = resourceId(parent);
     let metadata = context.metadata();
-    if (metadata.ok && metadata.value.image.topicByName(name.value) === undefined) {
+    if (metadata.ok && metadata.value.image.topicByName(name) === undefined) {
       const latest = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
       if (latest.ok) metadata = latest;
     }
     if (!metadata.ok) return metadata;
-    const topic = metadata.value.image.topicByName(name.value);
+    const topic = metadata.value.image.topicByName(name);
     if (topic !== undefined) return success(new TopicLeaders(context, call, topic));
-    return failure('UNKNOWN_TOPIC_OR_PARTITION', `topic '${name.value}' does not exist`, { about: { topic: parent } });
+    return failure('UNKNOWN_TOPIC_OR_PARTITION', `topic '${name}' does not exist`, { about: { topic: parent } });
   }
 
   /** Returns the topic as it is now. Fails if it has been deleted. */

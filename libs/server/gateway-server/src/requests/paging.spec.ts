@@ -36,9 +36,9 @@ describe('paging', () => {
   it('uses the default for a page size of 0, and caps larger sizes at the maximum', () => {
     const sizeOf = (pageSize: number) => {
       const requested = requestedPage({ pageSize, pageToken: '' }, 'topics');
-      return requested.ok ? requested.value.size : requested.error.violations?.[0]?.field;
+      return requested.ok && requested.value.size;
     };
-    expect([0, 1, 1000, 5000, -1].map(sizeOf)).toEqual([100, 1, 1000, 1000, 'page_size']);
+    expect([0, 1, 1000, 5000].map(sizeOf)).toEqual([100, 1, 1000, 1000]);
   });
 
   it('rejects a token of another list, a modified token, and an arbitrary string', () => {

@@ -32,7 +32,6 @@ export function requestedPage(
   listing: string,
   isKey: (key: string) => boolean = () => true,
 ): Result<PageRequest> {
-  if (pageSize < 0) return invalidField('page_size', 'must not be negative');
   const size = pageSize === 0 ? DEFAULT_SIZE : Math.min(pageSize, MAX_SIZE);
   const after = pageToken === '' ? undefined : keyIn(pageToken, listing);
   if (pageToken !== '' && (after === undefined || !isKey(after))) {

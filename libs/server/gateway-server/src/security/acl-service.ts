@@ -1,6 +1,6 @@
 import { alterAclsRpc } from '@milena/cluster-protocol';
 import { aclKey, numberedAcl, parseAcl, type Acl } from '@milena/metadata';
-import { failure, success, type Result } from '@milena/model';
+import { failure, invariant, type Result, success } from '@milena/model';
 import { AclService } from '@milena/proto/admin/acl';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
@@ -21,7 +21,7 @@ const FIELDS: ListFields<Acl> = {
 
 function wanted(given: Readonly<Record<keyof Acl, string>> | undefined, { access }: AdminCall): Result<Acl> {
   if (!access.isChecked) return DISABLED;
-  if (given === undefined) return invalidField('acl', 'must be set');
+  invariant(given !== undefined, 'a valid request has an ACL');
   const { host, patternType, permissionType } = given;
   const acl = parseAcl({
     ...given,

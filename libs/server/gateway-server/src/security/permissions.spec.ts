@@ -52,6 +52,7 @@ it.each(['Reset', 'Delete'])('also requires READ on the topic for %sGroupOffsets
   const { failure } = await fixture.call(`GroupService/${verb}GroupOffsets`, {
     name: 'groups/orders',
     topic: 'topics/orders',
+    target: { case: 'offset', value: 0n },
   });
   expect(failure?.code).toBe('TOPIC_AUTHORIZATION_FAILED');
 });
@@ -63,7 +64,7 @@ it.each([
   const fixture = new GatewayFixture({ 'authorizer.class.name': 'any' });
   fixture.log.commit([...topic('orders', 1, [1]), { ...acl, ...resource, operation: 'ALL', permissionType: 'ALLOW' }]);
   await fixture.pollReadiness(2);
-  const stream = fixture.stream('TopicService/VerifyTopic', { parent: 'topics/orders' });
+  const stream = fixture.stream('TopicService/VerifyTopic', { name: 'topics/orders' });
   await fixture.time.advance(1000);
   expect(stream.outcome).toMatchObject({ error: { code } });
 });

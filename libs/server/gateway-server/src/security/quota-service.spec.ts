@@ -12,7 +12,8 @@ it('lists a default entity', async () => {
 });
 
 it.each([
-  [{}, 'entity: must have user'],
+  [{}, 'entity: is required'],
+  [{ entity: {} }, 'entity: must have user'],
   [{ entity: { user: 'alice', defaultUser: true } }, 'cannot be combined with default_user'],
   [{ entity: { clientId: 'app' } }, 'has no quota'],
   [{ entity: { defaultUser: true, clientId: 'app' }, keys: ['rate'] }, "no limit 'rate'; it has producer_byte_rate"],

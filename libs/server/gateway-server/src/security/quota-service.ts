@@ -7,7 +7,6 @@ import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method'
 import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields } from '../lists/list-query';
 import { metadataOffsetField } from '../metadata-offset-field';
-import { invalidField } from '../requests/invalid-field';
 
 const FIELDS: ListFields<ClientQuota> = {
   user: { type: 'string', of: ({ entity }) => entity.user ?? '' },
@@ -37,18 +36,14 @@ export function quotaService(context: GatewayContext): readonly AdminMethod[] {
     },
     async setQuota({ entity: given, limits, validateOnly }, call) {
       const entity = parseEntity(given);
-      if (!entity.ok) return entity;
       const alterations = Object.entries(limits).map(([key, value]) => ({ key, value }));
-      if (alterations.length === 0)
-        return invalidField('limits', 'must not be empty; send for example {"producer_byte_rate": 1048576}');
-      return alter(context, { entity: entity.value, alterations, validateOnly }, call);
+      return alter(context, { entity, alterations, validateOnly }, call);
     },
     async deleteQuota({ entity: given, keys, validateOnly }, call) {
       const entity = parseEntity(given);
-      if (!entity.ok) return entity;
       const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
       if (!metadata.ok) return metadata;
-      const wanted = quotaEntityKey(entity.value);
+      const wanted = quotaEntityKey(entity);
       const quota = [...metadata.value.image.clientQuotas()].find((each) => quotaEntityKey(each.entity) === wanted);
       if (quota === undefined) return failure('RESOURCE_NOT_FOUND', 'the entity has no quota');
       const current = [...quota.limits.keys()];
@@ -56,7 +51,7 @@ export function quotaService(context: GatewayContext): readonly AdminMethod[] {
       if (unknown !== undefined)
         return failure('RESOURCE_NOT_FOUND', `the entity has no limit '${unknown}'; it has ${current.join(', ')}`);
       const alterations = (keys.length > 0 ? keys : current).map((key) => ({ key, value: undefined }));
-      return alter(context, { entity: entity.value, alterations, validateOnly }, call);
+      return alter(context, { entity, alterations, validateOnly }, call);
     },
   });
 }
@@ -80,19 +75,16 @@ async function alter(
 }
 
 /** Converts an entity message. The controller checks the combination of its parts and the IP address. */
-function parseEntity(given: AdminQuotaEntity | undefined): Result<QuotaEntity> {
+function parseEntity(given: AdminQuotaEntity | undefined): QuotaEntity {
   const parts = [
-    ['user', 'user', given?.user, given?.defaultUser],
-    ['client-id', 'client_id', given?.clientId, given?.defaultClientId],
-    ['ip', 'ip', given?.ip, given?.defaultIp],
+    ['user', given?.user, given?.defaultUser],
+    ['client-id', given?.clientId, given?.defaultClientId],
+    ['ip', given?.ip, given?.defaultIp],
   ] as const;
   const entity: Partial<Record<QuotaEntityType, string | null>> = {};
-  for (const [type, field, name = '', isDefault = false] of parts) {
-    if (isDefault && name !== '') return invalidField(`entity.${field}`, `cannot be combined with default_${field}`);
+  for (const [type, name = '', isDefault = false] of parts)
     if (isDefault || name !== '') entity[type] = isDefault ? null : name;
-  }
-  if (Object.keys(entity).length > 0) return success(entity);
-  return invalidField('entity', 'must have user, client_id, ip, default_user, default_client_id or default_ip');
+  return entity;
 }
 
 function entityMessage({ user, 'client-id': clientId, ip }: QuotaEntity) {

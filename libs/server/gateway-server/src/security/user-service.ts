@@ -7,8 +7,7 @@ import { adminMethods, type AdminCall, type AdminMethod, type AdminRequest } fro
 import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields } from '../lists/list-query';
 import type { ReadFields } from '../read-metadata';
-import { invalidField } from '../requests/invalid-field';
-import { parseUserName, userName } from '../requests/resource-name';
+import { resourceId, userName } from '../requests/resource-name';
 import { explainAccess } from './explain-access';
 import { getCaller } from './get-caller';
 
@@ -59,10 +58,7 @@ async function setUserPassword(
   { name, password, mechanisms, validateOnly }: AdminRequest<typeof UserService, 'setUserPassword'>,
   call: AdminCall,
 ) {
-  if (password === '') return invalidField('password', 'must not be empty', 'UNACCEPTABLE_CREDENTIAL');
   const named = MECHANISMS.filter((mechanism) => mechanisms.includes(mechanism));
-  if (named.length < new Set(mechanisms).size)
-    return invalidField('mechanisms', `must be ${MECHANISMS.join(' or ')}`, 'UNSUPPORTED_SASL_MECHANISM');
   const found = await readUser(context, { name, ...LATEST }, call);
   if (!found.ok) return found;
   const { user, credentials } = found.value;
@@ -101,10 +97,9 @@ async function readUser(
   request: ReadFields & { readonly name: string },
   call: AdminCall,
 ): Promise<Result<User>> {
-  const user = parseUserName(request.name, 'name');
-  if (!user.ok) return user;
+  const user = resourceId(request.name);
   const metadata = await context.read(request, call);
-  return metadata.ok ? success(userIn(metadata.value.image, user.value)) : metadata;
+  return metadata.ok ? success(userIn(metadata.value.image, user)) : metadata;
 }
 
 function userIn(image: MetadataImage, user: string): User {

@@ -41,7 +41,7 @@ function topicsOf(image: MetadataImage, parent: string): Result<readonly TopicIm
   if (parent === ALL_TOPICS) {
     return success([...image.topics()].sort((left, right) => (left.name < right.name ? -1 : 1)));
   }
-  const topic = findTopic(image, parent, 'parent');
+  const topic = findTopic(image, parent);
   return topic.ok ? success([topic.value]) : topic;
 }
 

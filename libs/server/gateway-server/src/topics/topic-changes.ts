@@ -6,7 +6,7 @@ import {
 } from '@milena/cluster-protocol';
 import type { CreatedTopic } from '@milena/controller';
 import { isInternalTopic } from '@milena/metadata';
-import { failure, success, type Failure, type Result } from '@milena/model';
+import { failure, type Failure, invariant, type Result, success } from '@milena/model';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { TopicService } from '@milena/proto/admin/topic';
 import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
@@ -14,7 +14,7 @@ import { configChanges } from '../config-changes';
 import type { GatewayContext, MetadataChange } from '../gateway-context';
 import { metadataOffsetField } from '../metadata-offset-field';
 import { invalidField } from '../requests/invalid-field';
-import { parseTopicName, topicName } from '../requests/resource-name';
+import { resourceId, topicName } from '../requests/resource-name';
 import { aboutTopic, findTopic, ofTopic, topicMessage, type TopicMessage } from './topic-message';
 
 type Request<Name extends keyof typeof TopicService.method> = AdminRequest<typeof TopicService, Name>;
@@ -24,27 +24,17 @@ export async function createTopic(
   { topic: wanted, assignments, validateOnly }: Request<'createTopic'>,
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'createTopic'> {
-  if (wanted === undefined) return invalidField('topic', 'must be set');
-  const name = parseTopicName(wanted.name, 'topic.name');
-  if (!name.ok) return name;
-  if (isInternalTopic(name.value)) {
+  invariant(wanted !== undefined, 'a valid request has a topic');
+  const name = resourceId(wanted.name);
+  if (isInternalTopic(name)) {
     return invalidField('topic.name', 'internal topics are created by brokers when they need them');
   }
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
-  const isManual = assignments.length > 0;
-  if (isManual && (wanted.partitionCount !== 0 || wanted.replicationFactor !== 0)) {
-    return invalidField('assignments', 'cannot be combined with topic.partition_count or topic.replication_factor');
-  }
-  if (wanted.partitionCount < 0) {
-    return invalidField('topic.partition_count', 'must not be negative', 'INVALID_PARTITIONS');
-  }
-  if (wanted.replicationFactor < 0) {
-    return invalidField('topic.replication_factor', 'must not be negative', 'INVALID_REPLICATION_FACTOR');
-  }
+
   const orDefault = (count: number): number => (count === 0 ? -1 : count);
   const topic = {
-    name: name.value,
+    name,
     partitions: orDefault(wanted.partitionCount),
     replicationFactor: orDefault(wanted.replicationFactor),
     assignments: assignments.map(({ replicaIds }, partition) => ({ partition, brokerIds: replicaIds })),
@@ -55,12 +45,12 @@ export async function createTopic(
   const admitted = context.mutationQuota(call.principal, partitions);
   if (!admitted.ok) return admitted;
   const response = await context.change(createTopicsRpc, { topics: [topic], validateOnly }, call);
-  const outcome = onlyOutcome(response, name.value, ({ topics }) => topics[0]?.result);
+  const outcome = onlyOutcome(response, name, ({ topics }) => topics[0]?.result);
   if (!outcome.ok) return withViolation(outcome.error, wanted);
   const { value: created, offset } = outcome.value;
   const charged = context.mutationQuota(call.principal, created.partitions - partitions, 'made');
   if (!charged.ok) return charged;
-  const message = createdMessage(context, name.value, created, wanted.configs, call);
+  const message = createdMessage(context, name, created, wanted.configs, call);
   return success({ topic: message, ...offset });
 }
 
@@ -102,23 +92,19 @@ export async function deleteTopic(
   { name, validateOnly }: Request<'deleteTopic'>,
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'deleteTopic'> {
-  const parsed = parseTopicName(name, 'name');
-  if (!parsed.ok) return parsed;
+  const id = resourceId(name);
   if (validateOnly) {
     const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
     if (!metadata.ok) return metadata;
-    const found = findTopic(metadata.value.image, name, 'name');
+    const found = findTopic(metadata.value.image, name);
     return found.ok ? success({}) : found;
   }
   const applied = context.metadata();
   if (!applied.ok) return applied;
-  const admitted = context.mutationQuota(
-    call.principal,
-    applied.value.image.topicByName(parsed.value)?.partitionCount ?? 0,
-  );
+  const admitted = context.mutationQuota(call.principal, applied.value.image.topicByName(id)?.partitionCount ?? 0);
   if (!admitted.ok) return admitted;
-  const response = await context.change(deleteTopicsRpc, { topics: [{ name: parsed.value }] }, call);
-  const outcome = onlyOutcome(response, parsed.value, ({ topics }) => topics[0]?.result);
+  const response = await context.change(deleteTopicsRpc, { topics: [{ name: id }] }, call);
+  const outcome = onlyOutcome(response, id, ({ topics }) => topics[0]?.result);
   return outcome.ok ? success(outcome.value.offset) : outcome;
 }
 
@@ -127,18 +113,16 @@ export async function addPartitions(
   { name, partitionCount: count, assignments, validateOnly }: Request<'addPartitions'>,
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'addPartitions'> {
-  const parsed = parseTopicName(name, 'name');
-  if (!parsed.ok) return parsed;
+  const id = resourceId(name);
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
-  if (count < 1) return invalidField('partition_count', 'must be at least 1', 'INVALID_PARTITIONS');
-  const added = count - (metadata.value.image.topicByName(parsed.value)?.partitionCount ?? count);
+  const added = count - (metadata.value.image.topicByName(id)?.partitionCount ?? count);
   const admitted = context.mutationQuota(call.principal, Math.max(0, added));
   if (!admitted.ok) return admitted;
   const brokerIds = assignments.map((assignment) => assignment.replicaIds);
-  const wanted = { name: parsed.value, count, assignments: brokerIds.length === 0 ? undefined : brokerIds };
+  const wanted = { name: id, count, assignments: brokerIds.length === 0 ? undefined : brokerIds };
   const response = await context.change(createPartitionsRpc, { topics: [wanted], validateOnly }, call);
-  const outcome = onlyOutcome(response, parsed.value, ({ topics }) => topics[0]?.result);
+  const outcome = onlyOutcome(response, id, ({ topics }) => topics[0]?.result);
   if (!outcome.ok) return outcome;
   const topic = currentTopic(context, name, call);
   if (!topic.ok) return topic;
@@ -149,7 +133,7 @@ function currentTopic(context: GatewayContext, name: string, { access }: AdminCa
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
-  const topic = findTopic(image, name, 'name');
+  const topic = findTopic(image, name);
   return topic.ok ? success(topicMessage(image, topic.value, access)) : topic;
 }
 
@@ -159,19 +143,17 @@ export async function updateTopicConfigs(
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'updateTopicConfigs'> {
   const { name, validateOnly } = request;
-  const parsed = parseTopicName(name, 'name');
-  if (!parsed.ok) return parsed;
+  const id = resourceId(name);
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
   const changes = configChanges(request);
-  if (!changes.ok) return changes;
-  const resource = { type: 'TOPIC' as const, name: parsed.value };
+  const resource = { type: 'TOPIC' as const, name: id };
   const response = await context.change(
     incrementalAlterConfigsRpc,
-    { resources: [{ resource, changes: changes.value }], validateOnly },
+    { resources: [{ resource, changes }], validateOnly },
     call,
   );
-  const outcome = onlyOutcome(response, parsed.value, ({ resources }) => resources[0]?.result);
+  const outcome = onlyOutcome(response, id, ({ resources }) => resources[0]?.result);
   if (!outcome.ok) return outcome;
   const topic = currentTopic(context, name, call);
   return topic.ok ? success({ configs: topic.value.configs ?? {}, ...outcome.value.offset }) : topic;

@@ -12,7 +12,7 @@ import { sourceOf } from '../configs/config-list';
 import type { GatewayContext } from '../gateway-context';
 import { enumField, listQuery, type ListFields, type QueryFields } from '../lists/list-query';
 import type { ReadFields } from '../read-metadata';
-import { parseTopicConfigName, topicConfigName, topicName } from '../requests/resource-name';
+import { topicConfigName, topicName } from '../requests/resource-name';
 import { aboutTopic, findTopic } from './topic-message';
 
 type ConfigMessage = MessageInitShape<typeof TopicConfigSchema>;
@@ -34,10 +34,8 @@ export async function getTopicConfig(
   { name, ...fields }: ReadFields & { readonly name: string },
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'getTopicConfig'> {
-  const parsed = parseTopicConfigName(name, 'name');
-  if (!parsed.ok) return parsed;
-  const { topic, key } = parsed.value;
-  const configs = await topicConfigs(context, { name: topicName(topic), field: 'name', ...fields }, call);
+  const [, topic = '', , key] = name.split('/');
+  const configs = await topicConfigs(context, { name: topicName(topic), ...fields }, call);
   if (!configs.ok) return configs;
   const config = configs.value.find((each) => each.key === key);
   if (config === undefined) return failure('INVALID_CONFIG', `unknown topic config ${key}`, aboutTopic(topic));
@@ -51,7 +49,7 @@ export async function listTopicConfigs(
 ): AdminResponse<typeof TopicService, 'listTopicConfigs'> {
   const query = listQuery(fields, { listing: `${parent}/configs`, fields: FIELDS, key: ({ key }) => [key] });
   if (!query.ok) return query;
-  const configs = await topicConfigs(context, { name: parent, field: 'parent', ...fields }, call);
+  const configs = await topicConfigs(context, { name: parent, ...fields }, call);
   if (!configs.ok) return configs;
   const { items, nextPageToken } = query.value.page(configs.value);
   const topic = parent.slice(topicName('').length);
@@ -64,13 +62,13 @@ export async function listTopicConfigs(
  */
 async function topicConfigs(
   context: GatewayContext,
-  { name, field, readConsistency }: ReadFields & { readonly name: string; readonly field: string },
+  { name, readConsistency }: ReadFields & { readonly name: string },
   call: AdminCall,
 ): Promise<Result<readonly Plain<TopicConfigValue>[]>> {
   const metadata = await context.read({ readConsistency }, call);
   if (!metadata.ok) return metadata;
   const { image, end } = metadata.value;
-  const topic = findTopic(image, name, field);
+  const topic = findTopic(image, name);
   if (!topic.ok) return topic;
   const metadataEnd = readConsistency === ReadConsistency.STALE ? ZERO_OFFSET : end;
   const request = { topic: topic.value.name, metadataEnd };

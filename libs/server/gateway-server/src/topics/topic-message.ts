@@ -3,7 +3,7 @@ import { isInternalTopic, type MetadataImage, type TopicImage } from '@milena/me
 import { failure, success, type Failure, type Result } from '@milena/model';
 import type { TopicSchema } from '@milena/proto/admin/topic';
 import type { Access } from '@milena/security';
-import { parseTopicName, topicName } from '../requests/resource-name';
+import { resourceId, topicName } from '../requests/resource-name';
 
 /** The fields of the admin API's Topic message. */
 export type TopicMessage = MessageInitShape<typeof TopicSchema>;
@@ -23,13 +23,12 @@ export function topicMessage(image: MetadataImage, topic: TopicImage, access: Ac
   };
 }
 
-/** Looks up the topic with the resource name `name`, which came from the request field `field`. */
-export function findTopic(image: MetadataImage, name: string, field: string): Result<TopicImage> {
-  const parsed = parseTopicName(name, field);
-  if (!parsed.ok) return parsed;
-  const topic = image.topicByName(parsed.value);
+/** Looks up the topic with the resource name `name`. */
+export function findTopic(image: MetadataImage, name: string): Result<TopicImage> {
+  const id = resourceId(name);
+  const topic = image.topicByName(id);
   if (topic !== undefined) return success(topic);
-  return failure('UNKNOWN_TOPIC_OR_PARTITION', `topic '${parsed.value}' does not exist`, aboutTopic(parsed.value));
+  return failure('UNKNOWN_TOPIC_OR_PARTITION', `topic '${id}' does not exist`, aboutTopic(id));
 }
 
 /** Returns the `about` metadata of a failure that concerns a topic. */

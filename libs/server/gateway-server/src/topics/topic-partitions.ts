@@ -32,7 +32,7 @@ export async function listPartitions(
 ): AdminResponse<typeof TopicService, 'listPartitions'> {
   const metadata = await context.read(fields, call);
   if (!metadata.ok) return metadata;
-  const topic = findTopic(metadata.value.image, parent, 'parent');
+  const topic = findTopic(metadata.value.image, parent);
   if (!topic.ok) return topic;
   const query = listQuery(fields, { listing: `${parent}/partitions`, fields: FIELDS, key: ({ index }) => [index] });
   if (!query.ok) return query;

@@ -8,19 +8,17 @@ import {
   type PartitionReassignment,
 } from '@milena/controller';
 import type { TopicImage } from '@milena/metadata';
-import { success, type Failure, type Result } from '@milena/model';
+import { type Failure, invariant, type Result, success } from '@milena/model';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import {
   ElectLeadersRequest_ElectionType as AdminElectionType,
-  ElectLeadersRequest_ElectionTypeSchema as AdminElectionTypeSchema,
   type PartitionFailureSchema,
 } from '@milena/proto/admin/placement';
 import type { TopicService } from '@milena/proto/admin/topic';
 import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { metadataOffsetField } from '../metadata-offset-field';
-import { invalidEnum, invalidField } from '../requests/invalid-field';
-import { parseTopicName, partitionName } from '../requests/resource-name';
+import { partitionName, resourceId } from '../requests/resource-name';
 import { reassignmentMessage, type ReassignmentMessage } from './list-reassignments';
 import { findTopic, ofTopic } from './topic-message';
 
@@ -35,8 +33,6 @@ export async function reassignPartitions(
   { name, placements, keepReplicationFactor, throttleBytesPerSecond, validateOnly }: Request<'reassignPartitions'>,
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'reassignPartitions'> {
-  if (placements.length === 0) return invalidField('placements', 'must not be empty');
-  if (throttleBytesPerSecond < 0n) return invalidField('throttle_bytes_per_second', 'must not be negative');
   if (throttleBytesPerSecond > 0n) {
     // Before the reassignment, which would otherwise start at the default rate.
     const throttled = await setThrottle(context, { name, throttleBytesPerSecond, validateOnly }, call);
@@ -59,21 +55,20 @@ async function setThrottle(
   request: Pick<Request<'reassignPartitions'>, 'name' | 'throttleBytesPerSecond' | 'validateOnly'>,
   call: AdminCall,
 ): Promise<Result<void>> {
-  const parsed = parseTopicName(request.name, 'name');
-  if (!parsed.ok) return parsed;
+  const id = resourceId(request.name);
   const change = {
     name: REASSIGNMENT_THROTTLE_KEY,
     operation: 'SET' as const,
     value: `${request.throttleBytesPerSecond}`,
   };
-  const resources = [{ resource: { type: 'TOPIC' as const, name: parsed.value }, changes: [change] }];
+  const resources = [{ resource: { type: 'TOPIC' as const, name: id }, changes: [change] }];
   const response = await context.change(
     incrementalAlterConfigsRpc,
     { resources, validateOnly: request.validateOnly },
     call,
   );
   const result = response.ok ? response.value.resources[0]?.result : response;
-  return result?.ok === false ? ofTopic(result.error, parsed.value) : success(undefined);
+  return result?.ok === false ? ofTopic(result.error, id) : success(undefined);
 }
 
 /** Cancels the reassignments of a topic that are in progress. */
@@ -84,7 +79,7 @@ export async function cancelReassignments(
 ): AdminResponse<typeof TopicService, 'cancelReassignments'> {
   const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
   if (!metadata.ok) return metadata;
-  const topic = findTopic(metadata.value.image, name, 'name');
+  const topic = findTopic(metadata.value.image, name);
   if (!topic.ok) return topic;
   const indexes = partitionIndexes.length === 0 ? reassigningIndexes(topic.value) : partitionIndexes;
   if (indexes.length === 0) return success({});
@@ -101,18 +96,15 @@ export async function electLeaders(
   { name, partitionIndexes, electionType: requested, validateOnly }: Request<'electLeaders'>,
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'electLeaders'> {
-  const parsed = parseTopicName(name, 'name');
-  if (!parsed.ok) return parsed;
+  const id = resourceId(name);
   const electionType = ELECTION_TYPES.get(requested);
-  if (electionType === undefined) return invalidEnum('election_type', AdminElectionTypeSchema);
-  const isAll = parsed.value === ALL_TOPICS;
-  if (isAll && partitionIndexes.length > 0)
-    return invalidField('partition_indexes', 'must be empty when the request is for all topics');
+  invariant(electionType !== undefined, 'a valid election type has a name', { requested });
+  const isAll = id === ALL_TOPICS;
   const topics = isAll ? undefined : await electionTopics(context, { name, partitionIndexes }, call);
   if (topics?.ok === false) return topics;
   const request = { electionType, topics: topics?.value, validateOnly };
   const response = await context.change(electLeadersRpc, request, call);
-  if (!response.ok) return isAll ? response : ofTopic(response.error, parsed.value);
+  if (!response.ok) return isAll ? response : ofTopic(response.error, id);
   // If the request names no partitions, omit those that did not need an election.
   const isWorthAWord = ({ code }: Failure): boolean => partitionIndexes.length > 0 || code !== 'ELECTION_NOT_NEEDED';
   const outcome = outcomesOf(response.value, isWorthAWord);
@@ -133,7 +125,7 @@ async function electionTopics(
 ) {
   const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
   if (!metadata.ok) return metadata;
-  const topic = findTopic(metadata.value.image, name, 'name');
+  const topic = findTopic(metadata.value.image, name);
   if (!topic.ok) return topic;
   const partitions = indexes.length === 0 ? [...Array(topic.value.partitionCount).keys()] : indexes;
   return success([{ name: topic.value.name, partitions }]);
@@ -151,11 +143,10 @@ async function alter(
   { partitions, ...rest }: WantedAssignment,
   call: AdminCall,
 ): Promise<Result<Outcomes>> {
-  const parsed = parseTopicName(name, 'name');
-  if (!parsed.ok) return parsed;
-  const request = { ...rest, topics: [{ name: parsed.value, partitions }] };
+  const id = resourceId(name);
+  const request = { ...rest, topics: [{ name: id, partitions }] };
   const response = await context.change(alterPartitionReassignmentsRpc, request, call);
-  return response.ok ? outcomesOf(response.value) : ofTopic(response.error, parsed.value);
+  return response.ok ? outcomesOf(response.value) : ofTopic(response.error, id);
 }
 
 /** The partitions for which a request succeeded and failed. */

@@ -45,6 +45,6 @@ async function getTopic(
   const metadata = await context.read(fields, call);
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
-  const topic = findTopic(image, name, 'name');
+  const topic = findTopic(image, name);
   return topic.ok ? success({ topic: topicMessage(image, topic.value, call.access) }) : topic;
 }

@@ -1,7 +1,7 @@
 // Finds and aborts hanging transactions (KIP-664). A partition is added to a transaction at the coordinator before the
 // first record is appended, and removed after the marker. A transaction is therefore hanging if its coordinator does
 // not have the partition at a moment when the transaction is open in it.
-import { durationMs } from '@bufbuild/protobuf/wkt';
+
 import { transactionAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, NO_NODE, success, type Result } from '@milena/model';
@@ -10,10 +10,10 @@ import type { TransactionService } from '@milena/proto/admin/transaction';
 import type { ListOpenTransactionsRequest, PartitionProducer } from '@milena/proto/broker/transaction_admin';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import { brokerName, parsePartitionName, parseTopicName, partitionName } from '../requests/resource-name';
+import { brokerName, partitionIn, partitionName, resourceId } from '../requests/resource-name';
+import { requestedMs } from '../requests/timestamp-field';
 import { findTopic } from '../topics/topic-message';
 import { callLeader } from './call-leader';
-import { naturalField } from './natural-field';
 import { queryCoordinators } from './query-coordinators';
 import { producerMessage } from './transaction-messages';
 
@@ -28,17 +28,18 @@ export async function findHangingTransactions(
   { parent, minIdleDuration }: AdminRequest<Service, 'findHangingTransactions'>,
   call: AdminCall,
 ): AdminResponse<Service, 'findHangingTransactions'> {
-  const idle = minIdleDuration && naturalField('min_idle_duration', BigInt(durationMs(minIdleDuration)));
-  if (idle?.ok === false) return idle;
-  const named = parseTopicName(parent || 'topics/-', 'parent');
-  if (!named.ok) return named;
+  const named = resourceId(parent || 'topics/-');
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
-  const topic = named.value === '-' ? '' : named.value;
-  const known = topic === '' ? undefined : findTopic(image, parent, 'parent');
+  const topic = named === '-' ? '' : named;
+  const known = topic === '' ? undefined : findTopic(image, parent);
   if (known?.ok === false) return known;
-  const request = { topic, limit: EXAMINED_MAX + 1, ...(idle && { minIdleMs: idle.value }) };
+  const request = {
+    topic,
+    limit: EXAMINED_MAX + 1,
+    ...(minIdleDuration && { minIdleMs: requestedMs(minIdleDuration) }),
+  };
   const before = await openTransactions(context, image, request, call);
   const examined = before.open.slice(0, EXAMINED_MAX);
   const hanging = await unknownToCoordinators(context, examined, call);
@@ -58,14 +59,11 @@ export async function abortHangingTransaction(
   { name, transactionStartOffset: start, validateOnly }: AdminRequest<Service, 'abortHangingTransaction'>,
   call: AdminCall,
 ): AdminResponse<Service, 'abortHangingTransaction'> {
-  const partition = parsePartitionName(name, 'name');
-  if (!partition.ok) return partition;
-  const startOffset = naturalField('transaction_start_offset', start ?? -1n);
-  if (!startOffset.ok) return startOffset;
+  const partition = partitionIn(name);
   const details = { about: { partition: name } };
   const findOpen = async (): Promise<Result<Plain<PartitionProducer>>> => {
-    const request = { ...partition.value, after: -1, limit: 1, transactionStartOffset: startOffset.value };
-    const found = await callLeader(context, partition.value, transactionAdminRpcs.listProducers, request, call);
+    const request = { ...partition, after: -1, limit: 1, transactionStartOffset: Number(start) };
+    const found = await callLeader(context, partition, transactionAdminRpcs.listProducers, request, call);
     if (!found.ok) return found;
     const [producer] = found.value.producers;
     if (producer !== undefined) return success(producer);

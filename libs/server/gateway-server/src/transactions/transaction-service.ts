@@ -1,16 +1,14 @@
-import { durationMs } from '@bufbuild/protobuf/wkt';
 import { transactionAdminRpcs } from '@milena/cluster-protocol';
 import { TRANSACTION_TOPIC } from '@milena/metadata';
 import { failure, groupPartition, NO_NODE, success } from '@milena/model';
-import { TransactionService, TransactionStateSchema } from '@milena/proto/admin/transaction';
+import { TransactionService } from '@milena/proto/admin/transaction';
 import { adminMethods, type AdminCall, type AdminMethod, type AdminRequest, type AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import { invalidEnum } from '../requests/invalid-field';
 import { pageOf, requestedPage } from '../requests/paging';
-import { parsePartitionName, parseTransactionName } from '../requests/resource-name';
+import { partitionIn, resourceId } from '../requests/resource-name';
+import { requestedMs } from '../requests/timestamp-field';
 import { callLeader } from './call-leader';
 import { abortHangingTransaction, findHangingTransactions } from './hanging-transactions';
-import { naturalField } from './natural-field';
 import { queryCoordinators } from './query-coordinators';
 import { producerMessage, STATE_NAMES, transactionMessage } from './transaction-messages';
 
@@ -21,12 +19,11 @@ export function transactionService(context: GatewayContext): readonly AdminMetho
     listTransactions: (request, call) => listTransactions(context, request, call),
     getTransaction: ({ name }, call) => getTransaction(context, name, call),
     async listProducers(request, call) {
-      const partition = parsePartitionName(request.parent, 'parent');
-      if (!partition.ok) return partition;
+      const partition = partitionIn(request.parent);
       const page = requestedPage(request, `${request.parent}/producers`, (key) => /^\d{1,16}$/.test(key));
       if (!page.ok) return page;
-      const wanted = { ...partition.value, after: Number(page.value.after ?? -1), limit: page.value.size + 1 };
-      const listed = await callLeader(context, partition.value, transactionAdminRpcs.listProducers, wanted, call);
+      const wanted = { ...partition, after: Number(page.value.after ?? -1), limit: page.value.size + 1 };
+      const listed = await callLeader(context, partition, transactionAdminRpcs.listProducers, wanted, call);
       if (!listed.ok) return listed;
       const { items, nextPageToken } = pageOf(listed.value.producers, page.value, ({ producerId }) => `${producerId}`);
       return success({ producers: items.map(producerMessage), nextPageToken });
@@ -42,18 +39,8 @@ async function listTransactions(
   call: AdminCall,
 ): AdminResponse<Service, 'listTransactions'> {
   const statuses = request.states.flatMap((state) => STATE_NAMES.get(state) ?? []);
-  if (statuses.length < request.states.length) return invalidEnum('states', TransactionStateSchema);
-  const producerIds: number[] = [];
-  for (const given of request.producerIds) {
-    const producerId = naturalField('producer_ids', given);
-    if (!producerId.ok) return producerId;
-    producerIds.push(producerId.value);
-  }
-  const { minDuration } = request;
-  const duration =
-    minDuration === undefined ? success(-1) : naturalField('min_duration', BigInt(durationMs(minDuration)));
-  if (!duration.ok) return duration;
-  const filters = { statuses, producerIds, durationMs: duration.value };
+  const durationMs = request.minDuration === undefined ? -1 : requestedMs(request.minDuration);
+  const filters = { statuses, producerIds: request.producerIds.map(Number), durationMs };
   const page = requestedPage(request, `transactions?${JSON.stringify(filters)}`);
   if (!page.ok) return page;
   const metadata = context.metadata();
@@ -76,15 +63,14 @@ async function getTransaction(
   name: string,
   call: AdminCall,
 ): AdminResponse<Service, 'getTransaction'> {
-  const id = parseTransactionName(name, 'name');
-  if (!id.ok) return id;
+  const id = resourceId(name);
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
   const details = { about: { transaction: name } };
   const topic = metadata.value.image.topicByName(TRANSACTION_TOPIC);
   if (topic === undefined)
-    return failure('TRANSACTIONAL_ID_NOT_FOUND', `transactional id '${id.value}' does not exist`, details);
-  const partition = groupPartition(id.value, topic);
+    return failure('TRANSACTIONAL_ID_NOT_FOUND', `transactional id '${id}' does not exist`, details);
+  const partition = groupPartition(id, topic);
   const coordinatorId = topic.partition(partition)?.leader ?? NO_NODE;
   if (coordinatorId === NO_NODE)
     return failure(
@@ -95,7 +81,7 @@ async function getTransaction(
   const found = await context.callBroker(
     coordinatorId,
     transactionAdminRpcs.describeTransaction,
-    { transactionalId: id.value },
+    { transactionalId: id },
     call,
   );
   if (!found.ok) return { ok: false, error: { ...found.error, about: { ...details.about, ...found.error.about } } };

@@ -4,7 +4,7 @@ import type { TopicService } from '@milena/proto/admin/topic';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { TopicLeaders } from '../records/topic-leaders';
-import { parsePartitionName, topicName } from '../requests/resource-name';
+import { partitionIn, topicName } from '../requests/resource-name';
 
 /** A broker rewrites every corrupt segment of its replica before it responds. */
 const BROKER_TIMEOUT_MS = 600_000;
@@ -18,10 +18,8 @@ export async function discardCorruptRecords(
   { name, validateOnly }: AdminRequest<typeof TopicService, 'discardCorruptRecords'>,
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'discardCorruptRecords'> {
-  const parsed = parsePartitionName(name, 'name');
-  if (!parsed.ok) return parsed;
-  const { partition } = parsed.value;
-  const leaders = await TopicLeaders.of(context, topicName(parsed.value.topic), call);
+  const { topic: named, partition } = partitionIn(name);
+  const leaders = await TopicLeaders.of(context, topicName(named), call);
   if (!leaders.ok) return leaders;
   const selected = leaders.value.select([partition], 'name');
   if (!selected.ok) return selected;

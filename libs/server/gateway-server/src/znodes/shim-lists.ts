@@ -84,8 +84,6 @@ export async function listWatches(
 ): AdminResponse<typeof ZnodeService, 'listWatches'> {
   const path = request.path || '/';
   if (!isZnodePath(path)) return invalidField('path', 'must be an absolute znode path, e.g. /locks');
-  if (!/^(0x[\da-f]{1,16})?$/i.test(request.sessionId))
-    return invalidField('session_id', 'must be hexadecimal, e.g. 0x10000000000002a');
   const sessionId = request.sessionId && sessionIdText(BigInt(request.sessionId));
   const page = requestedPage(request, `watches ${sessionId} ${path}`);
   if (!page.ok) return page;
