@@ -22,7 +22,7 @@ export const covers = ['libs/cli/migrate-commands/src/znodes/', 'libs/cli/cli-ru
 const PAGE = 'migrate/from-zookeeper.md';
 const ZNODES_PER_ROUND = 5_000;
 /** Self-signed key and certificate for localhost, used by all parties. */
-const pem = join(root, 'libs', 'adapter', 'zookeeper-sockets', 'testdata', 'localhost.pem');
+const pem = join(root, 'libs', 'adapter', 'packet-sockets', 'testdata', 'localhost.pem');
 
 /** Arguments of Python that run statements with a kazoo client `zk`. */
 const kazooArguments = (address, code) => [

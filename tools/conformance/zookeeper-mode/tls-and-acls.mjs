@@ -12,10 +12,10 @@ export const title =
 export const needs = ['kcat', 'zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/server/zookeeper-driver/', 'libs/adapter/zookeeper-sockets/'];
+export const covers = ['libs/server/zookeeper-driver/', 'libs/adapter/packet-sockets/'];
 
 /** Self-signed key and certificate for localhost, used by all parties. */
-const pem = join(root, 'libs', 'adapter', 'zookeeper-sockets', 'testdata', 'localhost.pem');
+const pem = join(root, 'libs', 'adapter', 'packet-sockets', 'testdata', 'localhost.pem');
 
 /** Apache ZooKeeper with mutual TLS on `securePort`, and no authentication on its other port. */
 const startSecured = (securePort) => () =>

@@ -2,8 +2,7 @@ import type { Socket } from 'node:net';
 import type { AdmittedConnection } from '@milena/connection-admission';
 import type { Logger } from '@milena/platform';
 import type { ListenerLimits } from './listener-limits';
-import { BadPacketLength, PacketAssembler } from './packet-assembler';
-import { SocketOutput } from './socket-output';
+import { BadPacketLength, PacketAssembler, SocketOutput } from '@milena/packet-sockets';
 import type { ClientSocket, PacketHandler, ZookeeperHandler } from './zookeeper-handler';
 
 /** Maximum number of packets handled for one socket before yielding to the event loop. */

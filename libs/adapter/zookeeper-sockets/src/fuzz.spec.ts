@@ -1,5 +1,5 @@
 import { fuzzFraming } from '@milena/platform/testing';
-import { BadPacketLength, PacketAssembler } from './packet-assembler';
+import { BadPacketLength, PacketAssembler } from '@milena/packet-sockets';
 
 const BYTES_MAX = 1_000;
 

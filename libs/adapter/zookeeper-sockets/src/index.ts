@@ -1,4 +1,3 @@
 export type { ListenerLimits } from './listener-limits';
 export { ZookeeperListener } from './zookeeper-listener';
 export type { ClientSocket, PacketHandler } from './zookeeper-handler';
-export { createPacketConnector } from './packet-connector';

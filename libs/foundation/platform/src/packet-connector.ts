@@ -21,7 +21,7 @@ export interface PacketConnection {
   close(): void;
 }
 
-/** Opens connections to servers, such as ZooKeeper, whose packets have a 4-byte length prefix. */
+/** Opens connections to servers, such as Kafka brokers and ZooKeeper, whose packets have a 4-byte length prefix. */
 export interface PacketConnector {
   /** Starts connecting. The caller is responsible for any connection timeout. */
   connect(endpoint: Endpoint, handlers: PacketHandlers): PacketConnection;

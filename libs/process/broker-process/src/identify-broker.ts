@@ -4,7 +4,7 @@ import { noMeter, noTracer, type Logger } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { readMetaProperties } from '@milena/raft-driver';
 import { zookeeperAccess } from '@milena/zookeeper-controller-server';
-import { createPacketConnector } from '@milena/zookeeper-sockets';
+import { createPacketConnector } from '@milena/packet-sockets';
 import { ZookeeperBootstrap } from './zookeeper-bootstrap';
 
 /**

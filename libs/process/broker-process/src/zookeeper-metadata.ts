@@ -11,7 +11,7 @@ import {
   type ZookeeperAccess,
   type ZookeeperNode,
 } from '@milena/zookeeper-controller-server';
-import { createPacketConnector } from '@milena/zookeeper-sockets';
+import { createPacketConnector } from '@milena/packet-sockets';
 import { brokerListeners } from './broker-listeners';
 import type { FollowedMetadata, MetadataSource, MetadataSourceOptions } from './metadata-source';
 import { ZookeeperBootstrap } from './zookeeper-bootstrap';

@@ -16,7 +16,7 @@ import {
 } from '@milena/rpc';
 import { InSyncLatch, NodeSecurity, type RoleOptions, type ServiceNode } from '@milena/service-process';
 import { zookeeperAccess } from '@milena/zookeeper-controller-server';
-import { createPacketConnector } from '@milena/zookeeper-sockets';
+import { createPacketConnector } from '@milena/packet-sockets';
 import { createMigrationDriver, type MigrationDriver } from '@milena/zookeeper-migration';
 import { createQuorumChecks, type QuorumChecks } from './quorum-checks';
 import { serveAdminClients, type AdminClients } from './serve-admin-clients';

@@ -8,7 +8,7 @@ import { LocalCluster } from './local-cluster';
 import { SocketClient } from './socket-client';
 
 const HOST = '127.0.0.1';
-const PEM = join(__dirname, '../../../adapter/zookeeper-sockets/testdata/localhost.pem');
+const PEM = join(__dirname, '../../../adapter/packet-sockets/testdata/localhost.pem');
 const LOGIN_REQUIRED = -124;
 
 describe('a shim with ZOOKEEPER and ZOOKEEPER_SECURE', () => {

@@ -2,7 +2,7 @@ import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { callTo, CREATOR_ACL, parseConnectString, READ_ONLY_ACL, type ClientCredentials } from '@milena/zookeeper';
 import { pipelineCalls, openZookeeperSession, type ZookeeperSession } from '@milena/zookeeper-driver';
-import { createPacketConnector } from '@milena/zookeeper-sockets';
+import { createPacketConnector } from '@milena/packet-sockets';
 import { LocalCluster } from './local-cluster';
 
 const { random, ...platform } = createNodePlatform({ logger: silentLogger, tracer: noTracer, meter: noMeter });

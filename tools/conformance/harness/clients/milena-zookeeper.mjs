@@ -5,7 +5,7 @@ import { root } from '../cluster.mjs';
 
 const exported = {
   'core/zookeeper/src/index': ['callTo', 'CREATOR_ACL', 'parseConnectString'],
-  'adapter/zookeeper-sockets/src/index': ['createPacketConnector'],
+  'adapter/packet-sockets/src/index': ['createPacketConnector'],
   'server/zookeeper-driver/src/index': ['pipelineCalls', 'openZookeeperSession'],
   'adapter/platform-node/src/node-clock': ['nodeClock'],
   'adapter/platform-node/src/node-timers': ['nodeTimers'],

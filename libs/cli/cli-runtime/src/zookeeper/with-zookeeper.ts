@@ -2,7 +2,7 @@ import { noMeter, noTracer, silentLogger, type PacketConnector } from '@milena/p
 import { createNodePlatform } from '@milena/platform-node';
 import { callTo, parseConnectString, type ZookeeperError } from '@milena/zookeeper';
 import { openZookeeperSession, type ZookeeperSession } from '@milena/zookeeper-driver';
-import { createPacketConnector } from '@milena/zookeeper-sockets';
+import { createPacketConnector } from '@milena/packet-sockets';
 import { CommandFailure } from '../command-failure';
 import { printable } from '../output/printer';
 import { zookeeperProperties } from './zookeeper-properties';

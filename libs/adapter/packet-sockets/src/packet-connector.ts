@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { connect as connectSecurely } from 'node:tls';
+import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 import type { Endpoint } from '@milena/model';
 import type { PacketConnection, PacketConnector, PacketHandlers } from '@milena/platform';
 import { BadPacketLength, PacketAssembler } from './packet-assembler';
@@ -14,7 +14,7 @@ interface OpeningSocket {
   readonly opened: 'connect' | 'secureConnect';
 }
 
-/** TLS settings of a ZooKeeper client. Certificates and keys are in PEM format. */
+/** TLS settings of a client. Certificates and keys are in PEM format. */
 export interface ConnectorTls {
   /** CA certificates that verify the server's certificate. Default: the CAs built into Node.js. */
   readonly trusted?: Buffer;
@@ -29,11 +29,11 @@ export interface ConnectorTls {
 export interface PacketConnectorOptions {
   /** Largest packet accepted from a server (the client's `jute.maxbuffer`). Default: 64 MiB. */
   readonly packetBytesMax?: number;
-  /** Enables TLS, to connect to ZooKeeper's `secureClientPort`. */
-  readonly tls?: ConnectorTls;
+  /** Enables TLS: fixed settings, or a function that returns the options of `tls.connect` for a host. */
+  readonly tls?: ConnectorTls | ((host: string) => ConnectionOptions) | undefined;
 }
 
-/** Creates a connector that opens TCP or TLS connections to ZooKeeper servers. */
+/** Creates a connector that opens TCP or TLS connections. */
 export function createPacketConnector({
   packetBytesMax = PACKET_BYTES_MAX,
   tls,
@@ -41,9 +41,11 @@ export function createPacketConnector({
   return { connect: (server, handlers) => carryPackets(openSocket(server, tls), handlers, packetBytesMax) };
 }
 
-function openSocket({ host, port }: Endpoint, tls: ConnectorTls | undefined): OpeningSocket {
+function openSocket({ host, port }: Endpoint, tls: PacketConnectorOptions['tls']): OpeningSocket {
   const to = { host, port, noDelay: true, keepAlive: true };
   if (tls === undefined) return { socket: connect(to), opened: 'connect' };
+  if (typeof tls === 'function')
+    return { socket: connectSecurely({ ...tls(host), ...to }).setNoDelay(), opened: 'secureConnect' };
   const { trusted: ca, own, password: passphrase, checksHost } = tls;
   const socket = connectSecurely({
     ...to,
