@@ -1,0 +1,229 @@
+import { MalformedInput } from '@milena/bytes';
+import {
+  apiVersions,
+  saslAuthenticate,
+  saslHandshake,
+  type Api,
+  type Fields,
+  type Message,
+  type MessageInput,
+} from '@milena/kafka-protocol';
+import { endpointText, failure, success, type Endpoint, type ErrorName, type Result } from '@milena/model';
+import type { PacketConnection, PacketConnector, Platform } from '@milena/platform';
+import { responseResult } from '../response-result';
+import { authenticate, type SaslCredentials } from './authenticate';
+
+const REQUEST_TIMEOUT_MS = 10_000;
+/** The part of a SASL session's lifetime after which the next request re-authenticates, as in the Java client. */
+const SESSION_SHARE = 0.85;
+
+export interface ConnectionOptions {
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'compressor'>;
+  /** Opens the sockets, with TLS if the listener requires it. */
+  readonly connector: PacketConnector;
+  readonly clientId: string;
+  readonly sasl: SaslCredentials | undefined;
+  /** Time to wait for a connection, and for the responses that any broker gives at once, such as Metadata. */
+  readonly connectTimeoutMs: number;
+}
+
+export interface RequestOptions {
+  /** Time to wait for the response, after which the connection is closed. Default: 10 s. */
+  readonly timeoutMs?: number;
+  /** Highest API version to use, for APIs whose later versions have different semantics. */
+  readonly versionMax?: number;
+}
+
+type Failed = ReturnType<typeof failure>;
+
+/**
+ * A connection to one broker. It negotiates API versions, authenticates, and re-authenticates before its SASL session
+ * expires (KIP-368). One request is in flight at a time; others wait in order.
+ *
+ * A failure of the connection has `about.broker`, and a failed authentication `about.user`. Either closes the
+ * connection, and all later requests fail in the same way.
+ */
+export class BrokerConnection {
+  /** Resolves when the connection is ready for requests, or has failed. */
+  readonly opened: Promise<Result<void>>;
+  readonly #broker: string;
+  readonly #socket: PacketConnection;
+  readonly #versions = new Map<number, { readonly minVersion: number; readonly maxVersion: number }>();
+  #turn: Promise<unknown>;
+  #onEvent: ((event: Result<Buffer>) => void) | undefined;
+  #isConnected = false;
+  #closed: Failed | undefined;
+  #correlationId = 0;
+  #reauthenticateAtMs = Infinity;
+
+  constructor(
+    endpoint: Endpoint,
+    private readonly options: ConnectionOptions,
+  ) {
+    this.#broker = endpointText(endpoint);
+    this.#socket = options.connector.connect(endpoint, {
+      onOpen: () => {
+        this.#isConnected = true;
+        this.#deliver(Buffer.alloc(0));
+      },
+      onPacket: (packet) => this.#deliver(Buffer.from(packet)),
+      onClosed: (reason) => {
+        const detail = reason === 'closed' ? '' : ` (${reason})`;
+        this.#fail('NETWORK_EXCEPTION', this.#isConnected ? `closed the connection${detail}` : reason);
+      },
+    });
+    this.opened = this.#open();
+    this.#turn = this.opened;
+  }
+
+  get isClosed(): boolean {
+    return this.#closed !== undefined;
+  }
+
+  /** Sends a request with the highest API version that both sides support. The response's error codes are not read. */
+  request<Q extends Fields, S extends Fields>(
+    api: Api<Q, S>,
+    body: MessageInput<Q>,
+    options: RequestOptions = {},
+  ): Promise<Result<Message<S>>> {
+    return this.#inTurn(() => this.#request(api, body, options));
+  }
+
+  /**
+   * Sends a request that has no response: Produce with acks=0. An ApiVersions request follows it, so that the broker has
+   * read it when this resolves. If the broker rejects the request, it closes the connection, and the result is success.
+   */
+  sendOneWay<Q extends Fields, S extends Fields>(
+    api: Api<Q, S>,
+    body: MessageInput<Q>,
+    options: RequestOptions,
+  ): Promise<Result<void>> {
+    return this.#inTurn(async () => {
+      const version = this.#versionOf(api, options);
+      if (!version.ok) return version;
+      this.#send(api, version.value, body);
+      const read = await this.#exchange(apiVersions, 0, {}, options);
+      if (!read.ok) this.close();
+      return success(undefined);
+    });
+  }
+
+  /** Closes the connection. Requests in flight fail with NETWORK_EXCEPTION and `reason`. */
+  close(reason = 'the connection is closed'): void {
+    this.#fail('NETWORK_EXCEPTION', reason);
+  }
+
+  async #open(): Promise<Result<void>> {
+    const timeoutMs = this.options.connectTimeoutMs;
+    const connected = await this.#nextEvent(timeoutMs);
+    if (!connected.ok) return connected;
+    // Every broker supports version 0, and later versions add nothing that this client uses.
+    const response = await this.#exchange(apiVersions, 0, {}, { timeoutMs });
+    if (!response.ok) return response;
+    for (const range of response.value.apiKeys) this.#versions.set(range.apiKey, range);
+    return this.#authenticate();
+  }
+
+  async #authenticate(): Promise<Result<void>> {
+    const { sasl, platform } = this.options;
+    if (sasl === undefined) return success(undefined);
+    const startMs = platform.clock.monotonicMs();
+    const send = async (message: string): Promise<Result<string>> => {
+      const response = await this.#request(saslAuthenticate, { authBytes: Buffer.from(message) }, {});
+      const reply = response.ok ? responseResult(response.value) : response;
+      if (!reply.ok) return reply;
+      this.#reauthenticateAtMs = startMs + (reply.value.sessionLifetimeMs || Infinity) * SESSION_SHARE;
+      return success(reply.value.authBytes.toString());
+    };
+    const response = await this.#request(saslHandshake, { mechanism: sasl.mechanism }, {});
+    const handshake = response.ok ? responseResult(response.value) : response;
+    const outcome = handshake.ok ? await authenticate(sasl, platform.random, send) : handshake;
+    if (outcome.ok) return success(undefined);
+    return this.#close(failure(outcome.error.code, outcome.error.message, { about: { user: sasl.username } }));
+  }
+
+  #inTurn<T>(work: () => Promise<Result<T>>): Promise<Result<T>> {
+    const result = this.#turn.then(async () => {
+      if (this.#closed !== undefined) return this.#closed;
+      if (this.options.platform.clock.monotonicMs() < this.#reauthenticateAtMs) return work();
+      const authenticated = await this.#authenticate();
+      return authenticated.ok ? work() : authenticated;
+    });
+    // An exception goes to the caller of this request, not to the next one.
+    this.#turn = result.catch(() => undefined);
+    return result;
+  }
+
+  async #request<Q extends Fields, S extends Fields>(api: Api<Q, S>, body: MessageInput<Q>, options: RequestOptions) {
+    const version = this.#versionOf(api, options);
+    return version.ok ? this.#exchange(api, version.value, body, options) : version;
+  }
+
+  #versionOf(api: Pick<Api, 'key' | 'name' | 'versions'>, { versionMax = Infinity }: RequestOptions): Result<number> {
+    const { minVersion = 0, maxVersion = -1 } = this.#versions.get(api.key) ?? {};
+    const version = Math.min(maxVersion, api.versions.max, versionMax);
+    if (version >= Math.max(minVersion, api.versions.min)) return success(version);
+    const message = `broker ${this.#broker} supports no version of ${api.name} that this client can use`;
+    return failure('UNSUPPORTED_VERSION', message, { about: { broker: this.#broker } });
+  }
+
+  #send<Q extends Fields, S extends Fields>(api: Api<Q, S>, apiVersion: number, body: MessageInput<Q>): void {
+    this.#correlationId = (this.#correlationId + 1) % 2 ** 31;
+    const header = { apiVersion, correlationId: this.#correlationId, clientId: this.options.clientId };
+    this.#socket.send(api.encodeRequest(header, body));
+  }
+
+  async #exchange<Q extends Fields, S extends Fields>(
+    api: Api<Q, S>,
+    version: number,
+    body: MessageInput<Q>,
+    { timeoutMs = REQUEST_TIMEOUT_MS }: RequestOptions,
+  ): Promise<Result<Message<S>>> {
+    if (this.#closed !== undefined) return this.#closed;
+    this.#send(api, version, body);
+    const frame = await this.#nextEvent(timeoutMs);
+    if (!frame.ok) return frame;
+    try {
+      const response = api.decodeResponse(version, frame.value);
+      if (response.correlationId === this.#correlationId) return success(response.body);
+      return this.#fail('UNKNOWN_SERVER_ERROR', 'sent a response with an unexpected correlation id');
+    } catch (error) {
+      if (!(error instanceof MalformedInput)) throw error;
+      return this.#fail('UNKNOWN_SERVER_ERROR', `sent a malformed ${api.name} response: ${error.message}`);
+    }
+  }
+
+  /** Waits until the socket opens, delivers a packet or closes. */
+  #nextEvent(timeoutMs: number): Promise<Result<Buffer>> {
+    return new Promise((resolve) => {
+      const timer = this.options.platform.timers.after(timeoutMs, () =>
+        this.#fail('REQUEST_TIMED_OUT', `no response within ${timeoutMs} ms`),
+      );
+      this.#onEvent = (event) => {
+        timer.cancel();
+        this.#onEvent = undefined;
+        resolve(event);
+      };
+    });
+  }
+
+  #deliver(packet: Buffer): void {
+    if (this.#onEvent === undefined) this.#fail('UNKNOWN_SERVER_ERROR', 'sent a response without a request');
+    else this.#onEvent(success(packet));
+  }
+
+  #fail(code: ErrorName, reason: string): Failed {
+    const broker = this.#broker;
+    const message = `${this.#isConnected ? '' : 'cannot connect to '}broker ${broker}: ${reason}`;
+    return this.#close(failure(code, message, { about: { broker } }));
+  }
+
+  /** Closes the connection, and returns the first failure, which is the cause of any later one. */
+  #close(failed: Failed): Failed {
+    if (this.#closed !== undefined) return this.#closed;
+    this.#closed = failed;
+    this.#socket.close();
+    this.#onEvent?.(failed);
+    return failed;
+  }
+}

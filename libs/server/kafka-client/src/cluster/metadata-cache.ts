@@ -1,0 +1,143 @@
+import { metadata, type ResponseOf } from '@milena/kafka-protocol';
+import {
+  failure,
+  success,
+  topicPartitionName,
+  ZERO_UUID,
+  type Endpoint,
+  type Result,
+  type TopicPartition,
+  type Uuid,
+} from '@milena/model';
+import type { Platform } from '@milena/platform';
+import { pause } from '../cancellation';
+import { responseResult } from '../response-result';
+import type { ConnectionPool } from './connection-pool';
+
+const REFRESH_INTERVAL_MS_MIN = 100;
+/** Age at which metadata in use is refreshed without a failure: to find new partitions, and to leave a deposed leader. */
+const AGE_MS_MAX = 30_000;
+
+/** The leader of a partition. */
+export interface Leader {
+  readonly endpoint: Endpoint;
+  readonly epoch: number;
+}
+
+interface Topic {
+  readonly id: Uuid;
+  readonly partitions: ReadonlyMap<number, { readonly leaderId: number; readonly leaderEpoch: number }>;
+}
+
+/** The partitions and leaders of the topics that a client has used. It never creates a topic. */
+export class MetadataCache {
+  /** By name; undefined until a response has covered the topic. */
+  readonly #topics = new Map<string, Result<Topic> | undefined>();
+  /** Names of the partitions whose cached leader has failed. */
+  readonly #stale = new Set<string>();
+  #refreshing: Promise<Result<void>> | undefined;
+  #requestedMs = -Infinity;
+
+  constructor(
+    private readonly pool: ConnectionPool,
+    private readonly platform: Pick<Platform, 'clock' | 'timers'>,
+    private readonly closed: AbortSignal,
+  ) {}
+
+  /** Returns the number of partitions of a topic, or the topic's error. */
+  async partitionCount(topic: string): Promise<Result<number>> {
+    const found = await this.#topic(topic, () => true);
+    return found.ok ? success(found.value.partitions.size) : found;
+  }
+
+  /** Returns the number of partitions of a topic without waiting for a broker; 0 if it is unknown. */
+  cachedPartitionCount(topic: string): number {
+    this.#refreshIfOld();
+    const cached = this.#topics.get(topic);
+    return cached?.ok === true ? cached.value.partitions.size : 0;
+  }
+
+  /** Returns the leader of a partition. It waits for a refresh only if the cache has no usable leader. */
+  async leader(partition: TopicPartition): Promise<Result<Leader>> {
+    const isUsable = (topic: Topic) =>
+      !this.#stale.has(topicPartitionName(partition)) && this.#leaderIn(topic, partition).ok;
+    const found = await this.#topic(partition.topic, isUsable);
+    return found.ok ? this.#leaderIn(found.value, partition) : found;
+  }
+
+  /** Makes the next lookup of this partition's leader refresh the metadata. */
+  invalidate(partition: TopicPartition): void {
+    this.#stale.add(topicPartitionName(partition));
+  }
+
+  /** Requests the brokers and all used topics. Concurrent calls share one request. */
+  refresh(): Promise<Result<void>> {
+    this.#refreshing ??= this.#load().finally(() => (this.#refreshing = undefined));
+    return this.#refreshing;
+  }
+
+  async #topic(name: string, isUsable: (topic: Topic) => boolean): Promise<Result<Topic>> {
+    const cached = this.#topics.get(name);
+    if (cached?.ok === true && isUsable(cached.value)) {
+      this.#refreshIfOld();
+      return cached;
+    }
+    this.#topics.set(name, cached);
+    // A refresh that was already in flight does not cover a new topic, but the next one does.
+    for (;;) {
+      const refreshed = await this.refresh();
+      const topic = refreshed.ok ? this.#topics.get(name) : refreshed;
+      if (topic !== undefined) return topic;
+    }
+  }
+
+  #refreshIfOld(): void {
+    if (this.#refreshing !== undefined || this.platform.clock.monotonicMs() - this.#requestedMs < AGE_MS_MAX) return;
+    this.pool.rotate();
+    // After a failure the cache stays in use, and the requests that it misdirects refresh it.
+    void this.refresh().then(() => undefined);
+  }
+
+  #leaderIn({ partitions }: Topic, partition: TopicPartition): Result<Leader> {
+    const name = topicPartitionName(partition);
+    const state = partitions.get(partition.partition);
+    if (state === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', `partition ${name} does not exist`);
+    const endpoint = this.pool.brokers.get(state.leaderId);
+    if (endpoint === undefined) return failure('LEADER_NOT_AVAILABLE', `partition ${name} has no leader`);
+    return success({ endpoint, epoch: state.leaderEpoch });
+  }
+
+  async #load(): Promise<Result<void>> {
+    const { clock, timers } = this.platform;
+    await pause(timers, Math.max(0, this.#requestedMs + REFRESH_INTERVAL_MS_MIN - clock.monotonicMs()), this.closed);
+    this.#requestedMs = clock.monotonicMs();
+    const names = [...this.#topics.keys()];
+    const body = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false };
+    const response = await this.pool.requestAny(metadata, body);
+    if (!response.ok) return response;
+    const { brokers, topics } = response.value;
+    this.pool.brokers = new Map(brokers.map(({ nodeId, host, port }) => [nodeId, { host, port }]));
+    const reported = new Map(topics.map((topic) => [topic.name, topic]));
+    for (const name of names) this.#topics.set(name, merged(this.#topics.get(name), reported.get(name)));
+    this.#stale.clear();
+    return success(undefined);
+  }
+}
+
+/** Updates a cached topic. An isolated broker may report former leaders, so older epochs are ignored (KIP-320). */
+function merged(
+  cached: Result<Topic> | undefined,
+  reported: ResponseOf<typeof metadata>['topics'][number] | undefined,
+): Result<Topic> {
+  if (reported === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', 'the Metadata response lacks the topic');
+  const checked = responseResult(reported);
+  if (!checked.ok) return checked;
+  // The epochs of a re-created topic begin again, and only the topic id reveals that.
+  const isSameTopic = cached?.ok === true && cached.value.id === reported.topicId && reported.topicId !== ZERO_UUID;
+  const partitions = new Map(isSameTopic ? cached.value.partitions : []);
+  for (const { partitionIndex, leaderId, leaderEpoch } of reported.partitions) {
+    const isOlder = leaderEpoch < (partitions.get(partitionIndex)?.leaderEpoch ?? leaderEpoch);
+    if (!isOlder) partitions.set(partitionIndex, { leaderId, leaderEpoch });
+  }
+  return success({ id: reported.topicId, partitions });
+}

@@ -1,0 +1,43 @@
+import { metadata, saslAuthenticate, saslHandshake } from '@milena/kafka-protocol';
+import { errorCode, unreachable } from '@milena/model';
+import { FakeCluster } from './testing/fake-cluster';
+
+const scramHashes = () => unreachable('PLAIN needs no hashes' as never);
+const sasl = { mechanism: 'PLAIN', username: 'ann', password: 'secret', scramHashes } as const;
+const authBytes = Buffer.alloc(0);
+
+describe('the Kafka client', () => {
+  let cluster: FakeCluster;
+  beforeEach(() => {
+    cluster = new FakeCluster();
+    cluster.on(saslHandshake, () => ({ errorCode: 0, mechanisms: ['PLAIN'] }));
+  });
+
+  it('re-authenticates on the same connection before the first request late in a SASL session', async () => {
+    cluster.on(saslAuthenticate, () => ({ errorCode: 0, authBytes, sessionLifetimeMs: 1_000 }));
+    const { pool } = cluster.client({ sasl });
+    for (const pauseMs of [500, 400, 0]) {
+      expect(await cluster.time.resolve(pool.requestAny(metadata, { topics: [] }))).toMatchObject({ ok: true });
+      await cluster.time.advance(pauseMs);
+    }
+    const authentication = ['SaslHandshake', 'SaslAuthenticate'];
+    const expected = ['ApiVersions', ...authentication, 'Metadata', 'Metadata', ...authentication, 'Metadata'];
+    expect(cluster.requests).toEqual(expected);
+  });
+
+  it('does not retry a failed authentication', async () => {
+    cluster.on(saslAuthenticate, () => ({ errorCode: errorCode('SASL_AUTHENTICATION_FAILED'), authBytes }));
+    const client = cluster.client({ sasl });
+    const result = await cluster.time.resolve(client.retry(() => client.metadata.partitionCount('orders')));
+    expect(result).toMatchObject({ error: { code: 'SASL_AUTHENTICATION_FAILED', about: { user: 'ann' } } });
+    expect(cluster.requests.filter((name) => name === 'SaslAuthenticate')).toHaveLength(1);
+  });
+
+  it('gives up when no broker is reachable, although it retries other errors for ever', async () => {
+    cluster.on(metadata, () => 'disconnect');
+    const client = cluster.client();
+    const retrying = client.retry(() => client.metadata.partitionCount('orders'));
+    expect(await cluster.time.resolve(retrying, 11_000)).toMatchObject({ error: { code: 'BROKER_NOT_AVAILABLE' } });
+    expect(cluster.time.nowMs()).toBeGreaterThan(10_000);
+  });
+});

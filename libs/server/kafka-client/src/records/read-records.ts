@@ -1,0 +1,73 @@
+import { MalformedInput } from '@milena/bytes';
+import { success, type Result, type TopicPartition } from '@milena/model';
+import type { Compressor } from '@milena/platform';
+import {
+  BATCH_HEADER_BYTES,
+  decodeRecords,
+  replaceRecords,
+  STORED_RECORDS_BYTES_MAX,
+  type BatchView,
+  type LogRecord,
+} from '@milena/record-batch';
+import { CANCELLED } from '../cancellation';
+import { invalidBatch } from './fetched-batches';
+import type { Fetcher } from './fetcher';
+
+/** The offsets of a partition from `from` up to, but not including, `until`, which may be Infinity. */
+export interface OffsetRange extends TopicPartition {
+  readonly from: number;
+  readonly until: number;
+}
+
+/**
+ * Reads the records in a range, without control records and without those that the fetcher marks as aborted. Calls
+ * `onRecords` for each batch, in order, with the offset that follows the batch; a batch may yield no records. Resolves
+ * at the end of the range, at a failure, or when the fetcher is cancelled.
+ */
+export async function readRecords(
+  fetcher: Fetcher,
+  range: OffsetRange,
+  onRecords: (records: readonly LogRecord[], nextOffset: number) => void | Promise<void>,
+): Promise<Result<void>> {
+  const { compressor } = fetcher.client.options.platform;
+  for (let next = range.from; next < range.until;) {
+    const from = next;
+    const read = await fetcher.fetch(range, from, async ({ batches, nextOffset }): Promise<Result<number>> => {
+      for (const batch of batches) {
+        const { header } = batch;
+        if (header.baseOffset >= range.until) break;
+        const isHidden = batch.isAborted || header.isControl || header.recordCount === 0;
+        const records = isHidden ? success([]) : await recordsOf(batch, range, compressor);
+        if (!records.ok) return records;
+        if (fetcher.options.signal.aborted) return CANCELLED;
+        const wanted = records.value.filter(({ offset }) => offset >= from && offset < range.until);
+        await onRecords(wanted, Math.min(Math.max(from, header.nextOffset), range.until));
+      }
+      return success(nextOffset);
+    });
+    if (!read.ok) return read;
+    next = read.value;
+  }
+  return success(undefined);
+}
+
+async function recordsOf(
+  { header, bytes }: BatchView,
+  partition: TopicPartition,
+  compressor: Compressor,
+): Promise<Result<readonly LogRecord[]>> {
+  let batch = bytes;
+  if (header.compression !== 'none') {
+    const compressed = bytes.subarray(BATCH_HEADER_BYTES);
+    const records = await compressor.decompress(header.compression, compressed, STORED_RECORDS_BYTES_MAX);
+    if (typeof records === 'string')
+      return invalidBatch(partition, header.baseOffset, `the ${header.compression} data is ${records}`);
+    batch = replaceRecords(bytes, 'none', records);
+  }
+  try {
+    return success(decodeRecords(batch));
+  } catch (error) {
+    if (!(error instanceof MalformedInput)) throw error;
+    return invalidBatch(partition, header.baseOffset, error.message);
+  }
+}
