@@ -68,6 +68,7 @@ export function gateStages() {
         sim(`--profile zookeeper-mode --seeds 25 ${from} --minutes 1`),
         sim(`--profile bit-rot --seeds 8 ${from} --minutes 1`),
         sim(`--profile fencing --seeds 10 ${from} --minutes 1`),
+        sim(`--profile kafka-client --seeds 10 ${from} --minutes 1`),
         sim(`--profile balancing --seeds 10 ${from} --minutes 1`),
         sim(`--profile migration --seeds 6 ${from} --minutes 1`),
         sim(`--profile cluster --seeds 100 ${from} --minutes 2`),
@@ -101,7 +102,14 @@ export function fullStages() {
     { name: 'simulation-metadata', steps: profiles({ quorum: 2_000, controller: 1_000, zookeeper: 1_000 }) },
     {
       name: 'simulation-operations',
-      steps: profiles({ balancing: 500, migration: 500, 'bit-rot': 300, fencing: 300, 'zookeeper-mode': 1_000 }),
+      steps: profiles({
+        balancing: 500,
+        migration: 500,
+        'bit-rot': 300,
+        fencing: 300,
+        'kafka-client': 300,
+        'zookeeper-mode': 1_000,
+      }),
     },
     ...Array.from({ length: CLUSTER_PARTS }, (_, part) => ({
       name: `simulation-cluster-${part + 1}`,

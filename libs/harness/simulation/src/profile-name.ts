@@ -6,6 +6,7 @@ export type ProfileName =
   | 'cluster'
   | 'bit-rot'
   | 'fencing'
+  | 'kafka-client'
   | 'balancing'
   | 'zookeeper-mode'
   | 'migration';

@@ -7,6 +7,7 @@ import { runBitRotSeed } from './profiles/bit-rot-profile';
 import { runClusterSeed } from './profiles/cluster-profile';
 import { runControllerSeed } from './profiles/controller-profile';
 import { runFencingSeed } from './profiles/fencing-profile';
+import { runKafkaClientSeed } from './profiles/kafka-client-profile';
 import { runMigrationSeed } from './profiles/migration-profile';
 import type { ProfileOptions } from './profiles/profile-options';
 import { runQuorumSeed } from './profiles/quorum-profile';
@@ -38,6 +39,7 @@ export const PROFILES: readonly Profile[] = [
   profile('cluster', runClusterSeed),
   profile('bit-rot', runBitRotSeed),
   profile('fencing', runFencingSeed),
+  profile('kafka-client', runKafkaClientSeed),
   profile('balancing', runBalancingSeed),
   profile('zookeeper-mode', runZookeeperModeSeed),
   profile('migration', runMigrationSeed),

@@ -144,6 +144,7 @@ export const RARE_STATES = {
     'a firewall rejects a standby controller',
     'a live broker was fenced early',
   ],
+  'kafka-client': ['a send of the client failed', 'a member of the client resumed at a committed offset'],
   balancing: [...FAULT_MARKS, ...OF_BALANCING],
   'zookeeper-mode': [...FAULT_MARKS, ...OF_ZOOKEEPER_MODE],
   migration: [...FAULT_MARKS, ...OF_MIGRATION],
