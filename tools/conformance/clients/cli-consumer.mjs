@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import kafkajs from 'kafkajs';
 import { metadataOf, produceLines } from '../harness/clients/kcat.mjs';
 import { coordinatorOf } from '../harness/clients/offsets-topic.mjs';
@@ -6,16 +7,18 @@ import { milena, milenaJson } from '../harness/cluster.mjs';
 import { expect, run as runCommand, until, withDetails } from '../harness/process.mjs';
 import { kafkajsSecurity } from '../harness/secured/client-security.mjs';
 
-export const title = '`milena consume` skips aborted transactions, and prints every record across the loss of a broker';
+export const title = '`milena consume` prints every record that it can reach while brokers hang, die and return';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['apps/milena/src/commands/records/consume.ts', 'apps/milena/src/commands/records/'];
+export const covers = ['libs/server/kafka-client/', 'apps/milena/src/commands/records/'];
 
 /** Every order of three brokers, so that the two partitions of a dead leader move to different brokers. */
 const assignments = ['123', '132', '213', '231', '312', '321'].map((ids) => [...ids].map(Number));
 const settleMs = 120_000;
+/** For what takes a second or less on an idle machine, and must not wait for a request timeout of 30 s. */
+const promptMs = 5_000;
 
 function kafkajsClient({ bootstrap }) {
   const retry = { retries: 30, maxRetryTime: 1_000 };
@@ -40,33 +43,6 @@ async function createTopic(cluster, topic, replicaLists) {
   });
 }
 
-/** One producer aborts several transactions, and a single Fetch response contains them all. */
-async function checkTransactions(cluster) {
-  const topic = 'transactions';
-  await createTopic(cluster, topic, assignments.slice(0, 1));
-  const producer = kafkajsClient(cluster).producer({ transactionalId: 'cli-consumer' });
-  await producer.connect();
-  try {
-    for (const value of ['aborted-1', 'committed-1', 'aborted-2', 'committed-2']) {
-      const transaction = await producer.transaction();
-      await transaction.send({ topic, messages: [{ key: value, value }] });
-      await (value.startsWith('aborted') ? transaction.abort() : transaction.commit());
-    }
-  } finally {
-    await producer.disconnect();
-  }
-  const expectOutput = async (args, expected) => {
-    const command = [milena, 'consume', topic, '-b', cluster.bootstrap, ...args];
-    const { stdout: printed } = await runCommand(process.execPath, command);
-    expect(printed === expected, `milena consume ${args.join(' ')} printed:\n${printed}`);
-  };
-  // The last marker is written asynchronously, and `--count` waits for it.
-  for (const args of [['--count', '2'], ['--exit'], ['--exit', '--group', topic]])
-    await expectOutput(args, 'committed-1\ncommitted-2\n');
-  // Only a transaction marker follows the committed offset.
-  await expectOutput(['--exit', '--group', topic], '');
-}
-
 function startConsumer(name, args) {
   const child = spawn(process.execPath, [milena, 'consume', ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
   const consumer = { name, child, stdout: '', stderr: '', isClosed: false };
@@ -88,18 +64,82 @@ async function produceAndRead({ bootstrap }, topic, values, consumers) {
     });
 }
 
+/** Sends SIGINT, and expects a prompt exit with code 0. */
+async function interrupt(consumer) {
+  consumer.child.kill('SIGINT');
+  await until(`the consumer ${consumer.name} to exit after SIGINT`, promptMs, () => consumer.isClosed);
+  expect(consumer.child.exitCode === 0, `the consumer ${consumer.name} exited with ${consumer.child.exitCode}`);
+}
+
+/** The reader of the output exits right after the first record, before the first periodic commit. */
+async function checkClosedPipe(cluster, consumers) {
+  const topic = 'pipe';
+  await createTopic(cluster, topic, assignments.slice(0, 1));
+  await produceLines(cluster.bootstrap, topic, 'read\n');
+  const consumer = startConsumer('with a closed pipe', [topic, '-b', cluster.bootstrap, '--group', topic]);
+  consumers.push(consumer);
+  await once(consumer.child.stdout, 'data');
+  consumer.child.stdout.destroy();
+  await produceLines(cluster.bootstrap, topic, 'unread\n');
+  await until('the consumer to exit after its pipe closed', settleMs, () => consumer.isClosed);
+  const [{ state, offsets }] = await milenaJson('group', 'describe', topic, '-b', cluster.bootstrap);
+  const outcome = `exit code ${consumer.child.exitCode}, group ${state}, committed offset ${offsets[0]?.committed}`;
+  expect(outcome === 'exit code 0, group Empty, committed offset 1', `after a closed pipe: ${outcome}`);
+}
+
+/** Broker 3 hangs. Its partition of one topic goes offline, and its partition of another topic moves to broker 2. */
+async function checkHungBroker(cluster, consumers, note) {
+  await createTopic(cluster, 'single', [[1], [3]]);
+  await createTopic(cluster, 'moving', [[3, 2, 1]]);
+  const address = (await metadataOf(cluster.bootstrap, 'single')).brokers.find(({ id }) => id === 1).name;
+  const produce = (topic, partition, value) =>
+    runCommand(process.execPath, [milena, 'produce', topic, '-p', partition, '-b', address], { input: value });
+  const start = (name, ...args) => consumers[consumers.push(startConsumer(name, [...args, '-b', address])) - 1];
+  const printed = (consumer, value, withinMs) =>
+    until(`the consumer ${consumer.name} to print ${value}`, withinMs, () => linesOf(consumer).includes(value));
+  const [running, interrupted] = ['running', 'interrupted'].map((name) => start(name, 'single', 'moving'));
+  await produce('single', '1', 'before');
+  for (const consumer of [running, interrupted]) await printed(consumer, 'before', settleMs);
+
+  cluster.signal('broker', 3, 'SIGSTOP');
+  await produce('single', '0', 'healthy');
+  await printed(running, 'healthy', promptMs);
+  await interrupt(interrupted);
+  await until(
+    'broker 3 to be fenced',
+    settleMs,
+    async () => (await metadataOf(address, 'single')).brokers.length === 2,
+  );
+  const fencedAt = performance.now();
+  await produce('moving', '0', 'moved');
+  await printed(running, 'moved', 2 * promptMs);
+  note(`a record of the moved partition was printed ${Math.round(performance.now() - fencedAt)} ms after the fencing`);
+
+  const chosen = start('of a healthy partition', 'single', '--partition', '0', '--exit');
+  const all = start('of all partitions', 'single', '--exit');
+  await until('the consumer of a healthy partition to exit', settleMs, () => chosen.isClosed);
+  expect(chosen.stdout + chosen.stderr === 'healthy\n', `--partition 0 printed: ${chosen.stdout}${chosen.stderr}`);
+  await printed(all, 'healthy', settleMs);
+  await until('the report of the offline partition', settleMs, () => all.stderr.includes('single-1 has no leader'));
+  cluster.signal('broker', 3, 'SIGCONT');
+  await printed(all, 'before', settleMs);
+  await interrupt(running);
+  await cluster.inEveryIsr('moving', 3, settleMs);
+}
+
 /**
  * Kills the only bootstrap server of two consumers, which also coordinates the group. The member of the group starts at
  * the end of the empty topic, and must not skip to the new end when it reconnects.
  */
-async function checkFailover(cluster, consumers, note) {
+async function checkFailover(cluster, started, note) {
   const topic = 'orders';
   const group = 'billing';
   await createTopic(cluster, topic, assignments);
   const victim = await coordinatorOf(cluster, group);
   const address = (await metadataOf(cluster.bootstrap, topic)).brokers.find(({ id }) => id === victim).name;
   const alone = startConsumer('without a group', [topic, '-b', address]);
-  consumers.push(alone, startConsumer('in a group', [topic, '-b', address, '--group', group, '--offset', 'end']));
+  const consumers = [alone, startConsumer('in a group', [topic, '-b', address, '--group', group, '--offset', 'end'])];
+  started.push(...consumers);
   await until('the commit of the start offsets', settleMs, async () => {
     const described = await milenaJson('group', 'describe', group, '-b', address).catch(() => []);
     return described[0]?.offsets.filter(({ committed }) => committed === 0).length === assignments.length;
@@ -112,6 +152,7 @@ async function checkFailover(cluster, consumers, note) {
   note(`all records printed ${Math.round(performance.now() - killedAt)} ms after kill -9 of broker ${victim}`);
   expect(alone.stderr.includes('; reconnecting'), `the consumer reported no reconnect:\n${alone.stderr}`);
   expect(new Set(linesOf(alone)).size === linesOf(alone).length, `records were printed twice:\n${alone.stdout}`);
+  return consumers;
 }
 
 /** Without any reachable broker, the consumers exit with the connection error. */
@@ -121,19 +162,19 @@ async function checkOutage(cluster, consumers) {
     await until(`the consumer ${consumer.name} to exit`, settleMs, () => consumer.isClosed);
     expect(
       consumer.child.exitCode === 1 &&
-        /^(milena: .*\n)*milena: topic orders: connect ECONNREFUSED .*\n$/.test(consumer.stderr),
+        /^(milena: .*\n)*milena: cannot connect to broker .*ECONNREFUSED .*\n$/.test(consumer.stderr),
       `the consumer ${consumer.name} exited with ${consumer.child.exitCode}:\n${consumer.stderr}`,
     );
   }
 }
 
 export async function run(note, { startCluster }) {
-  const cluster = await startCluster({ controllers: 1, brokers: 3, set: ['transaction.state.log.num.partitions=1'] });
+  const cluster = await startCluster({ controllers: 1, brokers: 3, set: ['group.initial.rebalance.delay.ms=0'] });
   const consumers = [];
   try {
-    await checkTransactions(cluster);
-    await checkFailover(cluster, consumers, note);
-    await checkOutage(cluster, consumers);
+    await checkClosedPipe(cluster, consumers);
+    await checkHungBroker(cluster, consumers, note);
+    await checkOutage(cluster, await checkFailover(cluster, consumers, note));
   } catch (error) {
     throw withDetails(error, consumers.map(({ stderr }) => stderr).join(''));
   } finally {

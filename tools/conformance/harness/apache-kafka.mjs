@@ -19,9 +19,12 @@ const clusterId = 'MkU3OEVBNTcwNTJENDM2Qg';
 
 /**
  * Starts the nodes and resolves when they accept connections. `set` adds to their configuration, `javaOptions` are for
- * benchmarks. `stop` also deletes their data.
+ * benchmarks. `saslPort` adds a SASL_PLAINTEXT listener to a single node. With the address `zookeeper`, the nodes are
+ * brokers in ZooKeeper mode, which needs the `classPath` of an older version. `stop` also deletes their data.
+ * @param {{ set?: Record<string, string>, nodes?: number, javaOptions?: string[], saslPort?: number, zookeeper?: string,
+ *   classPath?: string }} [options]
  */
-export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions = briefly } = {}) {
+export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions = briefly, ...more } = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'apache-kafka-'));
   const nodes = [];
   for (let id = 1; id <= count; id += 1)
@@ -33,7 +36,7 @@ export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions
     rmSync(directory, { recursive: true, force: true });
   };
   try {
-    for (const node of nodes) started.push(await startNode(node, { directory, voters, set, javaOptions }));
+    for (const node of nodes) started.push(await startNode(node, { directory, voters, set, javaOptions, ...more }));
     await Promise.all(started.map((node) => node.isReady()));
   } catch (error) {
     await stop();
@@ -47,15 +50,20 @@ export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions
   };
 }
 
-async function startNode({ id, port, controllerPort }, { directory, voters, set, javaOptions }) {
+async function startNode({ id, port, controllerPort }, options) {
+  const { directory, voters, set, javaOptions, saslPort, zookeeper, classPath = kafkaClassPath() } = options;
   const config = join(directory, `server-${id}.properties`);
-  const properties = {
+  const listeners = `PLAINTEXT://${host}:${port}${saslPort ? `,SASL_PLAINTEXT://${host}:${saslPort}` : ''}`;
+  const inKraft = {
     'process.roles': 'broker,controller',
     'node.id': `${id}`,
     'controller.quorum.voters': voters,
-    listeners: `PLAINTEXT://${host}:${port},CONTROLLER://${host}:${controllerPort}`,
-    'advertised.listeners': `PLAINTEXT://${host}:${port}`,
+    listeners: `${listeners},CONTROLLER://${host}:${controllerPort}`,
     'controller.listener.names': 'CONTROLLER',
+  };
+  const properties = {
+    ...(zookeeper === undefined ? inKraft : { 'broker.id': `${id}`, listeners, 'zookeeper.connect': zookeeper }),
+    'advertised.listeners': listeners,
     'log.dirs': join(directory, `data-${id}`),
     'offsets.topic.replication.factor': '1',
     'transaction.state.log.replication.factor': '1',
@@ -64,8 +72,9 @@ async function startNode({ id, port, controllerPort }, { directory, voters, set,
     'share.coordinator.state.topic.min.isr': '1',
   };
   writeProperties(config, amended(properties, set));
-  const command = ['-Xmx512m', ...javaOptions, '-cp', kafkaClassPath()];
-  await run('java', [...command, 'kafka.tools.StorageTool', 'format', '-t', clusterId, '-c', config]);
+  const command = ['-Xmx512m', ...javaOptions, '-cp', classPath];
+  if (zookeeper === undefined)
+    await run('java', [...command, 'kafka.tools.StorageTool', 'format', '-t', clusterId, '-c', config]);
   const server = spawn('java', [...command, 'kafka.Kafka', config], { stdio: ['ignore', 'pipe', 'pipe'] });
   let log = '';
   for (const output of [server.stdout, server.stderr])

@@ -54,6 +54,8 @@ export const python = () => join(venv, 'bin', 'python');
 export const kafkaClassPath = () => join(jars('kafka-tools'), '*');
 /** Class path of Apache Kafka 3.9, the last version with ZooKeeper, and of its ZooKeeper. */
 export const kafka3ClassPath = () => join(jars('kafka-3'), '*');
+/** Class path of Apache Kafka 2.8 and of its ZooKeeper. */
+export const kafka2ClassPath = () => join(jars('kafka-2'), '*');
 const kafkaTestJars = join('kafka-tests', 'jars');
 const kafkaTestSources = join('kafka-tests', 'java');
 /** Directory of the classes in kafka-tests/java, and of the index of Apache Kafka's integration tests. */
@@ -197,6 +199,7 @@ const providers = {
     writeFileSync(stamp, '');
   },
   kafkaTools: () => copyJars('kafka-tools'),
+  kafka2: () => copyJars('kafka-2'),
   kafka3: () => copyJars('kafka-3'),
   kafkaStreams: () => copyJars('kafka-streams'),
   kafkaTests: () => copyJars(kafkaTestJars).then(() => once(kafkaTestClasses(), buildKafkaTestClasses)),

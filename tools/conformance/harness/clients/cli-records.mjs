@@ -1,0 +1,103 @@
+// Checks of Milena's own Kafka client, through `milena produce` and `milena consume`, that any Kafka cluster must pass.
+import { setTimeout as delay } from 'node:timers/promises';
+import kafkajs from 'kafkajs';
+import { milena } from '../cluster.mjs';
+import { expect, run, until } from '../process.mjs';
+import { kafkajsSecurity } from '../secured/client-security.mjs';
+import { produceLines, readAll } from './kcat.mjs';
+
+const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
+
+/** The value of `connections.max.reauth.ms` that `checkReauthentication` expects. */
+export const SASL_SESSION_MS = 3_000;
+
+/** Returns a function that runs a command of the CLI with these connection options. */
+export function cliWith(...connection) {
+  return (args, input) => run(process.execPath, [milena, ...args, ...connection], { input });
+}
+
+function expectSame(what, actual, expected) {
+  expect(actual === expected, `${what}: got\n${actual.slice(0, 1_000)}\ninstead of\n${expected.slice(0, 1_000)}`);
+}
+
+const sorted = (text) => text.split('\n').sort().join('\n');
+
+/** librdkafka reads what the CLI writes, and the CLI reads what librdkafka writes, with every codec and acks setting. */
+async function checkCodecs(bootstrap, cli) {
+  await cli(['topic', 'create', 'codecs', '--partitions', '1']);
+  const lines = (codec) => Array.from({ length: 100 }, (_, at) => `${at}-${codec.repeat(50)}\n`).join('');
+  for (const [at, codec] of CODECS.entries()) {
+    await cli(['produce', 'codecs', '-z', codec, '--acks', ['0', '1'][at] ?? 'all'], lines(codec));
+    await produceLines(bootstrap, 'codecs', lines(codec), { codec });
+  }
+  const sent = CODECS.map((codec) => lines(codec).repeat(2)).join('');
+  const rows = await readAll(bootstrap, 'codecs');
+  expectSame('the records that kcat read', rows.map(([, , value]) => `${value}\n`).join(''), sent);
+  expectSame('the records that the CLI read', (await cli(['consume', 'codecs', '--exit'])).stdout, sent);
+}
+
+/** Keys go to the partitions of the Java producer. A group resumes where it stopped, in responses that are cut off. */
+async function checkKeysAndGroup(bootstrap, cli) {
+  await cli(['topic', 'create', 'keys', '--partitions', '3']);
+  const keys = Array.from({ length: 200 }, (_, at) => `${'é'.repeat(at % 5)}${at}`);
+  const lines = keys.map((key) => `${key}:${'v'.repeat(10_000)}\n`).join('');
+  await cli(['produce', 'keys', '-k', ':'], lines);
+  await produceLines(bootstrap, 'keys', lines, { isKeyed: true, batchRecords: 10 });
+  const consume = async (...args) => (await cli(['consume', 'keys', '-f', '%k %p\\n', ...args])).stdout;
+  const all = await consume('--exit');
+  const places = all.trim().split('\n');
+  expect(places.length === 2 * keys.length, `${places.length} records were read`);
+  expect(new Set(places).size === keys.length, `the CLI and librdkafka chose different partitions:\n${all}`);
+  const inTwoRuns = (await consume('-g', 'keys', '-n', '77')) + (await consume('-g', 'keys', '--exit'));
+  expectSame('the records of a group', sorted(inTwoRuns), sorted(all));
+}
+
+/** One producer aborts several transactions, and a single Fetch response contains them all. */
+async function checkTransactions(bootstrap, cli) {
+  const topic = 'transactions';
+  await cli(['topic', 'create', topic, '--partitions', '1']);
+  const retry = { retries: 30, maxRetryTime: 1_000 };
+  const logLevel = kafkajs.logLevel.NOTHING;
+  const kafka = new kafkajs.Kafka({ ...kafkajsSecurity(), brokers: bootstrap.split(','), logLevel, retry });
+  const producer = kafka.producer({ transactionalId: 'cli-records' });
+  const values = [1, 2, 3, 4].flatMap((number) => [`aborted-${number}`, `committed-${number}`]);
+  await producer.connect();
+  try {
+    for (const value of values) {
+      const transaction = await producer.transaction();
+      await transaction.send({ topic, messages: [{ key: value, value }] });
+      await (value.startsWith('aborted') ? transaction.abort() : transaction.commit());
+    }
+  } finally {
+    await producer.disconnect();
+  }
+  const expectOutput = async (args, numbers) => {
+    const expected = numbers.map((number) => `committed-${number}\n`).join('');
+    expectSame(`milena consume ${args.join(' ')}`, (await cli(['consume', topic, ...args])).stdout, expected);
+  };
+  // The last marker is written asynchronously, and `--count` waits for it.
+  await expectOutput(['--count', '4'], [1, 2, 3, 4]);
+  await expectOutput(['--exit', '--offset', '-3'], [2, 3, 4]);
+  await expectOutput(['--exit', '--offset', '-5'], [1, 2, 3, 4]);
+  await expectOutput(['--exit', '--group', topic], [1, 2, 3, 4]);
+  await expectOutput(['--exit', '--group', topic], []);
+}
+
+/** Runs the checks of records. kcat, kafkajs and the CLI take their credentials from the environment. */
+export async function checkRecords(bootstrap) {
+  const cli = cliWith('-b', bootstrap);
+  await until('a live broker', 60_000, async () => (await cli(['broker', 'list', '-o', 'ndjson'])).stdout !== '');
+  for (const check of [checkCodecs, checkKeysAndGroup, checkTransactions]) await check(bootstrap, cli);
+}
+
+/** A consumer outlives its SASL session. Without re-authentication it would lose its connections, and report that. */
+export async function checkReauthentication(cli, topic) {
+  await cli(['topic', 'create', topic, '--partitions', '1']);
+  const slowly = async (stdin) => {
+    stdin.write('before\n');
+    await delay(2 * SASL_SESSION_MS);
+    stdin.end('after\n');
+  };
+  const [read] = await Promise.all([cli(['consume', topic, '-n', '2']), cli(['produce', topic], slowly)]);
+  expectSame('the output across SASL sessions', read.stdout + read.stderr, 'before\nafter\n');
+}
