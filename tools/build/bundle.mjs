@@ -2,7 +2,6 @@
 //   dist/apps/<app>/main.js      configures V8 heap growth (decision 52), turns its compile cache on, then loads the program;
 //                                kept apart because both work only for what comes after
 //   dist/apps/<app>/program.js   everything of ours, as CommonJS, with a source map
-//   dist/apps/<app>/apart-*.js   large packages that only some commands need, loaded when they are
 //   dist/apps/<app>/console/     the web console, in the apps that contain an admin gateway
 //   dist/apps/<app>/LICENSE      and THIRD-PARTY-NOTICES.txt, for the packages in these bundles
 //   dist/apps/<app>/.packages    directories of the packages in these bundles, as JSON, for the SBOM
@@ -11,7 +10,7 @@ import { build } from 'esbuild';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { buildConsole } from './console.mjs';
-import { apartPackages, externalPackages } from './external-packages.mjs';
+import { externalPackages } from './external-packages.mjs';
 import { inputHash, root, stampOf } from './input-hash.mjs';
 import { writeLicenseFiles } from './license-files.mjs';
 
@@ -51,41 +50,6 @@ try {
 }
 `;
 
-const fileOfApart = (name) => `apart-${name.replace(/\W+/g, '-').replace(/^-/, '')}.js`;
-
-/** Leaves the packages of apartPackages out of a bundle and notes which of them it uses. */
-const leaveApart = (used) => ({
-  name: 'leave-apart',
-  setup({ onResolve }) {
-    onResolve({ filter: /^[^./]/ }, ({ path, kind }) => {
-      if (!apartPackages.has(path)) return undefined;
-      if (kind !== 'dynamic-import') return { errors: [{ text: `${path} may only be reached by import()` }] };
-      used.add(path);
-      return { path: `./${fileOfApart(path)}`, external: true };
-    });
-  },
-});
-
-/** Bundles one package of apartPackages into a file, which loads several times faster than its hundreds of modules. */
-function bundleApart(name, directory) {
-  return build({
-    absWorkingDir: root,
-    stdin: { contents: `export * from '${name}';`, resolveDir: root },
-    outfile: join(directory, fileOfApart(name)),
-    bundle: true,
-    platform: 'node',
-    target: 'node24',
-    format: 'cjs',
-    // `debug` uses supports-color if it finds it, and only the development tools install it.
-    external: [...externalPackages, ...(apartPackages.get(name) ?? []), 'supports-color'],
-    define: { 'import.meta.url': 'moduleUrl' },
-    banner: { js: "const moduleUrl = require('node:url').pathToFileURL(__filename).href;" },
-    metafile: true,
-    write: false,
-    logLevel: 'warning',
-  });
-}
-
 /** Writes atomically: Jest's workers build at the same time, and one may start a bundle while another is still writing it. */
 function replaceFile(path, contents) {
   const temporary = `${path}.${process.pid}.tmp`;
@@ -110,7 +74,6 @@ async function bundle(projectRoot) {
   mkdirSync(join(root, directory), { recursive: true });
   rmSync(stampOf(projectRoot), { force: true });
   const inputs = inputHash();
-  const apart = new Set();
   const { metafile, outputFiles } = await build({
     absWorkingDir: root,
     entryPoints: [join(projectRoot, 'src', 'main.ts')],
@@ -121,7 +84,6 @@ async function bundle(projectRoot) {
     format: 'cjs',
     conditions: ['@milena/source'],
     external: externalPackages,
-    plugins: [leaveApart(apart)],
     sourcemap: true,
     sourcesContent: false,
     metafile: true,
@@ -131,16 +93,14 @@ async function bundle(projectRoot) {
   const forbidden = [...FORBIDDEN, ...(FORBIDDEN_BY_APP[name] ?? [])];
   const strays = Object.keys(metafile.inputs).filter((input) => forbidden.some((pattern) => pattern.test(input)));
   if (strays.length > 0) throw new Error(`${name}: does not belong into a bundle: ${strays.join(', ')}`);
-  const apartBuilds = await Promise.all([...apart].map((each) => bundleApart(each, directory)));
-  const metafiles = [metafile, ...apartBuilds.map((each) => each.metafile)];
+  const metafiles = [metafile];
   if (APPS_WITH_CONSOLE.includes(name)) metafiles.push(await writeConsole(join(root, directory, 'console')));
   const packages = writeLicenseFiles(join(root, directory), metafiles);
   // `npm start` on a fresh clone builds without the devDependencies.
   const locked = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages;
   const devOnly = packages.filter((each) => locked[each]?.dev === true);
   if (devOnly.length > 0) throw new Error(`${name}: bundles devDependencies: ${devOnly.join(', ')}`);
-  const outputs = [...apartBuilds.flatMap((each) => each.outputFiles), ...outputFiles];
-  for (const { path, contents } of outputs) replaceFile(path, contents);
+  for (const { path, contents } of outputFiles) replaceFile(path, contents);
   replaceFile(join(root, directory, 'main.js'), mainScript(name));
   replaceFile(join(root, directory, '.packages'), JSON.stringify(packages));
   replaceFile(stampOf(projectRoot), inputs); // last, so that a broken build is tried again

@@ -18,6 +18,3 @@ export const externalPackages = [
   'node-forge',
   'jks-js',
 ];
-
-/** Packages bundled separately and loaded only by `import()`, each with its dependencies that stay in node_modules. */
-export const apartPackages = new Map([['@platformatic/kafka', ['@platformatic/wasm-utils', 'protobufjs']]]);

@@ -7,7 +7,7 @@
 //   LICENSE, THIRD-PARTY-NOTICES.txt, sbom.cdx.json
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { apartPackages, externalPackages } from '../build/external-packages.mjs';
+import { externalPackages } from '../build/external-packages.mjs';
 import { root } from '../build/input-hash.mjs';
 import { archiveSbom } from './archive-sbom.mjs';
 import { launcher } from './launcher.mjs';
@@ -34,9 +34,7 @@ const bundleOf = (app) => join(root, 'dist', 'apps', app);
 function loadedPackages(app) {
   const scripts = readdirSync(bundleOf(app)).filter((file) => file.endsWith('.js'));
   const text = scripts.map((file) => readFileSync(join(bundleOf(app), file), 'utf8')).join('\n');
-  return [...externalPackages, ...[...apartPackages.values()].flat()].filter((name) =>
-    new RegExp(`\\("${name}(/[^"]*)?"\\)`).test(text),
-  );
+  return externalPackages.filter((name) => new RegExp(`\\("${name}(/[^"]*)?"\\)`).test(text));
 }
 
 /**

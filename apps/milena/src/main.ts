@@ -1,17 +1,13 @@
 import { CommandFailure } from '@milena/cli-runtime';
 import { CommanderError } from 'commander';
+import { exitOnClosedPipe } from './exit-on-closed-pipe';
 import { createProgram } from './program';
 
 /** Runs the CLI. Data goes to stdout and messages to stderr; see FailureExitCode for the exit codes. */
 async function main(): Promise<void> {
   // Formatted log directories contain SCRAM credentials: other users of the machine get no access to any new file.
   process.umask(process.umask(0o077) | 0o007);
-  // EPIPE means that the reader has exited, as in `milena ... | head`. Exit quietly, which also ends commands that run
-  // indefinitely.
-  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE') throw error;
-    process.exit();
-  });
+  process.stdout.on('error', exitOnClosedPipe);
   try {
     await createProgram({ environment: process.env }).parseAsync(process.argv);
   } catch (error) {

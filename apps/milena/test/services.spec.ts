@@ -25,8 +25,7 @@ describe('the bundled CLI and services', () => {
     expect(beside('LICENSE')).toBe(readFileSync(join(ROOT, 'LICENSE'), 'utf8'));
     const notices = beside('THIRD-PARTY-NOTICES.txt');
     expect(notices).toMatch(/^commander \S+: MIT\s+\(The MIT License\)/m);
-    // The first package is in a separate bundle, and the second has no license file.
-    expect(notices).toMatch(/^@platformatic\/kafka \S+: Apache-2.0\s+Apache License/m);
+    // This package has no license file.
     expect(notices).toMatch(/^@bufbuild\/protobuf .*\s+Copyright 2008 Google Inc/m);
   });
 

@@ -1,20 +1,28 @@
+import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { bootstrapEndpoints } from '@milena/cli-runtime/kafka';
+import { createKafkaClient } from '@milena/cli-runtime/kafka';
+import {
+  consumeInGroup,
+  Fetcher,
+  LOG_ENDS,
+  Producer,
+  readRecords,
+  type Assignment,
+  type KafkaClient,
+} from '@milena/kafka-client';
+import { success, type Result, type TopicPartition } from '@milena/model';
 import { silentLogger } from '@milena/platform';
+import { partitionOfKey } from '@milena/record-batch';
 import { runService } from '@milena/telemetry';
-import { openGroupStream } from '../commands/records/open-group-stream';
-import { recordClientFailure } from '../commands/records/record-client-failure';
 import { DEMO_GROUPS, DEMO_TOPICS, type DemoGroup, type DemoTopic } from './demo-plan';
 import { createDemoTopics } from './demo-topics';
 
 const CLIENT_ID = 'milena-demo';
-const SEND_INTERVAL_MS = 500;
-const COMMIT_INTERVAL_MS = 1_000;
 /** Delay before a failed client is restarted. */
 const RESTART_DELAY_MS = 2_000;
 const STOP_WITHIN_MS = 4_000;
-/** Limits prefetching, so that the backlog of a slow group stays in the log and not in this process. */
-const READ_AHEAD = { highWaterMark: 20, maxBytes: 16 * 1024 };
+/** A slow group takes turns between its partitions after a few records. */
+const PARTITION_BYTES_MAX = 1_024;
 const SESSION_TIMEOUT_MS = 10_000;
 
 /** Produces to and consumes from the demo topics until this process is stopped or its parent exits. */
@@ -25,9 +33,10 @@ export function runDemoTraffic(bootstrapServer: string): void {
   const service = {
     async start() {
       await createDemoTopics(bootstrapServer);
+      const run = restartAfterFailures.bind(undefined, bootstrapServer, signal);
       clients = Promise.all([
-        ...DEMO_TOPICS.map((topic) => repeated(topic.name, signal, () => write(topic, bootstrapServer, signal))),
-        ...DEMO_GROUPS.map((group) => repeated(group.groupId, signal, () => read(group, bootstrapServer, signal))),
+        ...DEMO_TOPICS.map((topic) => run(topic.name, (client) => write(topic, client, signal))),
+        ...DEMO_GROUPS.map((group) => run(group.groupId, (client) => read(group, client, signal))),
       ]);
     },
     async stop() {
@@ -40,65 +49,63 @@ export function runDemoTraffic(bootstrapServer: string): void {
 }
 
 /** Restarts a client after every failure, because users stop brokers to see how the cluster reacts. */
-async function repeated(who: string, signal: AbortSignal, run: () => Promise<void>): Promise<void> {
+async function restartAfterFailures(
+  bootstrapServer: string,
+  signal: AbortSignal,
+  name: string,
+  run: (client: KafkaClient) => Promise<Result<void>>,
+): Promise<void> {
   while (!signal.aborted) {
-    try {
-      await run();
-    } catch (error) {
-      if (signal.aborted) return;
-      process.stderr.write(`milena demo: ${recordClientFailure(who, error).message.replaceAll('\n', ' ')}\n`);
-      await delay(RESTART_DELAY_MS, undefined, { signal }).catch(() => undefined);
-    }
+    const client = createKafkaClient({ bootstrapServer }, { clientId: CLIENT_ID });
+    const outcome = await run(client).finally(() => client.close());
+    if (outcome.ok || signal.aborted) return;
+    process.stderr.write(`milena demo: ${name}: ${outcome.error.code}: ${outcome.error.message}\n`);
+    await pause(RESTART_DELAY_MS, signal);
   }
 }
 
-async function write(topic: DemoTopic, bootstrap: string, signal: AbortSignal): Promise<void> {
-  const { Producer, stringSerializers } = await import('@platformatic/kafka');
-  const bootstrapBrokers = bootstrapEndpoints(bootstrap);
-  const producer = new Producer({ clientId: CLIENT_ID, bootstrapBrokers, serializers: stringSerializers, acks: -1 });
-  const perBatch = Math.ceil((topic.recordsPerSecond * SEND_INTERVAL_MS) / 1_000);
-  try {
-    for (let number = 1; !signal.aborted; number += perBatch) {
-      const messages = Array.from({ length: perBatch }, (_, index) => {
-        const { key, value } = topic.record(number + index);
-        return { topic: topic.name, key, value: JSON.stringify(value), headers: { source: CLIENT_ID } };
-      });
-      await producer.send({ messages });
-      await delay(SEND_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
-    }
-  } finally {
-    await producer.close().catch(() => undefined);
+async function write(topic: DemoTopic, client: KafkaClient, signal: AbortSignal): Promise<Result<void>> {
+  signal.addEventListener('abort', () => client.close(), { signal: client.closed });
+  const producer = new Producer(client, { acks: -1, compression: 'none' });
+  const headers = [{ key: 'source', value: Buffer.from(CLIENT_ID) }];
+  for (let number = 1; !signal.aborted; number += 1) {
+    const generated = topic.record(number);
+    const record = { key: Buffer.from(generated.key), value: Buffer.from(JSON.stringify(generated.value)), headers };
+    const partition = { topic: topic.name, partition: partitionOfKey(record.key, topic.partitions) };
+    const [sent] = await Promise.all([
+      producer.send(partition, [record]),
+      pause(1_000 / topic.recordsPerSecond, signal),
+    ]);
+    if (!sent.ok) return sent;
   }
+  return success(undefined);
 }
 
-async function read(group: DemoGroup, bootstrap: string, signal: AbortSignal): Promise<void> {
-  const { Consumer } = await import('@platformatic/kafka');
-  const { groupId, topic, workMs } = group;
-  const consumer = new Consumer({ clientId: CLIENT_ID, groupId, bootstrapBrokers: bootstrapEndpoints(bootstrap) });
-  try {
-    const stream = await openGroupStream(consumer, {
-      ...READ_AHEAD,
-      topics: [topic],
-      mode: 'committed',
-      fallbackMode: 'earliest',
-      autocommit: false,
-      sessionTimeout: SESSION_TIMEOUT_MS,
+function read({ groupId, topic, workMs }: DemoGroup, client: KafkaClient, signal: AbortSignal): Promise<Result<void>> {
+  const options = { groupId, topics: [topic], sessionTimeoutMs: SESSION_TIMEOUT_MS, signal };
+  return consumeInGroup(client, options, (assignment) => processRecords(assignment, client, workMs));
+}
+
+/** Processes the records of the assigned partitions, one record at a time, until a partition fails. */
+function processRecords({ partitions, signal, advance }: Assignment, client: KafkaClient, workMs: number) {
+  const fetcher = new Fetcher(client, { isolation: 'read_committed', partitionBytesMax: PARTITION_BYTES_MAX, signal });
+  let work = Promise.resolve();
+  const readFrom = async (partition: TopicPartition, committed: number | undefined): Promise<Result<void>> => {
+    const from = committed === undefined ? await fetcher.listOffset(partition, LOG_ENDS.start) : success(committed);
+    if (!from.ok) return from;
+    const read = await readRecords(fetcher, { ...partition, from: from.value, until: Infinity }, async (records) => {
+      for (const { offset } of records) {
+        await (work = work.then(() => pause(workMs, signal)));
+        advance(partition, offset + 1);
+      }
     });
-    const end = () => void stream.close().catch(() => undefined);
-    signal.addEventListener('abort', end, { once: true });
-    let committedAt = performance.now();
-    const reached = new Map<number, { topic: string; partition: number; offset: bigint; leaderEpoch: number }>();
-    for await (const { partition, offset, leaderEpoch } of stream) {
-      if (signal.aborted) break;
-      await delay(workMs, undefined, { signal }).catch(() => undefined);
-      reached.set(partition, { topic, partition, offset: offset + 1n, leaderEpoch });
-      if (performance.now() - committedAt < COMMIT_INTERVAL_MS) continue;
-      await consumer.commit({ offsets: [...reached.values()] });
-      reached.clear();
-      committedAt = performance.now();
-    }
-    signal.removeEventListener('abort', end);
-  } finally {
-    await consumer.close(true).catch(() => undefined);
-  }
+    // Retention overtakes the slow group.
+    return !read.ok && read.error.code === 'OFFSET_OUT_OF_RANGE' ? readFrom(partition, undefined) : read;
+  };
+  const revoked = once(signal, 'abort').then(() => success(undefined));
+  return Promise.race([revoked, ...partitions.map((partition) => readFrom(partition, partition.committed))]);
+}
+
+function pause(delayMs: number, signal: AbortSignal): Promise<void> {
+  return delay(delayMs, undefined, { signal }).catch(() => undefined);
 }

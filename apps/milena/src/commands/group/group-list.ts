@@ -1,5 +1,5 @@
 import { printRows, type Column } from '@milena/cli-runtime';
-import { retryOnRetriableError, withCluster, type ClusterClient, type ClusterOptions } from '@milena/cli-runtime/kafka';
+import { withCluster, type ClusterClient, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import { listGroups } from '@milena/kafka-protocol';
 
 export interface ListedGroup {
@@ -29,9 +29,7 @@ export async function allGroups(cluster: ClusterClient): Promise<readonly Listed
     live.map(async ({ brokerId }) => {
       const client = await cluster.broker(brokerId);
       const body = { statesFilter: [], typesFilter: [] };
-      const { groups } = await retryOnRetriableError(`groups of broker ${brokerId}`, () =>
-        client.request(listGroups, body),
-      );
+      const { groups } = await cluster.retry(`groups of broker ${brokerId}`, () => client.request(listGroups, body));
       return groups.map(({ groupId, groupState, groupType, protocolType }) => {
         return { groupId, state: groupState, protocolType, type: groupType, coordinator: brokerId };
       });

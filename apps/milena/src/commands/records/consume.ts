@@ -1,17 +1,19 @@
 import { CommandFailure } from '@milena/cli-runtime';
-import { bootstrapEndpoints, recordClientSecurity, type CommandConfig } from '@milena/cli-runtime/kafka';
-import type { Endpoint } from '@milena/model';
-import { closeLostConnections } from './close-lost-connections';
-import { consumeGroup } from './consume-group';
-import { partitionsReader } from './consume-partitions';
-import { clientErrorText, recordClientFailure } from './record-client-failure';
+import { createKafkaClient, valueOrThrow, type CommandConfig } from '@milena/cli-runtime/kafka';
+import { consumeInGroup, type KafkaClient } from '@milena/kafka-client';
+import type { Failure, TopicPartition } from '@milena/model';
+import { exitOnClosedPipe } from '../../exit-on-closed-pipe';
+import { partitionCount } from './partition-count';
+import { printPartitions } from './print-partitions';
 import { recordPrinter } from './record-format';
-import { createRecordSink, type RecordSink } from './record-sink';
+import { RecordSink } from './record-sink';
 import { parseStartOffset } from './start-offset';
-import { withReconnects } from './with-reconnects';
 
-/** Placeholder group id: the client library requires one even if the consumer joins no group. */
-const NO_GROUP = 'milena-cli';
+const SESSION_TIMEOUT_MS = 30_000;
+/** Errors of a healthy cluster while a leader or a coordinator moves. They are retried without a message. */
+const ROUTINE = /COORDINATOR|NOT_LEADER|LEADER_EPOCH|OFFSET_NOT_AVAILABLE|UNSTABLE_OFFSET|UNKNOWN_TOPIC/;
+/** A failure that persists is reported again after this time. */
+const REPORT_INTERVAL_MS = 30_000;
 
 export interface ConsumeOptions extends CommandConfig {
   readonly bootstrapServer: string;
@@ -27,63 +29,96 @@ export interface ConsumeOptions extends CommandConfig {
 
 /** `milena consume <topic>...`: prints records until a signal, `--count`, `--exit` or `--timeout` stops it. */
 export async function consumeRecords(topics: readonly string[], options: ConsumeOptions): Promise<void> {
-  const sink = createRecordSink(process.stdout, recordPrinter(options.format), options.count ?? Infinity);
   const stopped = new AbortController();
   const stop = () => stopped.abort();
   process.once('SIGINT', stop).once('SIGTERM', stop);
   let isLate = false;
   const timer = options.timeout === undefined ? undefined : setTimeout(onLate, options.timeout);
   function onLate(): void {
-    isLate = true;
+    isLate = !stopped.signal.aborted;
     stop();
   }
   try {
-    await consume(topics, options, stopped.signal, sink);
+    await consume([...new Set(topics)], options, stopped);
   } catch (error) {
-    if (!isLate) throw recordClientFailure(subjectOf(topics), error);
+    if (!isLate || !(error instanceof CommandFailure)) throw error;
     // The timeout keeps its own exit code, but must not hide an error such as a failed last commit.
-    process.stderr.write(`milena: ${subjectOf(topics)}: ${clientErrorText(error)}\n`);
+    process.stderr.write(`milena: ${error.message}\n`);
   } finally {
+    stop();
     clearTimeout(timer);
     process.off('SIGINT', stop).off('SIGTERM', stop);
   }
   if (isLate) throw new CommandFailure(124, `timed out after ${options.timeout} ms; increase --timeout`);
 }
 
-async function consume(
-  topics: readonly string[],
-  options: ConsumeOptions,
-  signal: AbortSignal,
-  sink: RecordSink,
-): Promise<void> {
+async function consume(topics: readonly string[], options: ConsumeOptions, stopped: AbortController): Promise<void> {
+  const { signal } = stopped;
+  const { group: groupId, count: countMax = Infinity } = options;
   const start = parseStartOffset(options.offset);
-  const { group, exit: exitAtEnd } = options;
   const isPlain = 'distance' in start && start.distance === 0;
-  if (group !== undefined && (!isPlain || options.partition.length > 0))
+  if (groupId !== undefined && (!isPlain || options.partition.length > 0))
     throw new CommandFailure(
       2,
       '--group cannot be combined with --partition, or with an --offset other than start or end',
     );
-  const { Consumer } = await import('@platformatic/kafka');
-  const createConsumer = (knownBrokers: readonly Endpoint[]) =>
-    closeLostConnections(
-      new Consumer({
-        clientId: NO_GROUP,
-        groupId: group ?? NO_GROUP,
-        bootstrapBrokers: [...bootstrapEndpoints(options.bootstrapServer), ...knownBrokers],
-        ...recordClientSecurity(options),
-      }),
-    );
-  const onReconnect = (error: unknown) =>
-    void process.stderr.write(`milena: ${subjectOf(topics)}: ${clientErrorText(error)}; reconnecting\n`);
-  await withReconnects(
-    { createConsumer, onReconnect, signal },
-    group !== undefined && 'distance' in start
-      ? (consumer) => consumeGroup({ consumer, topics, start, exitAtEnd, signal }, sink)
-      : partitionsReader({ topics, partitions: options.partition, start, exitAtEnd, signal }, sink),
-  );
+  // After a closed pipe the command must still commit and leave its group.
+  const output = process.stdout.off('error', exitOnClosedPipe);
+  const sink = new RecordSink({
+    output,
+    print: recordPrinter(options.format),
+    countMax,
+    onFull: () => stopped.abort(),
+  });
+  const subject = topics.length === 1 ? `topic ${topics[0]}` : `topics ${topics.join(', ')}`;
+  const client = createKafkaClient(options, { retryMs: Infinity, onRetry: retryReporter(subject) });
+  try {
+    const partitions = await findPartitions(client, topics, options.partition, signal);
+    const ends = options.exit ? new Map<string, number>() : undefined;
+    const print = printPartitions.bind(undefined, { client, sink, start, ends, isInGroup: groupId !== undefined });
+    const printing =
+      groupId === undefined
+        ? print({ partitions, signal, advance: () => undefined })
+        : consumeInGroup(client, { groupId, topics, sessionTimeoutMs: SESSION_TIMEOUT_MS, signal }, print);
+    valueOrThrow(subject, await printing);
+  } finally {
+    client.close();
+  }
 }
 
-function subjectOf(topics: readonly string[]): string {
-  return topics.length === 1 ? `topic ${topics[0]}` : `topics ${topics.join(', ')}`;
+/** Connects, and lists the chosen partitions of the topics, or all. Returns none if the signal aborts first. */
+async function findPartitions(
+  client: KafkaClient,
+  topics: readonly string[],
+  chosen: readonly number[],
+  signal: AbortSignal,
+): Promise<(TopicPartition & { readonly committed: undefined })[]> {
+  const close = () => client.close();
+  const partitionsOf = async (topic: string) => {
+    const count = await partitionCount(client, topic, chosen);
+    const numbers = chosen.length > 0 ? [...new Set(chosen)] : [...Array(count).keys()];
+    return numbers.map((partition) => ({ topic, partition, committed: undefined }));
+  };
+  signal.addEventListener('abort', close);
+  try {
+    valueOrThrow('cluster', await client.pool.connect());
+    return (await Promise.all(topics.map(partitionsOf))).flat();
+  } catch (error) {
+    if (client.closed.aborted) return [];
+    throw error;
+  } finally {
+    signal.removeEventListener('abort', close);
+  }
+}
+
+/** Creates a function that reports on stderr why the command is waiting. */
+function retryReporter(subject: string): (failure: Failure) => void {
+  const reported = new Set<string>();
+  setInterval(() => reported.clear(), REPORT_INTERVAL_MS).unref();
+  return ({ code, message, about }) => {
+    if (ROUTINE.test(code) || reported.has(message)) return;
+    reported.add(message);
+    const action = about?.['broker'] === undefined ? 'retrying' : 'reconnecting';
+    process.stderr.write(`milena: ${subject}: ${message.replace(/\.$/, '')}; ${action}\n`);
+  };
 }

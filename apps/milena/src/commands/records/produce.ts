@@ -1,16 +1,11 @@
 import { CommandFailure, printRows, type Column } from '@milena/cli-runtime';
-import { bootstrapEndpoints, recordClientSecurity, type ClusterOptions } from '@milena/cli-runtime/kafka';
-import type { MessageToProduce, Producer } from '@platformatic/kafka';
-import { closeLostConnections } from './close-lost-connections';
+import { valueOrThrow, withCluster, type ClusterOptions } from '@milena/cli-runtime/kafka';
+import { Producer } from '@milena/kafka-client';
+import { partitionOfKey, type Compression, type NewRecord, type RecordHeader } from '@milena/record-batch';
+import { partitionCount } from './partition-count';
 import { readLines } from './read-lines';
-import { recordClientFailure } from './record-client-failure';
 
-/** Number of retries, one second apart, before a batch fails. */
-const RETRIES = 5;
 const ACKS = { '0': 0, '1': 1, all: -1 } as const;
-
-/** Compression codec of produced batches. */
-export type Compression = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
 export interface ProduceOptions extends ClusterOptions {
   /** Separator between the key and the value in each line. */
@@ -39,8 +34,6 @@ const COLUMNS: readonly Column<ProducedRow>[] = [
   { heading: 'LAST', cell: ({ lastOffset }) => lastOffset ?? '-' },
 ];
 
-type Message = MessageToProduce<Buffer, Buffer, Buffer, Buffer>;
-
 /**
  * `milena produce <topic>`: produces one record per line of standard input as it arrives, then prints the offsets per
  * partition.
@@ -51,71 +44,50 @@ export async function produceLines(
   input: AsyncIterable<Buffer>,
 ): Promise<void> {
   const headers = parsedHeaders(options.header);
-  const { Producer: RecordProducer, compatibilityPartitioner } = await import('@platformatic/kafka');
-  const producer = closeLostConnections(
-    new RecordProducer({
-      clientId: 'milena-cli',
-      bootstrapBrokers: bootstrapEndpoints(options.bootstrapServer),
-      ...recordClientSecurity(options),
-      // Idempotence prevents duplicates on retry, and requires acks=all.
-      idempotent: options.acks === 'all',
-      retries: RETRIES,
-      acks: ACKS[options.acks],
-      compression: options.compression,
-    }),
-  );
   const produced = new Map<number, ProducedRow>();
   try {
-    const count = await partitionCount(producer, topic, options.partition);
-    let turn = 0;
-    for await (const lines of readLines(input)) {
-      // Like Kafka's sticky partitioner: records without a key share a batch, and batches rotate over the partitions.
-      const unkeyed = turn++ % count;
-      const messages = lines.map((line): Message => {
-        const { key, value } = keyAndValue(line, options.keySeparator);
-        const byKey = key === undefined ? unkeyed : compatibilityPartitioner({ topic }, key);
-        return { topic, ...(key && { key }), value, headers, partition: options.partition ?? byKey % count };
-      });
-      const { offsets = [] } = await producer.send({ messages });
-      note(produced, topic, messages, new Map(offsets.map(({ partition, offset }) => [partition, Number(offset)])));
-    }
-  } catch (error) {
-    throw recordClientFailure(`topic ${topic}`, error);
+    await withCluster(options, async ({ client }) => {
+      const count = await partitionCount(client, topic, options.partition === undefined ? [] : [options.partition]);
+      const producer = new Producer(client, { acks: ACKS[options.acks], compression: options.compression });
+      let turn = 0;
+      for await (const lines of readLines(input)) {
+        // Like Kafka's sticky partitioner: records without a key share a batch, and batches rotate over the partitions.
+        const unkeyed = turn++ % count;
+        const batches = new Map<number, NewRecord[]>();
+        for (const line of lines) {
+          const record = { ...keyAndValue(line, options.keySeparator), headers };
+          const partition =
+            options.partition ?? (record.key === undefined ? unkeyed : partitionOfKey(record.key, count));
+          if (!batches.has(partition)) batches.set(partition, []);
+          batches.get(partition)?.push(record);
+        }
+        const sending = [...batches].map(async ([partition, records]) => {
+          const sent = await producer.send({ topic, partition }, records);
+          if (sent.ok) note(produced, { topic, partition, records: records.length }, sent.value);
+          return sent;
+        });
+        for (const sent of await Promise.all(sending)) valueOrThrow(`topic ${topic}`, sent);
+      }
+    });
   } finally {
-    await producer.close().catch(() => undefined);
     const rows = [...produced.values()].sort((left, right) => left.partition - right.partition);
     if (rows.length > 0) await printRows(options.output, rows, COLUMNS);
   }
 }
 
-async function partitionCount(producer: Producer, topic: string, chosen: number | undefined): Promise<number> {
-  const { topics } = await producer.metadata({ topics: [topic] });
-  const count = topics.get(topic)?.partitionsCount ?? 0;
-  if (count === 0) throw new CommandFailure(1, `topic ${topic}: has no partitions yet; try again`);
-  if (chosen !== undefined && chosen >= count)
-    throw new CommandFailure(3, `topic ${topic}: has no partition ${chosen}, only 0 to ${count - 1}`);
-  return count;
-}
-
+/** Adds an acknowledged batch to the row of its partition. `baseOffset` is -1 with acks=0. */
 function note(
   produced: Map<number, ProducedRow>,
-  topic: string,
-  messages: readonly Message[],
-  baseOffsets: ReadonlyMap<number, number>,
+  batch: Pick<ProducedRow, 'topic' | 'partition' | 'records'>,
+  baseOffset: number,
 ): void {
-  const counts = new Map<number, number>();
-  for (const { partition = 0 } of messages) counts.set(partition, (counts.get(partition) ?? 0) + 1);
-  for (const [partition, count] of counts) {
-    const before = produced.get(partition);
-    const base = baseOffsets.get(partition) ?? null;
-    produced.set(partition, {
-      topic,
-      partition,
-      records: (before?.records ?? 0) + count,
-      firstOffset: before === undefined ? base : before.firstOffset,
-      lastOffset: base === null ? null : base + count - 1,
-    });
-  }
+  const before = produced.get(batch.partition);
+  produced.set(batch.partition, {
+    ...batch,
+    records: (before?.records ?? 0) + batch.records,
+    firstOffset: baseOffset < 0 ? null : (before?.firstOffset ?? baseOffset),
+    lastOffset: baseOffset < 0 ? null : baseOffset + batch.records - 1,
+  });
 }
 
 function keyAndValue(line: Buffer, separator: string | undefined): { readonly key?: Buffer; readonly value: Buffer } {
@@ -124,11 +96,10 @@ function keyAndValue(line: Buffer, separator: string | undefined): { readonly ke
   return { key: line.subarray(0, split), value: line.subarray(split + Buffer.byteLength(separator)) };
 }
 
-function parsedHeaders(texts: readonly string[]): Map<Buffer, Buffer> {
-  const pairs = texts.map((text) => {
+function parsedHeaders(texts: readonly string[]): readonly RecordHeader[] {
+  return texts.map((text) => {
     const split = text.indexOf(':');
     if (split < 1) throw new CommandFailure(2, `--header ${text}: must be name:value`);
-    return [Buffer.from(text.slice(0, split)), Buffer.from(text.slice(split + 1))] as const;
+    return { key: text.slice(0, split), value: Buffer.from(text.slice(split + 1)) };
   });
-  return new Map(pairs);
 }

@@ -8,8 +8,8 @@ const record: ConsumedRecord = {
   key: Buffer.from('k'),
   value: Buffer.from('값'),
   headers: [
-    [Buffer.from('trace'), Buffer.from('abc')],
-    [Buffer.from('empty'), null],
+    { key: 'trace', value: Buffer.from('abc') },
+    { key: 'empty', value: null },
   ],
 };
 const print = (format: string, more: Partial<ConsumedRecord> = {}) =>

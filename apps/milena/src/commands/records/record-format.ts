@@ -10,7 +10,7 @@ export interface ConsumedRecord {
   readonly timestamp: number;
   readonly key: Buffer | null;
   readonly value: Buffer | null;
-  readonly headers: readonly (readonly [key: Buffer, value: Buffer | null])[];
+  readonly headers: readonly { readonly key: string; readonly value: Buffer | null }[];
 }
 
 /** Turns a record into the bytes to print. */
@@ -27,7 +27,7 @@ const FIELDS: Readonly<Record<string, Part>> = {
   v: ({ value }) => value ?? NOTHING,
   s: ({ value }) => value ?? NOTHING,
   T: ({ timestamp }) => `${timestamp}`,
-  h: ({ headers }) => headers.map(([key, value]) => `${key.toString()}=${value?.toString() ?? ''}`).join(','),
+  h: ({ headers }) => headers.map(({ key, value }) => `${key}=${value?.toString() ?? ''}`).join(','),
   K: ({ key }) => `${key?.length ?? -1}`,
   S: ({ value }) => `${value?.length ?? -1}`,
   '%': () => '%',
@@ -75,7 +75,7 @@ function asData({ topic, partition, offset, timestamp, key, value, headers }: Co
     timestamp,
     ...textOrBase64('key', key),
     ...textOrBase64('value', value),
-    headers: headers.map(([name, content]) => ({ key: name.toString(), ...textOrBase64('value', content) })),
+    headers: headers.map((header) => ({ key: header.key, ...textOrBase64('value', header.value) })),
   };
 }
 

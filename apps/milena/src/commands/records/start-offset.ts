@@ -1,4 +1,6 @@
 import { CommandFailure, isoTime } from '@milena/cli-runtime';
+import { LOG_ENDS, readRecords, type Fetcher } from '@milena/kafka-client';
+import { success, type Result, type TopicPartition } from '@milena/model';
 
 /** The start position in a partition: an absolute offset, a time, or a distance from the log start or log end. */
 export type StartOffset =
@@ -35,4 +37,30 @@ export function firstOffset(start: StartOffset, logStart: number, logEnd: number
   if (start.from === 'time') return logStart < 0 ? logEnd : logStart;
   if (start.from === 'offset') return within(start.offset);
   return within(start.from === 'start' ? logStart + start.distance : logEnd - start.distance);
+}
+
+/**
+ * Returns where to begin in a partition that ends at `end`: at the offset `from`, without the first `skip` records.
+ * Transaction markers, aborted records and compaction use up offsets, so the last N records are counted, in ever larger
+ * steps back from the end.
+ */
+export async function startPosition(
+  fetcher: Fetcher,
+  partition: TopicPartition,
+  start: StartOffset,
+  end: number,
+): Promise<Result<{ readonly from: number; readonly skip: number }>> {
+  const logStart = await fetcher.listOffset(partition, start.from === 'time' ? start.timestampMs : LOG_ENDS.start);
+  if (!logStart.ok) return logStart;
+  let from = firstOffset(start, logStart.value, end);
+  if (start.from !== 'end' || from === logStart.value) return success({ from, skip: 0 });
+  let count = 0;
+  for (let until = end; ;) {
+    const read = await readRecords(fetcher, { ...partition, from, until }, ({ length }) => void (count += length));
+    if (!read.ok) return read;
+    if (count >= start.distance || from <= logStart.value)
+      return success({ from, skip: Math.max(0, count - start.distance) });
+    until = from;
+    from = Math.max(logStart.value, from - (end - from));
+  }
 }

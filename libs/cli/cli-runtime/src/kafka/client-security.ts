@@ -90,9 +90,3 @@ export function clientSecurity({ commandConfig: file }: CommandConfig): ClientSe
   const keys = clientProperties(file);
   return reading(file, () => securityOf(keys));
 }
-
-/** Reads the `--command-config` file as options for @platformatic/kafka, which `produce` and `consume` use. */
-export function recordClientSecurity(options: CommandConfig) {
-  const { tls, sasl } = clientSecurity(options);
-  return { ...(tls && { tls: tls.options() }), ...(sasl && { sasl }) };
-}

@@ -1,11 +1,9 @@
-import { describeCluster, findCoordinator, type ResponseOf } from '@milena/kafka-protocol';
+import { responseResult, type KafkaClient as Client, type ResponseError } from '@milena/kafka-client';
+import { describeCluster, type ResponseOf } from '@milena/kafka-protocol';
 import { CommandFailure } from '../command-failure';
-import { clientSecurity, type ClientSecurity, type CommandConfig } from './client-security';
-import { connectToBroker, connectToCluster, type KafkaClient } from './kafka-client';
-import { throwOnError } from './kafka-failure';
-import { retryOnRetriableError, type ResponseWithErrorCode } from './retry-on-retriable-error';
-
-const GROUP_KEY_TYPE = 0;
+import type { CommandConfig } from './client-security';
+import { createKafkaClient, whenOpened, type KafkaClient } from './kafka-client';
+import { throwOnError, valueOrThrow } from './kafka-failure';
 
 /** A broker in a DescribeCluster response. */
 export type ClusterBroker = ResponseOf<typeof describeCluster>['brokers'][number];
@@ -15,26 +13,23 @@ export async function withCluster<Value>(
   options: CommandConfig & { readonly bootstrapServer: string },
   run: (cluster: ClusterClient) => Promise<Value>,
 ): Promise<Value> {
-  const security = clientSecurity(options);
-  const any = await connectToCluster(options.bootstrapServer, undefined, security);
-  const cluster = new ClusterClient(any, security);
+  const client = createKafkaClient(options);
   try {
-    return await run(cluster);
+    const first = valueOrThrow('cluster', await client.pool.connect());
+    return await run(new ClusterClient(client, await whenOpened(client.pool.connection(first))));
   } finally {
-    any.close();
-    cluster.close();
+    client.close();
   }
 }
 
-/** Connections to the brokers of a cluster, opened on demand. */
+/** The Kafka client as admin commands use it: a failure throws a CommandFailure. */
 export class ClusterClient {
-  readonly #opened = new Map<number, Promise<KafkaClient>>();
   #brokers: Promise<readonly ClusterBroker[]> | undefined;
 
   constructor(
+    readonly client: Client,
     /** Connection to the first reachable bootstrap server, for requests that any broker can handle. */
     readonly any: KafkaClient,
-    private readonly security: ClientSecurity,
   ) {}
 
   /** Returns all brokers, including fenced ones, sorted by id. */
@@ -53,44 +48,31 @@ export class ClusterClient {
   /**
    * Returns the connection to a broker. Throws a CommandFailure with exit code 3 if the broker is unknown or fenced.
    */
-  broker(id: number): Promise<KafkaClient> {
-    const opened = this.#opened.get(id) ?? this.#connect(id);
-    this.#opened.set(id, opened);
-    return opened;
-  }
-
-  async #connect(id: number): Promise<KafkaClient> {
+  async broker(id: number): Promise<KafkaClient> {
     const found = (await this.brokers()).find(({ brokerId, isFenced }) => brokerId === id && !isFenced);
-    if (found !== undefined) return connectToBroker({ host: found.host, port: found.port }, undefined, this.security);
+    if (found !== undefined) return whenOpened(this.client.pool.connection(found));
     throw new CommandFailure(
       3,
       `broker ${id}: there is no such live broker; run milena broker list to see the brokers`,
     );
   }
 
+  /** Repeats a request while its response has a retriable error. Throws a CommandFailure for other errors. */
+  async retry<Response extends ResponseError>(subject: string, send: () => Promise<Response>): Promise<Response> {
+    return valueOrThrow(subject, await this.client.retry(async () => responseResult(await send())));
+  }
+
   /**
    * Sends a request to a group's coordinator, retrying on retriable errors. Throws a CommandFailure for other errors.
    */
-  callCoordinator<Response extends ResponseWithErrorCode>(
+  async callCoordinator<Response extends ResponseError>(
     groupId: string,
     send: (coordinator: KafkaClient) => Promise<Response>,
   ): Promise<Response & { readonly coordinatorId: number }> {
-    const body = { key: groupId, keyType: GROUP_KEY_TYPE, coordinatorKeys: [groupId] };
-    return retryOnRetriableError(`group ${groupId}`, async () => {
-      const response = await this.any.request(findCoordinator, body);
-      const found = response.coordinators[0] ?? response;
-      // Use the FindCoordinator error in place of the response: it is retried or thrown, and never reaches the caller.
-      if (found.errorCode !== 0)
-        return { ...found, coordinatorId: -1 } as unknown as Response & { coordinatorId: number };
-      return { ...(await send(await this.broker(found.nodeId))), coordinatorId: found.nodeId };
+    const result = await this.client.callCoordinator(groupId, async ({ nodeId, endpoint }) => {
+      const response = await send(await whenOpened(this.client.pool.connection(endpoint)));
+      return responseResult({ ...response, coordinatorId: nodeId });
     });
-  }
-
-  close(): void {
-    for (const opened of this.#opened.values())
-      opened.then(
-        (client) => client.close(),
-        () => undefined,
-      );
+    return valueOrThrow(`group ${groupId}`, result);
   }
 }

@@ -1,10 +1,10 @@
+export { LOG_ENDS } from '@milena/kafka-client';
 export { resolveConnection } from '../connection/resolve-connection';
 export { bootstrapEndpoints } from './bootstrap-endpoints';
-export { clientSecurity, recordClientSecurity, type ClientSecurity, type CommandConfig } from './client-security';
+export { clientSecurity, type ClientSecurity, type CommandConfig } from './client-security';
 export { withCluster, type ClusterBroker, type ClusterClient } from './cluster-client';
 export { type ClusterOptions } from './cluster-options';
 export { fetchGroupOffsets } from './fetch-group-offsets';
-export { connectToBroker, type KafkaClient } from './kafka-client';
-export { kafkaFailure, NO_BROKER_HINT, throwOnError } from './kafka-failure';
-export { LOG_ENDS, partitionEnds } from './partition-ends';
-export { retryOnRetriableError } from './retry-on-retriable-error';
+export { connectToBroker, createKafkaClient, type KafkaClient } from './kafka-client';
+export { kafkaFailure, throwOnError, valueOrThrow } from './kafka-failure';
+export { partitionEnds } from './partition-ends';

@@ -1,7 +1,7 @@
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { apiVersions, joinFrame, metadata, readRequestHeader } from '@milena/kafka-protocol';
 import { ByteReader } from '@milena/bytes';
-import { connectToCluster } from './kafka-client';
+import { withCluster } from './cluster-client';
 
 const HOST = '127.0.0.1';
 
@@ -36,13 +36,11 @@ describe("the CLI's Kafka client", () => {
   let server: Server | undefined;
   afterEach(() => server?.close());
 
-  async function send(bootstrap: string, timeoutMs: number): Promise<string | null> {
-    const client = await connectToCluster(bootstrap, 1_000);
-    try {
-      return (await client.request(metadata, { topics: null }, { timeoutMs })).clusterId;
-    } finally {
-      client.close();
-    }
+  function send(bootstrapServer: string, timeoutMs: number): Promise<string | null> {
+    return withCluster(
+      { bootstrapServer },
+      async ({ any }) => (await any.request(metadata, { topics: null }, { timeoutMs })).clusterId,
+    );
   }
 
   it('uses the highest common API version, and reassembles a response that arrives in pieces', async () => {
@@ -56,10 +54,10 @@ describe("the CLI's Kafka client", () => {
   it('returns the responses to concurrent requests in order', async () => {
     const broker = await fakeBroker((socket, response) => void socket.write(response));
     server = broker.server;
-    const client = await connectToCluster(broker.address, 1_000);
-    const send = () => client.request(metadata, { topics: null }).then(({ clusterId }) => clusterId);
-    expect(await Promise.all([send(), send(), send()])).toEqual(['v9', 'v9', 'v9']);
-    client.close();
+    await withCluster({ bootstrapServer: broker.address }, async ({ any }) => {
+      const send = () => any.request(metadata, { topics: null }).then(({ clusterId }) => clusterId);
+      expect(await Promise.all([send(), send(), send()])).toEqual(['v9', 'v9', 'v9']);
+    });
   });
 
   it('tries the next bootstrap server when a connection is refused', async () => {
@@ -79,7 +77,7 @@ describe("the CLI's Kafka client", () => {
     const broker = await fakeBroker((socket) => void socket.destroy());
     server = broker.server;
     await expect(send(broker.address, 1_000)).rejects.toThrow(`broker ${broker.address}: closed the connection`);
-    await expect(send(`${HOST}:1`, 1_000)).rejects.toThrow(`cannot connect to broker ${HOST}:1: ECONNREFUSED`);
+    await expect(send(`${HOST}:1`, 1_000)).rejects.toThrow(`cannot connect to broker ${HOST}:1: connect ECONNREFUSED`);
     await expect(send('nonsense', 1_000)).rejects.toThrow('--bootstrap-server nonsense: must be host:port,...');
   });
 });

@@ -1,8 +1,11 @@
-import { errorInfo, errorName, type ErrorName } from '@milena/model';
+import { errorInfo, errorName, type ErrorName, type Result } from '@milena/model';
 import { CommandFailure, type FailureExitCode } from '../command-failure';
 
-/** The hint that is appended to connection errors. */
-export const NO_BROKER_HINT = 'check --bootstrap-server or the profile, or start a local cluster with milena dev';
+/** The next step to suggest when a connection fails, by the text of the failure. */
+const CONNECTION_HINTS: readonly (readonly [RegExp, string])[] = [
+  [/^cannot connect/, 'check --bootstrap-server or the profile, or start a local cluster with milena dev'],
+  [/closed the connection/, 'if it requires TLS or SASL, use --command-config or --profile'],
+];
 
 const NOT_FOUND: readonly ErrorName[] = [
   'UNKNOWN_TOPIC_OR_PARTITION',
@@ -32,6 +35,16 @@ const MIGRATION_REASON = /migration|ZooKeeper/;
  */
 export function throwOnError(subject: string, code: number, message?: string | null): void {
   if (code !== 0) throw kafkaFailure(subject, errorName(code), message);
+}
+
+/** Returns the value of a result of the Kafka client. Throws its failure as a CommandFailure about `subject`. */
+export function valueOrThrow<Value>(subject: string, result: Result<Value>): Value {
+  if (result.ok) return result.value;
+  const { code, message, about = {} } = result.error;
+  if (about['user'] !== undefined) throw kafkaFailure(`user ${about['user']}`, code, message);
+  if (about['broker'] === undefined) throw kafkaFailure(subject, code, message);
+  const hint = CONNECTION_HINTS.find(([pattern]) => pattern.test(message))?.[1];
+  throw new CommandFailure(exitCodeOf(code), hint === undefined ? message : `${message}; ${hint}`);
 }
 
 /** Converts a Kafka error to a CommandFailure. `subject` names the resource of the request. */

@@ -1,8 +1,7 @@
+import { LOG_ENDS } from '@milena/kafka-client';
 import { listOffsets, metadata } from '@milena/kafka-protocol';
 import type { ClusterClient } from './cluster-client';
 
-/** The special ListOffsets timestamps for the log start offset and the log end offset. */
-export const LOG_ENDS = { start: -2, end: -1 } as const;
 const CONSUMER = -1;
 const READ_UNCOMMITTED = 0;
 

@@ -1,0 +1,71 @@
+import { Fetcher, LOG_ENDS, readRecords, type Assignment, type KafkaClient } from '@milena/kafka-client';
+import { success, topicPartitionName, type Result, type TopicPartition } from '@milena/model';
+import type { RecordSink } from './record-sink';
+import { startPosition, type StartOffset } from './start-offset';
+
+export interface PrintOptions {
+  readonly client: KafkaClient;
+  readonly sink: RecordSink;
+  /** Start position in partitions without a committed offset. */
+  readonly start: StartOffset;
+  readonly isInGroup: boolean;
+  /** With `--exit`: the end of each partition when it was first read, by name. A rebalance does not move it. */
+  readonly ends: Map<string, number> | undefined;
+}
+
+/**
+ * Prints the records of the partitions until the signal aborts, one of them fails or all have reached their ends. Each
+ * partition is read on its own, so one that is offline holds up no other.
+ */
+export async function printPartitions(options: PrintOptions, assignment: Assignment): Promise<Result<void>> {
+  const { signal } = assignment;
+  const fetcher = new Fetcher(options.client, { isolation: 'read_committed', signal });
+  const outcome = await new Promise<Result<void>>((resolve, reject) => {
+    const printing = assignment.partitions.map(async (partition) => {
+      const printed = await printPartition(options, fetcher, partition, assignment.advance);
+      if (!printed.ok) resolve(printed);
+    });
+    // A member without partitions waits for a rebalance, unless it is to exit at the end.
+    if (printing.length === 0 && options.ends === undefined && !signal.aborted)
+      signal.addEventListener('abort', () => resolve(success(undefined)));
+    else Promise.all(printing).then(() => resolve(success(undefined)), reject);
+  });
+  return signal.aborted ? success(undefined) : outcome;
+}
+
+async function printPartition(
+  options: PrintOptions,
+  fetcher: Fetcher,
+  { topic, partition, committed }: Assignment['partitions'][number],
+  advance: Assignment['advance'],
+): Promise<Result<void>> {
+  const { sink, start, ends } = options;
+  const place = { topic, partition };
+  const end = await fetcher.listOffset(place, LOG_ENDS.end);
+  if (!end.ok) return end;
+  const until = ends === undefined ? Infinity : firstEnd(ends, place, end.value);
+  const position =
+    committed === undefined
+      ? await startPosition(fetcher, place, start, end.value)
+      : success({ from: committed, skip: 0 });
+  if (!position.ok) return position;
+  const { from } = position.value;
+  // Without a committed offset, the next owner would start at the new end, and skip the records in between.
+  if (committed === undefined && start.from === 'end') advance(place, from);
+  let { skip } = position.value;
+  const read = await readRecords(fetcher, { ...place, from, until }, (records, nextOffset) => {
+    const wanted = records.slice(skip).map((record) => ({ ...record, ...place }));
+    skip = Math.max(0, skip - records.length);
+    return sink.write(wanted, (leftOut) => advance(place, leftOut?.offset ?? nextOffset));
+  });
+  // Retention has passed the group's offset. As with `auto.offset.reset`, the start position applies.
+  if (!read.ok && read.error.code === 'OFFSET_OUT_OF_RANGE' && options.isInGroup)
+    return printPartition(options, fetcher, { ...place, committed: undefined }, advance);
+  return read;
+}
+
+function firstEnd(ends: Map<string, number>, partition: TopicPartition, end: number): number {
+  const first = ends.get(topicPartitionName(partition)) ?? end;
+  ends.set(topicPartitionName(partition), first);
+  return first;
+}
