@@ -13,7 +13,7 @@ const baseline = join(root, 'proto', 'baseline.binpb');
 
 const { values, positionals } = parseArgs({ options: { update: { type: 'boolean' } }, allowPositionals: true });
 const args = values.update
-  ? ['build', '--path', 'proto/milena', '--exclude-imports', '--exclude-source-info', '--output', baseline]
+  ? ['build', '--path', 'proto/milena', '--exclude-source-info', '--output', baseline]
   : ['breaking', '--against', baseline];
 const directory = positionals[0] ?? root;
 writeValidateProto(directory);
