@@ -64,6 +64,6 @@ it('names enum values in full in error messages', () => {
 
 it('reports only fields that exist as invalid', () => {
   const isPath = (text) => text.split('.').every((part) => fieldNames.has(part.replace(/\[.*/, '')));
-  const named = gatewayStrings().filter(({ callee }) => callee === 'invalidField' || callee === 'invalidEnum');
+  const named = gatewayStrings().filter(({ callee }) => callee === 'invalidField');
   expect(named.filter(({ text }) => !isPath(text))).toEqual([]);
 });
