@@ -13,19 +13,20 @@ import { buildConsole } from './console.mjs';
 import { externalPackages } from './external-packages.mjs';
 import { inputHash, root, stampOf } from './input-hash.mjs';
 import { writeLicenseFiles } from './license-files.mjs';
+import { SERVICES } from './services.mjs';
 
 const FORBIDDEN = [/\.spec\.ts$/, /\/testing\//, /^node_modules\/(?:@swc|jest|fast-check|typescript)\b/, /\.node$/];
 /** Checked here and not by the lint, whose project graph also counts the brokers that specs of a controller's libs start. */
 const FORBIDDEN_BY_APP = { 'controller-quorum': [/^libs\/server\/broker-server\//] };
 
-/** Apps that SIGHUP must not stop, even while they load. Node resets a disposition that nohup or a shell has set. */
-const SERVICES = ['controller-quorum', 'broker', 'admin-gateway', 'zookeeper-shim'];
-
 const APPS_WITH_CONSOLE = ['admin-gateway', 'milena'];
 /** @type {ReturnType<typeof buildConsole> | undefined} */
 let consoleBuild;
 
-/** The text of main.js. Old versions of Node must be able to parse it. */
+/**
+ * The text of main.js. Old versions of Node must be able to parse it. SIGHUP must not stop a service even while it
+ * loads, and Node resets a disposition that nohup or a shell has set.
+ */
 const mainScript = (name) => `'use strict';
 function fail(problem) {
   console.error('${name}: ' + problem);

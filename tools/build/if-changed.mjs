@@ -5,8 +5,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inputHash, root, stampOf } from './input-hash.mjs';
+import { SERVICES } from './services.mjs';
 
-const APPS = ['controller-quorum', 'broker', 'admin-gateway', 'zookeeper-shim', 'milena'];
+const APPS = [...SERVICES, 'milena'];
 
 /** The command line's bundle. */
 export const milena = join(root, 'dist', 'apps', 'milena', 'main.js');

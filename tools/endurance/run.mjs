@@ -6,6 +6,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { SERVICES } from '../build/services.mjs';
 import { buildArchives, unpackArchives } from '../conformance/harness/archives.mjs';
 import { root } from '../conformance/harness/cluster.mjs';
 import { installPrerequisites } from './prerequisites.mjs';
@@ -70,9 +71,7 @@ async function prepareRelease(archives, directory) {
   const from = archives ?? join(directory, 'archives');
   if (archives === undefined) await buildArchives(from);
   const release = await unpackArchives(from, join(directory, 'release'));
-  const missing = ['cli', 'controller-quorum', 'broker', 'admin-gateway', 'zookeeper-shim'].filter(
-    (name) => !release[name],
-  );
+  const missing = ['cli', ...SERVICES].filter((name) => !release[name]);
   if (missing.length > 0) throw new Error(`${from} has no release archive of: ${missing.join(', ')}`);
   return release;
 }

@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../build/input-hash.mjs';
+import { SERVICES } from '../build/services.mjs';
 
 /** The version of this checkout. */
 export const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
-const SERVICES = ['controller-quorum', 'broker', 'admin-gateway', 'zookeeper-shim'];
 /** Every bundle refers to these packages, because all services share one platform adapter. Only a broker loads them. */
 const BROKER_PACKAGES = ['rocksdb-native', 'snappy', 'lz4-napi'];
 

@@ -2,7 +2,6 @@ import { createBrokerProcess, identifyBroker } from '@milena/broker-process';
 import { runServiceProcess } from '@milena/service-process';
 
 runServiceProcess({
-  service: 'broker',
   role: 'broker',
   create: createBrokerProcess,
   identify: identifyBroker,

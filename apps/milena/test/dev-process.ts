@@ -2,6 +2,7 @@ import { execFile, execFileSync, spawn, type ChildProcess } from 'node:child_pro
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { ProcessRole } from '@milena/model';
 
 /** The repository root, which contains the bundles and is the working directory of started processes. */
 export const ROOT = join(__dirname, '..', '..', '..');
@@ -51,7 +52,7 @@ export interface ReadyLine {
   readonly http: string;
   readonly zookeeper: string;
   readonly processes: readonly {
-    readonly role: 'controller' | 'broker' | 'gateway' | 'zookeeper';
+    readonly role: ProcessRole;
     readonly id: number;
     readonly pid: number;
     readonly argv: readonly string[];

@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MILENA_VERSION } from '@milena/model';
+import { MILENA_VERSION, SERVICES } from '@milena/model';
 import { buildBundles, bundle, ROOT, run, Running, startDev } from './dev-process';
 import { until } from './until';
 
@@ -13,7 +13,7 @@ describe('the bundled CLI and services', () => {
   beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'milena-services-'))));
   afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-  it.each(['broker', 'controller-quorum', 'admin-gateway', 'zookeeper-shim', 'milena'])(
+  it.each([...Object.values(SERVICES).map(({ app }) => app), 'milena'])(
     '%s prints its version without a configuration',
     async (app) => {
       expect(await run(app, '--version')).toEqual({ code: 0, stdout: `${MILENA_VERSION}\n`, stderr: '' });

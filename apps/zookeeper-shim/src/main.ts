@@ -2,7 +2,6 @@ import { runServiceProcess } from '@milena/service-process';
 import { ZookeeperProcess } from '@milena/zookeeper-process';
 
 runServiceProcess({
-  service: 'zookeeper-shim',
   role: 'zookeeper',
   create: (parts) => new ZookeeperProcess(parts),
   identify: undefined,

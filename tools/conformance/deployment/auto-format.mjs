@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { SERVICE_OF } from '../../build/services.mjs';
 import { readAll } from '../harness/clients/kcat.mjs';
 import { Cluster, milena, milenaJson, root } from '../harness/cluster.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
@@ -21,12 +22,6 @@ const GATEWAY = 201;
 const SHIM = 301;
 const RECORDS = 3_000;
 const WAIT_MS = 120_000;
-const APPS = {
-  controller: 'controller-quorum',
-  broker: 'broker',
-  gateway: 'admin-gateway',
-  zookeeper: 'zookeeper-shim',
-};
 
 const address = async () => `127.0.0.1:${await reservePort()}`;
 
@@ -66,7 +61,7 @@ async function configure(secured) {
       'monitor.listeners': `HTTP://${monitor}`,
     };
     writeProperties(config, { ...common, ...own, ...keys });
-    const main = roles.length > 1 ? [milena, 'server'] : [join(root, 'dist', 'apps', APPS[role], 'main.js')];
+    const main = roles.length > 1 ? [milena, 'server'] : [join(root, 'dist', 'apps', SERVICE_OF[role], 'main.js')];
     const argv = [process.execPath, ...main, '--config', config];
     processes.push({ role, id, listeners: { monitor, HTTP: monitor, ...listeners }, argv, cwd: root });
   }
@@ -116,7 +111,7 @@ function untilThreeVoters({ secured, controllers }) {
 async function form(setup, note) {
   const { cluster, secured } = setup;
   const shuffled = cluster.ready.processes
-    .filter(({ role }) => role in APPS)
+    .filter(({ role }) => role in SERVICE_OF)
     .map((node) => ({ ...node, rank: Math.random() }))
     .toSorted((left, right) => left.rank - right.rank);
   const late = shuffled.findLast(({ role }) => role === 'controller');

@@ -3,9 +3,10 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, sta
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { SERVICE_OF } from '../../build/services.mjs';
 import { loadSource } from '../../generate/load-source.mjs';
 import { version } from '../../release/archives.mjs';
-import { SERVICE_OF, startArchiveCluster, WITHOUT_NODE } from '../harness/archive-cluster.mjs';
+import { startArchiveCluster, WITHOUT_NODE } from '../harness/archive-cluster.mjs';
 import { buildArchives, unpackArchives } from '../harness/archives.mjs';
 import { adminCallers } from '../harness/clients/admin-callers.mjs';
 import { produceLines } from '../harness/clients/kcat.mjs';

@@ -1,7 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { SERVICE_OF, startArchiveCluster } from '../harness/archive-cluster.mjs';
+import { SERVICE_OF } from '../../build/services.mjs';
+import { startArchiveCluster } from '../harness/archive-cluster.mjs';
 import { buildArchives, buildArchivesOf, unpackArchives } from '../harness/archives.mjs';
 import { adminCallers } from '../harness/clients/admin-callers.mjs';
 import { readAll } from '../harness/clients/kcat.mjs';

@@ -1,17 +1,11 @@
 // A cluster whose nodes run from unpacked release archives, with their sample configurations and without Node on the PATH.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { SERVICE_OF } from '../../build/services.mjs';
 import { Cluster } from './cluster.mjs';
 import { expect, run } from './process.mjs';
 import { reservePort } from './properties.mjs';
 
-/** The archive of each role, in the order of an upgrade. */
-export const SERVICE_OF = {
-  controller: 'controller-quorum',
-  broker: 'broker',
-  gateway: 'admin-gateway',
-  zookeeper: 'zookeeper-shim',
-};
 const FIRST_ID = { controller: 101, broker: 1, gateway: 201, zookeeper: 301 };
 /** The ports in the sample configurations, by listener. */
 const SAMPLE_PORTS = {

@@ -1,8 +1,8 @@
+import type { ProcessRole } from '@milena/model';
 import { banner } from './banner';
-import type { DevRole } from './dev-kinds';
 import { readyLine, type DevProcess } from './ready-line';
 
-function processOf(role: DevRole, id: number, listeners: Readonly<Record<string, string>>): DevProcess {
+function processOf(role: ProcessRole, id: number, listeners: Readonly<Record<string, string>>): DevProcess {
   const node = { role, id, dir: '/data', configFile: '/data/x.properties', listeners };
   return { ...node, pid: 42, argv: ['node', 'main.js'], cwd: '/' } as unknown as DevProcess;
 }

@@ -1,31 +1,29 @@
-/** The role of a dev cluster service, as named in `process.roles`. */
-export type DevRole = 'controller' | 'broker' | 'gateway' | 'zookeeper';
+import { PROCESS_ROLES, SERVICES, STATELESS_ROLES, type ProcessRole } from '@milena/model';
 
-/** The number of services of each kind. The property names are also the keys in `cluster.json`. */
-export interface DevCounts {
-  readonly controllers: number;
-  readonly brokers: number;
-  readonly gateways: number;
-  readonly shims: number;
+/** The option of `milena dev` that counts the services of one kind, which is also their key in `cluster.json`. */
+export type DevGroup = 'controllers' | 'brokers' | 'gateways' | 'shims';
+
+/** What a dev cluster needs to know about a role besides its entry in `SERVICES`. */
+interface DevSettings {
+  readonly group: DevGroup;
+  /** Node id of the first service. Ids are unique across kinds. */
+  readonly firstId: number;
+  /** Port of the first service's `MONITOR` listener, if it has one. */
+  readonly monitorPort?: number;
+  /** Name of the gRPC listener, which also serves the health service. */
+  readonly grpc: string;
+  /** Time after which the service is killed if it has not stopped. Every service exits on its own within 10 s. */
+  readonly stopWithinMs: number;
 }
 
 /** The settings shared by all services of one kind. */
-export interface DevKind {
-  readonly role: DevRole;
-  readonly group: keyof DevCounts;
-  /** Node id of the first service. Ids are unique across kinds. */
-  readonly firstId: number;
+export interface DevKind extends DevSettings {
+  readonly role: ProcessRole;
   /**
    * Ports of the first service, by listener name; the n-th service adds 100 x (n - 1). The last two digits differ
    * between kinds.
    */
   readonly ports: Readonly<Record<string, number>>;
-  /** Name of the gRPC listener, which also serves the health service. */
-  readonly grpc: string;
-  /** Name of the service's directory in apps/. */
-  readonly app: string;
-  /** Time after which the service is killed if it has not stopped. Every service exits on its own within 10 s. */
-  readonly stopWithinMs: number;
 }
 
 /**
@@ -33,52 +31,27 @@ export interface DevKind {
  */
 export const MONITOR = 'monitor';
 
+const SETTINGS: Readonly<Record<ProcessRole, DevSettings>> = {
+  controller: { group: 'controllers', firstId: 101, monitorPort: 9405, grpc: 'CONTROLLER', stopWithinMs: 5_000 },
+  broker: { group: 'brokers', firstId: 1, monitorPort: 9404, grpc: 'INTERNAL', stopWithinMs: 11_000 },
+  gateway: { group: 'gateways', firstId: 201, grpc: 'GRPC', stopWithinMs: 5_000 },
+  zookeeper: { group: 'shims', firstId: 301, monitorPort: 9407, grpc: 'GRPC', stopWithinMs: 5_000 },
+};
+
 /** The kinds of services, in the order in which they are listed and started. */
-export const DEV_KINDS: readonly DevKind[] = [
-  {
-    role: 'controller',
-    group: 'controllers',
-    firstId: 101,
-    ports: { CONTROLLER: 9093, [MONITOR]: 9405 },
-    grpc: 'CONTROLLER',
-    app: 'controller-quorum',
-    stopWithinMs: 5_000,
-  },
-  {
-    role: 'broker',
-    group: 'brokers',
-    firstId: 1,
-    ports: { PLAINTEXT: 9092, INTERNAL: 9094, [MONITOR]: 9404 },
-    grpc: 'INTERNAL',
-    app: 'broker',
-    stopWithinMs: 11_000,
-  },
-  {
-    role: 'gateway',
-    group: 'gateways',
-    firstId: 201,
-    ports: { GRPC: 9644, HTTP: 8080 },
-    grpc: 'GRPC',
-    app: 'admin-gateway',
-    stopWithinMs: 5_000,
-  },
-  {
-    role: 'zookeeper',
-    group: 'shims',
-    firstId: 301,
-    ports: { ZOOKEEPER: 2181, GRPC: 9095, [MONITOR]: 9407 },
-    grpc: 'GRPC',
-    app: 'zookeeper-shim',
-    stopWithinMs: 5_000,
-  },
-];
+export const DEV_KINDS: readonly DevKind[] = PROCESS_ROLES.map(devKind);
 
 /** Shutdown order, so that each service stops before those it depends on. Roles in the same group stop concurrently. */
-export const STOP_ORDER: readonly (readonly DevRole[])[] = [['gateway', 'zookeeper'], ['broker'], ['controller']];
+export const STOP_ORDER: readonly (readonly ProcessRole[])[] = [STATELESS_ROLES, ['broker'], ['controller']];
 
 /** Returns the settings of a role. */
-export function devKind(role: DevRole): DevKind {
-  const kind = DEV_KINDS.find((each) => each.role === role);
-  if (kind === undefined) throw new TypeError(`${role} is not a dev cluster role`);
-  return kind;
+export function devKind(role: ProcessRole): DevKind {
+  const settings = SETTINGS[role];
+  const monitor = settings.monitorPort !== undefined && { [MONITOR]: settings.monitorPort };
+  return { role, ...settings, ports: { ...SERVICES[role].ports, ...monitor } };
+}
+
+/** Returns one value for each kind of service. */
+export function byGroup<Value>(valueOf: (kind: DevKind) => Value): Record<DevGroup, Value> {
+  return Object.fromEntries(DEV_KINDS.map((kind) => [kind.group, valueOf(kind)])) as Record<DevGroup, Value>;
 }

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { CommandFailure } from '@milena/cli-runtime';
 import { endpointText, parseEndpoint, randomUuid } from '@milena/model';
 import { portProblem, reservePorts } from '@milena/platform-node';
-import { DEV_KINDS, type DevKind } from './dev-kinds';
+import { byGroup, DEV_KINDS, type DevKind } from './dev-kinds';
 import type { DevOptions } from './dev-options';
 import { readDevState, writeDevState, type DevNodeState, type DevState } from './dev-state';
 
@@ -25,20 +25,19 @@ export async function layOutCluster(options: DevOptions): Promise<DevState> {
     );
   }
   const nextPort = await portSource(options);
-  const laidOut = new Map(DEV_KINDS.map((kind) => [kind.group, layOutKind(kind, options, before, nextPort)]));
-  const group = (name: DevKind['group']) => laidOut.get(name) ?? [];
+  const nodes = byGroup((kind) => layOutKind(kind, options, before, nextPort));
   const state: DevState = {
     clusterId: before?.clusterId ?? randomUuid(randomBytes),
-    controllers: group('controllers').map((node, index) => ({
+    ...nodes,
+    controllers: nodes.controllers.map((node, index) => ({
       ...node,
       directoryId: before?.controllers[index]?.directoryId ?? randomUuid(randomBytes),
     })),
-    brokers: group('brokers'),
-    gateways: group('gateways'),
-    shims: group('shims'),
   };
   await checkPorts(state);
-  writeDevState(options.data, { ...state, ...withUnstartedNodes(state, before) });
+  // Retain the services that this run does not start, so that they get the same ids and ports in a later run.
+  const known = byGroup(({ group }) => [...state[group], ...(before?.[group].slice(state[group].length) ?? [])]);
+  writeDevState(options.data, { ...state, ...known, controllers: state.controllers });
   return state;
 }
 
@@ -56,18 +55,6 @@ function layOutKind(
     ]);
     return { id, listeners: Object.fromEntries(listeners) as Record<string, string> };
   });
-}
-
-/** Retains the services that this run does not start, so that they get the same ids and ports in a later run. */
-function withUnstartedNodes(
-  state: DevState,
-  before: DevState | undefined,
-): Pick<DevState, 'brokers' | 'gateways' | 'shims'> {
-  const all = (group: 'brokers' | 'gateways' | 'shims') => [
-    ...state[group],
-    ...(before?.[group].slice(state[group].length) ?? []),
-  ];
-  return { brokers: all('brokers'), gateways: all('gateways'), shims: all('shims') };
 }
 
 type PortSource = (byDefault: number) => number;

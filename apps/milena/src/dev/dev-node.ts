@@ -3,16 +3,16 @@ import { hostname } from 'node:os';
 import { CommandFailure } from '@milena/cli-runtime';
 import { loadConfig, propertiesText, type NodeConfig } from '@milena/config';
 import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
-import { unreachable } from '@milena/model';
+import { SERVICES, type ProcessRole } from '@milena/model';
 import type { SecurityDirectory } from '../commands/security/security-directory';
 import { devNodeDirectory } from './dev-directories';
-import { DEV_KINDS, MONITOR, type DevRole } from './dev-kinds';
+import { DEV_KINDS, MONITOR } from './dev-kinds';
 import type { DevOptions } from './dev-options';
 import type { DevNodeState, DevState } from './dev-state';
 
 /** One service of a dev cluster, after its configuration file has been written. */
 export interface DevNode {
-  readonly role: DevRole;
+  readonly role: ProcessRole;
   readonly id: number;
   /** The service's log directory. */
   readonly dir: string;
@@ -60,27 +60,13 @@ export function writeNodeConfigs(
 }
 
 /** Returns the listener config keys of a node. */
-function listenerKeys(role: DevRole, listeners: Readonly<Record<string, string>>): Record<string, string> {
+function listenerKeys(role: ProcessRole, listeners: Readonly<Record<string, string>>): Record<string, string> {
   const { [MONITOR]: monitor, ...others } = listeners;
   const items = Object.entries(others).map(([name, endpoint]) => `${name}://${endpoint}`);
   return {
-    [listenersKeyOf(role)]: items.join(','),
+    [SERVICES[role].listenersKey]: items.join(','),
     ...(monitor === undefined ? {} : { 'monitor.listeners': `HTTP://${monitor}` }),
   };
-}
-
-function listenersKeyOf(role: DevRole): string {
-  switch (role) {
-    case 'controller':
-    case 'broker':
-      return 'listeners';
-    case 'gateway':
-      return 'admin.listeners';
-    case 'zookeeper':
-      return 'zookeeper.listeners';
-    default:
-      return unreachable(role);
-  }
 }
 
 function keyAndValue(text: string): readonly [string, string] {

@@ -1,6 +1,6 @@
-import type { DevCounts } from './dev-kinds';
+import type { DevGroup } from './dev-kinds';
 
-export interface DevOptions extends DevCounts {
+export interface DevOptions extends Readonly<Record<DevGroup, number>> {
   /** Absolute path of the data directory. */
   readonly data: string;
   readonly anyPort: boolean;

@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommandFailure } from '@milena/cli-runtime';
 import type { Uuid } from '@milena/model';
+import { byGroup, type DevGroup } from './dev-kinds';
 
 /** The persisted layout of a dev cluster node. Its ports never change, because other nodes have stored them. */
 export interface DevNodeState {
@@ -11,22 +12,18 @@ export interface DevNodeState {
 }
 
 /** The layout of a dev cluster, as stored in `cluster.json` in its data directory. */
-export interface DevState {
+export interface DevState extends Readonly<Record<DevGroup, readonly DevNodeState[]>> {
   readonly clusterId: string;
   readonly controllers: readonly (DevNodeState & { readonly directoryId: Uuid })[];
-  readonly brokers: readonly DevNodeState[];
-  readonly gateways: readonly DevNodeState[];
-  readonly shims: readonly DevNodeState[];
 }
 
 const FILE = 'cluster.json';
 
-/** Reads `cluster.json`; undefined if it does not exist. Files from older versions list no gateways or shims. */
+/** Reads `cluster.json`; undefined if it does not exist. A kind of service that the file lacks has no nodes. */
 export function readDevState(data: string): DevState | undefined {
   const path = join(data, FILE);
   try {
-    const found = JSON.parse(readFileSync(path, 'utf8')) as Omit<DevState, 'gateways' | 'shims'>;
-    return { gateways: [], shims: [], ...found };
+    return { ...byGroup(() => []), ...(JSON.parse(readFileSync(path, 'utf8')) as DevState) };
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw new CommandFailure(1, `cannot read ${path}; remove the directory ${data} to create a new cluster`, { cause });

@@ -1,14 +1,14 @@
 import { createBrokerProcess } from '@milena/broker-process';
 import { createControllerProcess } from '@milena/controller-process';
-import { unreachable } from '@milena/model';
+import { SERVICES, unreachable, type ProcessRole } from '@milena/model';
 import { createMonitoredService, type CreateService } from '@milena/service-process';
 import { createServiceTelemetry, type Service } from '@milena/telemetry';
 import type { DevCluster } from './dev-cluster';
-import { devKind, STOP_ORDER, type DevRole } from './dev-kinds';
+import { STOP_ORDER } from './dev-kinds';
 import type { DevNode } from './dev-node';
 
 interface Running {
-  readonly role: DevRole;
+  readonly role: ProcessRole;
   readonly id: number;
   readonly service: Service;
 }
@@ -30,7 +30,7 @@ export function startLocalCluster(nodes: readonly DevNode[], environment: NodeJS
     const { role, id, config } = node;
     const tracesPerSecond = config.server.number('tracing.requests.per.second');
     const telemetry = createServiceTelemetry({
-      service: devKind(role).app,
+      service: SERVICES[role].app,
       nodeId: id,
       pretty: false,
       tracesPerSecond,
@@ -57,7 +57,7 @@ export function startLocalCluster(nodes: readonly DevNode[], environment: NodeJS
   return { processes, failed, probe, stop };
 }
 
-async function creatorOf(role: DevRole): Promise<CreateService> {
+async function creatorOf(role: ProcessRole): Promise<CreateService> {
   switch (role) {
     case 'controller':
       return createControllerProcess;

@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { CommandFailure } from '@milena/cli-runtime';
-import { parseEndpoint } from '@milena/model';
+import { parseEndpoint, SERVICES } from '@milena/model';
 import { restartCommand } from './command-line';
 import type { DevCluster } from './dev-cluster';
 import { devKind, STOP_ORDER } from './dev-kinds';
@@ -61,7 +61,7 @@ export function startSpawnedCluster(nodes: readonly DevNode[], environment: Node
 }
 
 function spawnNode(node: DevNode, env: NodeJS.ProcessEnv): Child {
-  const argv = serviceArgv(devKind(node.role).app, '--config', node.configFile);
+  const argv = serviceArgv(SERVICES[node.role].app, '--config', node.configFile);
   const handle = spawnService(argv, env);
   return { handle, process: { ...node, pid: handle.pid ?? 0, argv, cwd: process.cwd() } };
 }

@@ -1,5 +1,5 @@
 import type { ConfigProblem, ServerConfig } from '@milena/config-schema';
-import { endpointText, type Endpoint } from '@milena/model';
+import { defaultListeners, endpointText, type Endpoint } from '@milena/model';
 import { protocolMap, SECURITY_PROTOCOLS, type SecurityProtocol } from './listener-security';
 import { isReachableHost, parseListeners, type ListenerItem } from './listeners';
 
@@ -23,9 +23,6 @@ export interface ListenerConfig {
   readonly controller: NodeListener | undefined;
 }
 
-const DEFAULT_BROKER = ['PLAINTEXT://localhost:9092', 'INTERNAL://localhost:9094'];
-const DEFAULT_CONTROLLER = ['CONTROLLER://localhost:9093'];
-
 /**
  * Reads `listeners` and `advertised.listeners`, and adds any errors to `problems`. A listener without a host is
  * advertised with `hostname`.
@@ -35,8 +32,8 @@ export function listenerConfig(server: ServerConfig, hostname: string, problems:
   const isBroker = roles.includes('broker');
   const isController = roles.includes('controller');
   const items = server.list('listeners') ?? [
-    ...(isBroker ? DEFAULT_BROKER : []),
-    ...(isController ? DEFAULT_CONTROLLER : []),
+    ...(isBroker ? defaultListeners('broker') : []),
+    ...(isController ? defaultListeners('controller') : []),
   ];
   const bound = parsed('listeners', items, server, problems);
   const advertised = parsed('advertised.listeners', server.list('advertised.listeners') ?? [], server, problems);

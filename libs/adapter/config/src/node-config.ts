@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { isStatelessRoleSet, type ConfigProblem, type ServerConfig } from '@milena/config-schema';
-import { NO_NODE } from '@milena/model';
+import { NO_NODE, PROCESS_ROLES, type ProcessRole } from '@milena/model';
 import { listenerConfig, type ListenerConfig } from './listener-config';
 import type { ListenerOverrides } from './listener-overrides';
 import { listenerSecurity, type ListenerSecurity } from './listener-security';
@@ -14,14 +14,7 @@ import { isZookeeperModeBroker, zookeeperConfig, type ZookeeperConfig } from './
 const DIRECTORY_KEYS = ['log.dirs', 'log.dir', 'metadata.log.dir'] as const;
 
 /** The roles of a process (`process.roles`). At least one is true. */
-export interface NodeRoles {
-  readonly broker: boolean;
-  readonly controller: boolean;
-  /** Serves the admin API. */
-  readonly gateway: boolean;
-  /** Runs the ZooKeeper shim, which serves the ZooKeeper protocol. */
-  readonly zookeeper: boolean;
-}
+type NodeRoles = Readonly<Record<ProcessRole, boolean>>;
 
 /** The validated configuration of a node. Configs that have no field here are read from `server`. */
 export interface NodeConfig {
@@ -102,12 +95,7 @@ export function nodeConfig(
   return {
     file,
     nodeId,
-    roles: {
-      broker: roles.includes('broker'),
-      controller: roles.includes('controller'),
-      gateway: roles.includes('gateway'),
-      zookeeper: roles.includes('zookeeper'),
-    },
+    roles: Object.fromEntries(PROCESS_ROLES.map((role) => [role, roles.includes(role)])) as NodeRoles,
     dataDirs,
     metadataDir: resolve(server.string('metadata.log.dir') ?? firstDir),
     isDiskless: isStatelessRoleSet(roles) && !hasOwnDirectory,

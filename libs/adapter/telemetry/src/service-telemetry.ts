@@ -10,7 +10,7 @@ import type { Service } from './run-service';
 
 /** The identity of a node and the environment that configures its telemetry. */
 export interface ServiceTelemetryOptions {
-  /** Service name: `broker`, `controller-quorum`, `admin-gateway`, `zookeeper-shim` or `milena`. */
+  /** Service name: the name of an app, such as `broker` or `milena`. */
   readonly service: string;
   readonly nodeId: number;
   /** Whether to write human-readable log lines instead of JSON. */

@@ -18,4 +18,4 @@ export {
 } from './sasl/sasl-step';
 export { scramClient, scramServer } from './sasl/scram';
 export { serverRole } from './server-role';
-export { mayCall, PROCESS_ROLES, roleUri, SERVICE_CALLERS, SERVICE_ROLES, type ServiceRole } from './service-callers';
+export { mayCall, roleUri, SERVICE_CALLERS, SERVICE_ROLES, type ServiceRole } from './service-callers';

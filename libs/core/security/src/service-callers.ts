@@ -1,5 +1,4 @@
-/** The values of `process.roles`. */
-export const PROCESS_ROLES = ['controller', 'broker', 'gateway', 'zookeeper'] as const;
+import { PROCESS_ROLES, STATELESS_ROLES } from '@milena/model';
 
 /**
  * The roles that a service certificate can have: the process roles, and `operator` for a person who administers the
@@ -7,7 +6,7 @@ export const PROCESS_ROLES = ['controller', 'broker', 'gateway', 'zookeeper'] as
  */
 export const SERVICE_ROLES = [...PROCESS_ROLES, 'operator'] as const;
 
-/** A role in a service certificate: `controller`, `broker`, `gateway`, `zookeeper` or `operator`. */
+/** A role in a service certificate: a process role or `operator`. */
 export type ServiceRole = (typeof SERVICE_ROLES)[number];
 
 /** Returns the subject alternative name (URI) that grants a role to a certificate. */
@@ -61,7 +60,7 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(BROKER, 'ListStrayDirectories DeleteStrayDirectories', ['gateway']),
   ...rows('broker.v1.BrokerNodeService', 'CallNode', ['gateway']),
   ...rows('controller.v1.NodeRelayService', 'CallNode ListAttachedNodes', ['gateway']),
-  ...rows('controller.v1.NodeRelayService', 'AttachNode', ['gateway', 'zookeeper']),
+  ...rows('controller.v1.NodeRelayService', 'AttachNode', STATELESS_ROLES),
   ...rows('replica.v1.ReplicaControlService', 'LeaderAndIsr UpdateMetadata StopReplica', ['broker', 'controller']),
   ...rows('replica.v1.ReplicaService', 'Fetch OffsetForLeaderEpoch ReadRange', ['broker']),
   ...rows('transaction.v1.TransactionService', 'AddPartitions WriteMarkers', ['broker']),

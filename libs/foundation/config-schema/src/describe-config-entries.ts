@@ -1,3 +1,4 @@
+import { STATELESS_ROLES } from '@milena/model';
 import type { DescribedConfig, ConfigSource, ConfigSynonym } from './described-config';
 import { CLIENT_METRICS_KEYS, GROUP_CONFIG_KEYS, SERVER_KEYS, TOPIC_KEYS } from './config-tables';
 import type { ConfigOrigin } from './config-value';
@@ -11,7 +12,7 @@ import { serverSynonyms } from './server-synonyms';
 import { resolveTopicConfig } from './topic-config';
 import { TOPIC_SYNONYMS } from './topic-synonyms';
 
-const NON_BROKER_SCOPES: readonly KeyDefinition['scope'][] = ['gateway', 'zookeeper', 'zookeeper mode'];
+const NON_BROKER_SCOPES: readonly KeyDefinition['scope'][] = [...STATELESS_ROLES, 'zookeeper mode'];
 
 /** Kafka describes these keys only while they are set, and its tools parse the value of each one that is described. */
 const THROTTLE_RATE_KEYS: readonly (keyof typeof SERVER_KEYS)[] = [

@@ -1,4 +1,4 @@
-import type { Result } from '@milena/model';
+import type { ProcessRole, Result } from '@milena/model';
 
 /**
  * The type of a config value. `long` is Kafka's 64-bit integer: its text is preserved and its number is clamped to the
@@ -39,17 +39,7 @@ export interface KeyDefinition {
    * Which role or resource uses the config: `both` is broker and controller, `all` is every role, and `zookeeper mode`
    * is a broker in ZooKeeper mode.
    */
-  readonly scope:
-    | 'broker'
-    | 'controller'
-    | 'both'
-    | 'gateway'
-    | 'zookeeper'
-    | 'zookeeper mode'
-    | 'all'
-    | 'topic'
-    | 'group'
-    | 'client metrics';
+  readonly scope: ProcessRole | 'both' | 'zookeeper mode' | 'all' | 'topic' | 'group' | 'client metrics';
   readonly update: UpdateMode;
   /** Set if the value must never be shown, as for a password. */
   readonly sensitive?: true;

@@ -33,6 +33,14 @@ export { TokenBucket, type TokenRate } from './token-bucket';
 export { consumerLag, type ReadableOffsets } from './consumer-lag';
 export { runAtOnce, runFirstStep, type Steps } from './steps';
 export { KeyCounts } from './key-counts';
+export {
+  defaultListeners,
+  PROCESS_ROLES,
+  SERVICES,
+  STATELESS_ROLES,
+  type ProcessRole,
+  type StatelessRole,
+} from './services';
 export { MILENA_VERSION } from './version';
 export { isSameList } from './is-same-list';
 export { LOG_LEVELS, parseLogLevel, type LogLevel } from './log-level';

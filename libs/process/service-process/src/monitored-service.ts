@@ -2,11 +2,10 @@ import { hostname } from 'node:os';
 import { AllowedHosts } from '@milena/authentication';
 import { nodeRpcs } from '@milena/cluster-protocol';
 import type { NodeConfig } from '@milena/config';
-import { endpointText, MILENA_VERSION, success, type Endpoint } from '@milena/model';
+import { endpointText, MILENA_VERSION, PROCESS_ROLES, success, type Endpoint } from '@milena/model';
 import { LocalNode } from '@milena/node-service';
 import type { Logger } from '@milena/platform';
 import { nodeDisk } from '@milena/platform-node';
-import { PROCESS_ROLES } from '@milena/security';
 import {
   createMonitorServer,
   type MonitorHandler,

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
-import { loadConfig, serviceArguments, type NodeConfig, type NodeRoles } from '@milena/config';
-import { MILENA_VERSION, NO_NODE } from '@milena/model';
+import { loadConfig, serviceArguments, type NodeConfig } from '@milena/config';
+import { MILENA_VERSION, NO_NODE, SERVICES, type ProcessRole } from '@milena/model';
 import type { Logger } from '@milena/platform';
 import { brokerModuleProblems, sizeThreadPoolForBroker } from '@milena/platform-node';
 import { createLogger, createServiceTelemetry, logLevel, runService, type Service } from '@milena/telemetry';
@@ -75,8 +75,7 @@ function runIdentified(options: ConfiguredService): void {
 
 /** Options of `runServiceProcess`, for a process that runs one role and is configured by its command line. */
 export interface ServiceProcessOptions {
-  readonly service: string;
-  readonly role: keyof NodeRoles;
+  readonly role: ProcessRole;
   readonly create: CreateService;
   readonly identify: Identify | undefined;
   /** `process.argv` and `process.env`. */
@@ -88,7 +87,8 @@ export interface ServiceProcessOptions {
  * The main function of a single-role service. Exits with code 2 if the command line or the configuration is invalid.
  */
 export function runServiceProcess(options: ServiceProcessOptions): void {
-  const { service, role, argv, environment } = options;
+  const { role, argv, environment } = options;
+  const service = SERVICES[role].app;
   // Every node's metadata log contains SCRAM credentials: other users of the machine get no access to any new file.
   process.umask(process.umask(0o077) | 0o007);
   const parsed = serviceArguments(argv.slice(2));
@@ -104,7 +104,7 @@ export function runServiceProcess(options: ServiceProcessOptions): void {
     const problem = `process.roles: this service runs only the ${role} role; for other roles use milena server`;
     return end(service, [problem], 2);
   }
-  runConfiguredService({ ...options, config, warnings, pretty });
+  runConfiguredService({ ...options, service, config, warnings, pretty });
 }
 
 function end(service: string, problems: readonly string[], exitCode: number): never {

@@ -1,15 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { CommandFailure } from '@milena/cli-runtime';
-import { endpointText, randomUuid } from '@milena/model';
+import { endpointText, PROCESS_ROLES, randomUuid, SERVICES, STATELESS_ROLES } from '@milena/model';
 import { formatStorage } from '@milena/raft-driver';
 import { SERVICE_ROLES } from '@milena/security';
 import { storagePlatform } from '../storage/storage-platform';
 import { LOOPBACK_HOSTS, SecurityDirectory } from './security-directory';
 
-const ROLES = ['broker', 'controller', 'gateway', 'zookeeper'] as const;
-
-const GATEWAY_PORT = 9644;
+const ROLES = PROCESS_ROLES.toSorted();
 
 const INTERNAL_TOPIC_KEYS = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic'];
 
@@ -51,14 +49,17 @@ export async function initCommand(
     throw new CommandFailure(1, `${path} is not empty; specify a new or empty directory`);
   const dir = new SecurityDirectory(path);
   const [host = '127.0.0.1'] = hosts;
-  const password = await dir.make(server ? { 'admin.servers': endpointText({ host, port: GATEWAY_PORT }) } : {});
+  const password = await dir.make(
+    server ? { 'admin.servers': endpointText({ host, port: SERVICES.gateway.ports.GRPC }) } : {},
+  );
   if (!server) return void output.write(`The password of admin is in ${dir.path('admin.properties')}.\n${CA_ADVICE}`);
   await dir.issue('node-1', { roles: ROLES, hosts: [...hosts, ...LOOPBACK_HOSTS] });
   const listeners = (ports: Readonly<Record<string, number>>, at = hosts.length > 0 ? '' : host): string =>
     Object.entries(ports)
       .map(([name, port]) => `${name}://${endpointText({ host: at, port })}`)
       .join();
-  const ports = { CLIENTS: 9092, CONTROLLER: 9093, INTERNAL: 9094 };
+  const { PLAINTEXT: CLIENTS, INTERNAL } = SERVICES.broker.ports;
+  const ports = { CLIENTS, ...SERVICES.controller.ports, INTERNAL };
   const data = dir.path('data');
   const endpoint = { name: 'CONTROLLER', host, port: ports.CONTROLLER };
   dir.write('server.properties', {
@@ -69,8 +70,9 @@ export async function initCommand(
     'advertised.listeners': listeners(ports, host),
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.bootstrap.servers': endpointText(endpoint),
-    'admin.listeners': listeners({ GRPC: GATEWAY_PORT, HTTP: 8080 }),
-    'zookeeper.listeners': listeners({ ZOOKEEPER: 2181, GRPC: 9095 }),
+    ...Object.fromEntries(
+      STATELESS_ROLES.map((role) => [SERVICES[role].listenersKey, listeners(SERVICES[role].ports)]),
+    ),
     ...dir.serverKeys({ name: 'node-1', clients: 'CLIENTS' }),
     ...(replicationFactor !== undefined &&
       Object.fromEntries(INTERNAL_TOPIC_KEYS.map((keys) => [`${keys}.replication.factor`, `${replicationFactor}`]))),

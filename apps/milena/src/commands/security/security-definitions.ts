@@ -1,4 +1,5 @@
 import { adminCommand, count, repeated, type GatewayOptions, type MilenaCommand } from '@milena/cli-runtime';
+import { PROCESS_ROLES } from '@milena/model';
 
 const HOSTS = 'Host name or IP address of the node; repeatable';
 
@@ -30,12 +31,7 @@ export function addSecurity(program: MilenaCommand): void {
     .argument('<directory>', 'Directory created by init, which contains the CA')
     .argument('<name>', 'User or node name; the key and certificate are written to <directory>/<name>.pem')
     .option('--host <host>', HOSTS, repeated, [])
-    .option(
-      '--role <role>',
-      'Role to grant: controller, broker, gateway, zookeeper or operator; repeatable',
-      repeated,
-      [],
-    )
+    .option('--role <role>', `Role to grant: ${PROCESS_ROLES.join(', ')} or operator; repeatable`, repeated, [])
     .option('--days <n>', 'Validity period in days', count, 365)
     .option('--force', 'Replace an existing <name>.pem, for example to renew the certificate')
     .action(async (directory, name, options) => (await init()).certificateCommand(directory, name, options));

@@ -1,10 +1,16 @@
 import { createBrokerProcess } from '@milena/broker-process';
 import { createControllerProcess } from '@milena/controller-process';
 import { GatewayProcess } from '@milena/gateway-process';
+import { STATELESS_ROLES, type StatelessRole } from '@milena/model';
 import { createNodePlatform } from '@milena/platform-node';
 import { createObserverNode, type ServiceNode, type ServiceParts } from '@milena/service-process';
 import type { Service } from '@milena/telemetry';
 import { ZookeeperProcess } from '@milena/zookeeper-process';
+
+const FRONT_ENDS: Readonly<Record<StatelessRole, new (parts: ServiceParts & { node: ServiceNode }) => Service>> = {
+  gateway: GatewayProcess,
+  zookeeper: ZookeeperProcess,
+};
 
 /** The part of a node that starts first and stops last: its metadata log, alone or as part of the controller. */
 interface NodeBase {
@@ -25,10 +31,7 @@ export function createNodeService(parts: ServiceParts): Service {
   const base = createNodeBase(parts);
   const shared = { ...parts, node: base.node };
   const broker = roles.broker ? createBrokerProcess(shared) : undefined;
-  const frontEnds = [
-    ...(roles.gateway ? [new GatewayProcess(shared)] : []),
-    ...(roles.zookeeper ? [new ZookeeperProcess(shared)] : []),
-  ];
+  const frontEnds = STATELESS_ROLES.filter((role) => roles[role]).map((role) => new FRONT_ENDS[role](shared));
   const services: readonly Service[] = [base.controller, broker, ...frontEnds].filter((each) => each !== undefined);
   // The restart check of a broker includes the quorum if the node is also a voter.
   const replica: Service | undefined = broker ?? base.controller;

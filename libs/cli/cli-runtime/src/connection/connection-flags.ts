@@ -1,3 +1,4 @@
+import { SERVICES } from '@milena/model';
 import type { OutputFormat } from '../output/printer';
 
 /** The options that select a cluster and credentials, as given on the command line. */
@@ -28,4 +29,4 @@ export const DEFAULT_BROKER = '127.0.0.1:9092';
 /** The controller that a quorum command connects to if no flag, variable or file names a cluster. */
 export const DEFAULT_CONTROLLER = '127.0.0.1:9093';
 /** The gateway that a command connects to if no flag, variable or file names a cluster. */
-export const DEFAULT_GATEWAY = '127.0.0.1:9644';
+export const DEFAULT_GATEWAY = `127.0.0.1:${SERVICES.gateway.ports.GRPC}`;

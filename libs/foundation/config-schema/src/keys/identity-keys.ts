@@ -1,3 +1,4 @@
+import { PROCESS_ROLES } from '@milena/model';
 import type { KeyTable } from '../key-definition';
 
 /** Configs for a node's identity, its data directories and its KRaft controller quorum. */
@@ -5,7 +6,7 @@ export const IDENTITY_KEYS = {
   'process.roles': {
     type: 'list',
     required: true,
-    values: ['broker', 'controller', 'gateway', 'zookeeper'],
+    values: PROCESS_ROLES.toSorted(),
     scope: 'all',
     update: 'read-only',
     doc: 'Comma-separated roles of this process: broker, controller, gateway (serves the admin API) and zookeeper (the ZooKeeper shim, which serves ZooKeeper clients).',

@@ -1,10 +1,11 @@
+import { defaultListeners } from '@milena/model';
 import type { KeyTable } from '../key-definition';
 
 /** Configs for the listeners of Milena's own services: admin gateway, ZooKeeper shim and monitoring. */
 export const SERVICE_KEYS = {
   'admin.listeners': {
     type: 'list',
-    default: 'GRPC://localhost:9644,HTTP://localhost:8080',
+    default: defaultListeners('gateway').join(),
     scope: 'gateway',
     update: 'read-only',
     doc: 'Listeners of the admin gateway, as NAME://host:port. GRPC serves the admin API. HTTP serves the same API as JSON, the web console, and /metrics, /healthz and /readyz.',
@@ -113,7 +114,7 @@ export const SERVICE_KEYS = {
   },
   'zookeeper.listeners': {
     type: 'list',
-    default: 'ZOOKEEPER://localhost:2181,GRPC://localhost:9095',
+    default: defaultListeners('zookeeper').join(),
     scope: 'zookeeper',
     update: 'read-only',
     doc: 'Listeners of the ZooKeeper shim, as NAME://host:port. ZOOKEEPER serves ZooKeeper clients (clientPort), the optional ZOOKEEPER_SECURE serves them with TLS (secureClientPort), and GRPC serves health checks.',

@@ -1,5 +1,6 @@
 import type { NodeConfig } from '@milena/config';
-import { PROCESS_ROLES, roleUri } from '@milena/security';
+import { PROCESS_ROLES } from '@milena/model';
+import { roleUri } from '@milena/security';
 
 /** The listener whose keystore a node uses to call other services; undefined if services do not use TLS. */
 export function callingListener({ serviceListeners, security }: NodeConfig): string | undefined {
