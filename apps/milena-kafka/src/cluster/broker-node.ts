@@ -1,5 +1,5 @@
 import { createApiHandler, DEFAULT_BROKER_LIMITS, BrokerServer } from '@milena/broker-server';
-import { diskReserveBytes } from '@milena/config-schema';
+import { diskReserveBytes, withoutDynamicConfigs } from '@milena/config-schema';
 import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
 import { createActiveControllerChannel } from '@milena/controller-client';
 import { connectionLimits, KafkaListener } from '@milena/kafka-listener';
@@ -93,7 +93,7 @@ export class BrokerNode {
   #createListener({ logger, meter }: Platform, { server, incarnation }: NodeStart): KafkaListener {
     const { activity } = this.around;
     const name = clientListenerName(server);
-    const limits = admissionLimits(server, CONNECTIONS_MAX);
+    const limits = admissionLimits(withoutDynamicConfigs(server), CONNECTIONS_MAX);
     const listener = new KafkaListener({
       name,
       host: HOST,

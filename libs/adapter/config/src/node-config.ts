@@ -1,5 +1,10 @@
 import { resolve } from 'node:path';
-import { isStatelessRoleSet, type ConfigProblem, type ServerConfig } from '@milena/config-schema';
+import {
+  isStatelessRoleSet,
+  withoutDynamicConfigs,
+  type ConfigProblem,
+  type ServerConfig,
+} from '@milena/config-schema';
 import { NO_NODE, PROCESS_ROLES, type ProcessRole } from '@milena/model';
 import { listenerConfig, type ListenerConfig } from './listener-config';
 import type { ListenerOverrides } from './listener-overrides';
@@ -121,7 +126,7 @@ function serviceListenerNames(server: ServerConfig): readonly string[] {
 /** As in Kafka, `cordoned.log.dirs` is `*` alone or a list of log directories (KIP-1066). */
 function checkCordonedDirs(server: ServerConfig, dataDirs: readonly string[], problems: ConfigProblem[]): void {
   const key = 'cordoned.log.dirs';
-  const entries = server.list(key);
+  const entries = withoutDynamicConfigs(server).list(key);
   const unknown = entries.join() === '*' ? [] : entries.filter((entry) => !dataDirs.includes(resolve(entry)));
   if (unknown.length === 0) return;
   const message = `must be * alone or list entries of log.dirs, but lists ${unknown.join()}`;

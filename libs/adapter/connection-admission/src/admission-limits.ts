@@ -1,4 +1,4 @@
-import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
+import { layeredServerConfig, type EffectiveServerConfig, type ServerConfig } from '@milena/config-schema';
 import { addressBytes } from '@milena/model';
 
 /** The connection limits of one listener. Kafka's keys are in brackets. */
@@ -21,7 +21,7 @@ export const DEFAULT_ADMISSION_LIMITS: AdmissionLimits = {
 };
 
 /** Reads the limits from Kafka's keys. `capacity` is the number of connections that the process has file descriptors for. */
-export function admissionLimits(server: ServerConfig, capacity: number): AdmissionLimits {
+export function admissionLimits(server: EffectiveServerConfig, capacity: number): AdmissionLimits {
   const overrides = new Map<string | undefined, number>();
   for (const [, ip = '', count] of server.string('max.connections.per.ip.overrides').matchAll(/([^,\s]+):(\d+)/g))
     overrides.set(addressBytes(ip)?.join() ?? ip, Number(count));

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
-import { resolveServerConfig } from '@milena/config-schema';
+import { resolveServerConfig, withoutDynamicConfigs } from '@milena/config-schema';
 import { noMeter, silentLogger, type Meter } from '@milena/platform';
 import type { Handshake } from '@milena/tls';
 import { admissionLimits } from './admission-limits';
@@ -34,7 +34,7 @@ function fixture(keys: Record<string, string>, options: Partial<ConnectionAdmiss
     ...noMeter,
     counter: (_name, _help, labels) => ({ add: () => void rejected.push(labels?.['reason']) }),
   };
-  const limits = admissionLimits(resolved.config, 10_000);
+  const limits = admissionLimits(withoutDynamicConfigs(resolved.config), 10_000);
   const admission = new ConnectionAdmission({
     listener: 'L',
     limits,

@@ -1,4 +1,4 @@
-import type { ServerConfig } from '@milena/config-schema';
+import { withoutDynamicConfigs, type ServerConfig } from '@milena/config-schema';
 import { SUPPORTED_FEATURES, type SupportedFeature } from '@milena/metadata';
 
 /** The static settings of the controller node that decisions depend on, and the features that it supports. */
@@ -31,8 +31,8 @@ export function controllerDefaults(
   return {
     partitions: server.number('num.partitions'),
     replicationFactor: server.number('default.replication.factor'),
-    uncleanLeaderElection: server.boolean('unclean.leader.election.enable'),
-    minInsyncReplicas: server.number('min.insync.replicas'),
+    uncleanLeaderElection: withoutDynamicConfigs(server).boolean('unclean.leader.election.enable'),
+    minInsyncReplicas: withoutDynamicConfigs(server).number('min.insync.replicas'),
     deleteTopicEnable: server.boolean('delete.topic.enable'),
     concurrentMovesMax: server.number('balance.max.concurrent.moves'),
     balancesOnJoin: server.boolean('auto.replica.balance.enable'),

@@ -2,7 +2,7 @@ export type { KeyDefinition, KeyTable, ValueType } from './key-definition';
 export { SERVER_KEYS, TOPIC_KEYS } from './config-tables';
 export { problemText, type ConfigEntry, type ConfigOrigin, type ConfigProblem, type ConfigValue } from './config-value';
 export { hasConfigVariable, replaceConfigVariables, type ConfigVariable } from './security/config-variables';
-export type { ServerConfig, TopicConfig } from './typed-config';
+export { withoutDynamicConfigs, type EffectiveServerConfig, type ServerConfig, type TopicConfig } from './typed-config';
 export { resolveServerConfig } from './resolve-server-config';
 export { resolveTopicConfig, topicKey, topicKeyValidValues, validateTopicConfig } from './topic-config';
 export { listItems, parseValue } from './parse-value';

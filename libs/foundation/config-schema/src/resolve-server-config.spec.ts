@@ -1,3 +1,4 @@
+import { withoutDynamicConfigs } from './typed-config';
 import { problemText, type ConfigEntry, type ConfigOrigin } from './config-value';
 import { resolveServerConfig } from './resolve-server-config';
 
@@ -36,7 +37,7 @@ describe('resolveServerConfig', () => {
   it('preserves the text of a long above 2^53 and clamps its number', () => {
     const { config } = configOf(entries({ ...MINIMAL, 'log.retention.ms': '9223372036854775807' }));
     expect(config.text('log.retention.ms')).toBe('9223372036854775807');
-    expect(config.number('log.retention.ms')).toBe(Number.MAX_SAFE_INTEGER);
+    expect(withoutDynamicConfigs(config).number('log.retention.ms')).toBe(Number.MAX_SAFE_INTEGER);
   });
 
   it('lets a later entry override an earlier one', () => {

@@ -2,7 +2,7 @@ import { SERVER_KEYS } from './config-tables';
 import type { ConfigValue } from './config-value';
 import { definitionIn, type KeyDefinition } from './key-definition';
 import { parseValue } from './parse-value';
-import type { ServerConfig } from './typed-config';
+import { withoutDynamicConfigs, type EffectiveServerConfig, type ServerConfig } from './typed-config';
 
 /** The layers of a broker's configuration: the static configuration from startup, and the dynamic configs. */
 export interface ServerConfigLayers {
@@ -18,7 +18,7 @@ export interface ServerConfigLayers {
  * The effective configuration of a broker. A dynamic value is ignored if it does not parse or if its config is
  * read-only.
  */
-export function layeredServerConfig({ server, cluster, broker }: ServerConfigLayers): ServerConfig {
+export function layeredServerConfig({ server, cluster, broker }: ServerConfigLayers): EffectiveServerConfig {
   const values = new Map<string, ConfigValue>();
   for (const [place, entries] of [
     ['cluster', cluster],
@@ -30,7 +30,7 @@ export function layeredServerConfig({ server, cluster, broker }: ServerConfigLay
       if (parsed?.ok === true) values.set(key, { text, parsed: parsed.value, origin: { source: 'dynamic', place } });
     }
   }
-  return server.with(values);
+  return withoutDynamicConfigs(server).with(values);
 }
 
 /**

@@ -6,33 +6,35 @@ import type { KeyOfType, KeyTable, Present } from './key-definition';
 /**
  * Typed access to validated config values. Each accessor accepts only configs of its type, and returns undefined only
  * for an optional config without a default. A long above 2^53 reads as Number.MAX_SAFE_INTEGER; `text` returns it
- * exactly.
+ * exactly. The typed accessors accept only the keys in `Readable`.
  */
-export class TypedConfig<Table extends KeyTable> {
+export class TypedConfig<Table extends KeyTable, in Readable = string> {
   readonly #values: ReadonlyMap<string, ConfigValue>;
   /** The fallback for configs that are not in `#values`. */
-  readonly #base: TypedConfig<Table> | undefined;
+  readonly #base: TypedConfig<Table, Readable> | undefined;
 
-  constructor(values: ReadonlyMap<string, ConfigValue>, base?: TypedConfig<Table>) {
+  constructor(values: ReadonlyMap<string, ConfigValue>, base?: TypedConfig<Table, Readable>) {
     this.#values = values;
     this.#base = base;
   }
 
   /** The value of a config of type short, int, long or double. */
-  number<Key extends KeyOfType<Table, 'short' | 'int' | 'long' | 'double'>>(key: Key): Present<Table[Key], number> {
+  number<Key extends KeyOfType<Table, 'short' | 'int' | 'long' | 'double'> & Readable>(
+    key: Key,
+  ): Present<Table[Key], number> {
     return this.#parsed(key) as Present<Table[Key], number>;
   }
 
-  boolean<Key extends KeyOfType<Table, 'boolean'>>(key: Key): Present<Table[Key], boolean> {
+  boolean<Key extends KeyOfType<Table, 'boolean'> & Readable>(key: Key): Present<Table[Key], boolean> {
     return this.#parsed(key) as Present<Table[Key], boolean>;
   }
 
   /** The value of a config of type string or enum. */
-  string<Key extends KeyOfType<Table, 'string' | 'enum'>>(key: Key): Present<Table[Key], string> {
+  string<Key extends KeyOfType<Table, 'string' | 'enum'> & Readable>(key: Key): Present<Table[Key], string> {
     return this.#parsed(key) as Present<Table[Key], string>;
   }
 
-  list<Key extends KeyOfType<Table, 'list'>>(key: Key): Present<Table[Key], readonly string[]> {
+  list<Key extends KeyOfType<Table, 'list'> & Readable>(key: Key): Present<Table[Key], readonly string[]> {
     return this.#parsed(key) as Present<Table[Key], readonly string[]>;
   }
 
@@ -54,7 +56,7 @@ export class TypedConfig<Table extends KeyTable> {
    * Returns this configuration with some values overridden. It copies nothing, because it is called for every partition
    * that opens.
    */
-  with(values: ReadonlyMap<string, ConfigValue>): TypedConfig<Table> {
+  with(values: ReadonlyMap<string, ConfigValue>): TypedConfig<Table, Readable> {
     return values.size === 0 ? this : new TypedConfig(values, this);
   }
 
@@ -70,8 +72,27 @@ export class TypedConfig<Table extends KeyTable> {
   }
 }
 
-/** The configuration of a process. */
-export type ServerConfig = TypedConfig<typeof SERVER_KEYS>;
+type ServerKeys = typeof SERVER_KEYS;
+type ReadOnlyKey = {
+  [Key in keyof ServerKeys]: ServerKeys[Key]['update'] extends 'read-only' ? Key : never;
+}[keyof ServerKeys];
+
+/**
+ * The static configuration of a process. The typed value of a dynamic config cannot be read from it, because that would
+ * ignore updates.
+ */
+export type ServerConfig = TypedConfig<ServerKeys, ReadOnlyKey>;
+
+/** The configuration of a process with its dynamic configs applied. See `layeredServerConfig`. */
+export type EffectiveServerConfig = TypedConfig<ServerKeys>;
+
+/**
+ * A static configuration in place of the effective one: for validation, and for the values that apply until the dynamic
+ * configs are known. Whatever is read from it ignores updates.
+ */
+export function withoutDynamicConfigs(server: ServerConfig): EffectiveServerConfig {
+  return server as EffectiveServerConfig;
+}
 
 /** The effective configuration of one topic, with inherited values and defaults filled in. */
 export type TopicConfig = TypedConfig<typeof TOPIC_KEYS>;

@@ -6,6 +6,7 @@ import {
   type BrokerServerOptions,
 } from '@milena/broker-server';
 import type { NodeConfig } from '@milena/config';
+import { withoutDynamicConfigs } from '@milena/config-schema';
 import { admissionLimits, ConnectionAdmission, type AdmissionLimits } from '@milena/connection-admission';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import { connectionLimits, KafkaListener, type KafkaListenerOptions } from '@milena/kafka-listener';
@@ -140,7 +141,7 @@ function brokerConfig(
  */
 function listenerLimits(config: NodeConfig, server: NodeConfig['server'], name: string): AdmissionLimits {
   const { peer, clients } = config.listeners;
-  const limits = admissionLimits(server, clientConnectionsMax(config));
+  const limits = admissionLimits(withoutDynamicConfigs(server), clientConnectionsMax(config));
   return name === peer?.name && clients.length > 1 ? { ...limits, creationRateMax: Infinity } : limits;
 }
 

@@ -1,5 +1,6 @@
 import type { BrokerServerOptions } from '@milena/broker-server';
 import type { NodeConfig } from '@milena/config';
+import { withoutDynamicConfigs } from '@milena/config-schema';
 import { DEFAULT_LOG_CONFIG, openLogDirectory, type LogDirectory } from '@milena/log-store';
 import { DiskError, type Platform } from '@milena/platform';
 import { formatStorage, ownMetaProperties, UnusableLogDirectory, type MetaProperties } from '@milena/raft-driver';
@@ -65,7 +66,7 @@ async function formatAndOpenDirectory(
     // Disable retention until the topic's configuration is known.
     config: { ...DEFAULT_LOG_CONFIG, retentionMs: undefined, retentionBytes: undefined },
     checkpointIntervalMs: server.number('log.flush.offset.checkpoint.interval.ms'),
-    deleteDelayMs: server.number('log.segment.delete.delay.ms'),
+    deleteDelayMs: withoutDynamicConfigs(server).number('log.segment.delete.delay.ms'),
   });
   return { id: formatted.properties.directoryId, logs, isNew: formatted.written };
 }

@@ -1,4 +1,5 @@
 import type { NodeConfig } from '@milena/config';
+import { withoutDynamicConfigs } from '@milena/config-schema';
 import {
   admissionLimits,
   ConnectionAdmission,
@@ -97,7 +98,7 @@ function controllerLimits(config: NodeConfig, controller: ControllerServer): Adm
   const { server, nodeId, roles } = config;
   const capacity = clientConnectionsMax(config);
   let appliedImage: ReturnType<ControllerServer['committedImage']> | undefined;
-  let limits = admissionLimits(server, capacity);
+  let limits = admissionLimits(withoutDynamicConfigs(server), capacity);
   const current = (): AdmissionLimits => {
     const image = controller.committedImage();
     if (roles.broker || image === appliedImage) return limits;

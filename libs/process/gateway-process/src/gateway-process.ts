@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { AllowedHosts, newScramCredential } from '@milena/authentication';
+import { withoutDynamicConfigs } from '@milena/config-schema';
 import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import { GatewayServer, REQUEST_BYTES_MAX } from '@milena/gateway-server';
@@ -102,7 +103,7 @@ export class GatewayProcess {
     const admission = (listener: keyof typeof CONNECTIONS_MAX): ConnectionAdmission =>
       new ConnectionAdmission({
         listener,
-        limits: admissionLimits(config.server, CONNECTIONS_MAX[listener]),
+        limits: admissionLimits(withoutDynamicConfigs(config.server), CONNECTIONS_MAX[listener]),
         ...outputs,
         ipThrottleMs: () => 0,
       });

@@ -1,5 +1,6 @@
 import { arch, hostname, release, type as systemName } from 'node:os';
 import type { NodeConfig } from '@milena/config';
+import { withoutDynamicConfigs } from '@milena/config-schema';
 import { admissionLimits, type AdmissionLimits } from '@milena/connection-admission';
 import { clientConnectionsMax } from '@milena/service-process';
 import { whitelistedWords } from '@milena/zookeeper';
@@ -55,7 +56,7 @@ export function clientLimits(config: NodeConfig): AdmissionLimits {
   const perAddress = ifPositive(server.number('zookeeper.max.client.cnxns'));
   const total = Math.min(ifPositive(server.number('zookeeper.max.cnxns')) ?? Infinity, clientConnectionsMax(config));
   return {
-    creationRateMax: admissionLimits(server, total).creationRateMax,
+    creationRateMax: admissionLimits(withoutDynamicConfigs(server), total).creationRateMax,
     connectionsMax: total,
     connectionsPerIpMax: () => perAddress ?? total,
   };

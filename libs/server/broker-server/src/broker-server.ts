@@ -9,7 +9,7 @@ import {
   type BrokerStartFailure,
   type Registrar,
 } from '@milena/broker-lifecycle';
-import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
+import { layeredServerConfig, withoutDynamicConfigs, type EffectiveServerConfig } from '@milena/config-schema';
 import { createQuorumLeaderChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import { GroupCoordinators } from '@milena/group-coordinator';
 import {
@@ -67,7 +67,7 @@ export interface BrokerServerOptions {
   readonly stateDir: string;
   readonly abandonedReplicas?: AbandonedReplicas | undefined;
   /** Called with the effective configuration whenever a per-broker or cluster-wide dynamic broker config changes. */
-  readonly onConfigured: (server: ServerConfig) => void;
+  readonly onConfigured: (server: EffectiveServerConfig) => void;
   /** Creates the Kafka API handler: `createApiHandler`, or a fake in specs. */
   readonly requestHandler: RequestHandlerFactory;
   /**
@@ -99,7 +99,7 @@ export class BrokerServer {
   #started: { readonly resolve: () => void; readonly reject: (error: Error) => void } | undefined;
   #hasFailed = false;
   /** The configuration including the dynamic broker configs. */
-  #effectiveConfig: ServerConfig;
+  #effectiveConfig: EffectiveServerConfig;
   #directoryFailure: Error | undefined;
 
   /** Creates a broker and registers its services with the service host, which may then start listening. */
@@ -109,7 +109,7 @@ export class BrokerServer {
     const principal = `User:broker-${nodeId}`;
     const brokerEpoch = (): number => this.#lifecycle.brokerEpoch;
     const image = (): MetadataImage => this.#follower.image;
-    this.#effectiveConfig = config.server;
+    this.#effectiveConfig = withoutDynamicConfigs(config.server);
     this.#incarnationId = randomUuid((count) => platform.random.bytes(count));
     this.#follower = this.#createFollower();
     this.#lostBrokers = new RecentlyFencedBrokers(platform.clock);

@@ -1,5 +1,6 @@
 import { changeMetadata, type BrokerConfig, type ControllerCaller } from '@milena/broker-lifecycle';
 import { createTopicsRpc } from '@milena/cluster-protocol';
+import { withoutDynamicConfigs } from '@milena/config-schema';
 import {
   isActiveBroker,
   type OFFSETS_TOPIC,
@@ -85,7 +86,7 @@ export class CoordinatorTopic {
     const { keys, minIsrKey } = this.kind;
     const replicationFactor = server.number(`${keys}.replication.factor`);
     if (server.isGiven(`${keys}.replication.factor`)) return replicationFactor;
-    const minIsr = server.isGiven(minIsrKey) ? server.number(minIsrKey) : 1;
+    const minIsr = server.isGiven(minIsrKey) ? withoutDynamicConfigs(server).number(minIsrKey) : 1;
     return Math.min(replicationFactor, Math.max(minIsr, this.options.image().brokers().length));
   }
 

@@ -1,6 +1,6 @@
 import { BrokerPeers, isServerConfigChanged, serverConfigLayers, type BrokerConfig } from '@milena/broker-lifecycle';
 import { readRangeRpc, type Plain } from '@milena/cluster-protocol';
-import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
+import { layeredServerConfig, withoutDynamicConfigs, type EffectiveServerConfig } from '@milena/config-schema';
 import type { CopySource } from '@milena/log-store';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
 import { failure, minOffset, offset, success, type Offset, type Result, type Uuid } from '@milena/model';
@@ -36,14 +36,14 @@ export class LogScrubber {
   readonly #scan: BackgroundScan;
   readonly #verifyThrottler: Throttler;
   readonly #verifiedBytes: Counter;
-  #server: ServerConfig;
+  #server: EffectiveServerConfig;
   #hasMetadata = false;
   #isClosed = false;
 
   /** Creates the scrubber and registers `ReplicaService.ReadRange`. Scanning begins with the first metadata. */
   constructor(private readonly options: LogScrubberOptions) {
     const { platform, replicas, config, serviceHost } = options;
-    this.#server = config.server;
+    this.#server = withoutDynamicConfigs(config.server);
     const context = { platform, replicas, server: () => this.#server };
     const tracker = new CorruptionTracker(context);
     this.#tracker = tracker;

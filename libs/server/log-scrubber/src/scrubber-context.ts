@@ -1,4 +1,4 @@
-import type { ServerConfig } from '@milena/config-schema';
+import type { EffectiveServerConfig } from '@milena/config-schema';
 import type { Platform } from '@milena/platform';
 import type { BrokerReplicas, Partition } from '@milena/replica-manager';
 
@@ -7,7 +7,7 @@ export interface ScrubberContext {
   readonly platform: Platform;
   readonly replicas: Pick<BrokerReplicas, 'hosted' | 'directories' | 'repaired'>;
   /** Returns the broker's current effective configuration. */
-  readonly server: () => ServerConfig;
+  readonly server: () => EffectiveServerConfig;
 }
 
 /** Whether a replica is still hosted, and its log directory is online. */

@@ -1,5 +1,5 @@
 import { isServerConfigChanged, serverConfigLayers, type BrokerConfig } from '@milena/broker-lifecycle';
-import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
+import { layeredServerConfig, withoutDynamicConfigs, type EffectiveServerConfig } from '@milena/config-schema';
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { LogAppend } from '@milena/log-store';
 import { isActiveBroker, METADATA_VERSION_FEATURE, type MetadataDelta, type MetadataImage } from '@milena/metadata';
@@ -129,7 +129,7 @@ export class BrokerReplicas implements ReplicaManager {
     this.#pendingAcks = new ProducePurgatory(platform, limits.pendingProduceMax);
     const isAlive = (brokerId: number): boolean => image().broker(brokerId)?.fenced === false;
     this.#pendingDeletions = new DeleteRecordsPurgatory({ ...platform, hosted: this.#hosted, isAlive });
-    this.#decompression = new ProduceDecompression(platform.meter, server);
+    this.#decompression = new ProduceDecompression(platform.meter, withoutDynamicConfigs(server));
     this.#consumerFetches = {
       uncommitted: new Purgatory(platform, limits.parkedFetchMax),
       committed: new Purgatory(platform, limits.parkedFetchMax),
@@ -156,7 +156,7 @@ export class BrokerReplicas implements ReplicaManager {
       retentionCheckMs: server.number('log.retention.check.interval.ms'),
       inSyncCheckMs: Math.max(1, server.number('replica.lag.time.max.ms') / 2),
     });
-    const inForce = (): ServerConfig => layeredServerConfig(serverConfigLayers(image(), config));
+    const inForce = (): EffectiveServerConfig => layeredServerConfig(serverConfigLayers(image(), config));
     this.#cleaner = new LogCleaner({
       ...platform,
       hosted: this.#hosted,

@@ -1,5 +1,5 @@
 import type { ConfigProblem } from '../config-value';
-import type { ServerConfig } from '../typed-config';
+import { withoutDynamicConfigs, type ServerConfig } from '../typed-config';
 
 /** The keys that set the default retention time. The first one that has a value applies. */
 const RETENTION_KEYS = ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'] as const;
@@ -7,8 +7,9 @@ const RETENTION_KEYS = ['log.retention.ms', 'log.retention.minutes', 'log.retent
 /** Finds values that are valid alone but not together with other keys. Kafka does not start with them either. */
 export function crossKeyProblems(config: ServerConfig): readonly ConfigProblem[] {
   const problems: ConfigProblem[] = [];
-  const retentionKey = RETENTION_KEYS.find((key) => config.number(key) !== undefined);
-  if (retentionKey !== undefined && config.number(retentionKey) === 0) {
+  const initial = withoutDynamicConfigs(config);
+  const retentionKey = RETENTION_KEYS.find((key) => initial.number(key) !== undefined);
+  if (retentionKey !== undefined && initial.number(retentionKey) === 0) {
     const message = 'must be 1 or more, or -1 for no limit: 0 would delete all records';
     problems.push({ origin: config.origin(retentionKey), key: retentionKey, message });
   }

@@ -1,5 +1,5 @@
 import type { Registrar } from '@milena/broker-server';
-import type { ServerConfig } from '@milena/config-schema';
+import { withoutDynamicConfigs, type ServerConfig } from '@milena/config-schema';
 import type { BrokerListener } from '@milena/metadata';
 import type { Endpoint, Uuid } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
@@ -46,7 +46,10 @@ export function followQuorum(controllers: readonly Endpoint[]): FollowMetadata {
       logDir: dir,
       connector: incarnation.network.connector,
       bootstrapServers: controllers,
-      logConfig: { segmentBytes: 16 * 1024, segmentIndexBytes: server.number('log.index.size.max.bytes') },
+      logConfig: {
+        segmentBytes: 16 * 1024,
+        segmentIndexBytes: withoutDynamicConfigs(server).number('log.index.size.max.bytes'),
+      },
       onFatal,
       serviceHost: undefined,
       voterAccess: undefined,

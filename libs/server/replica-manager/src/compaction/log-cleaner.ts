@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import type { ServerConfig } from '@milena/config-schema';
+import type { EffectiveServerConfig } from '@milena/config-schema';
 import type { Compaction } from '@milena/log-store';
 import { invariant, type Offset } from '@milena/model';
 import {
@@ -24,7 +24,7 @@ export interface LogCleanerOptions {
   readonly compressor: Compressor;
   readonly logger: Logger;
   /** Returns the broker's current effective configuration. */
-  readonly server: () => ServerConfig;
+  readonly server: () => EffectiveServerConfig;
   /** Whether a partition is moving to another log directory. It is not compacted until the move completes. */
   readonly isMoving: (partition: Partition) => boolean;
   /** Called when a compaction has advanced the clean offset of a partition. */
@@ -161,7 +161,7 @@ export class LogCleaner {
     }
   }
 
-  async #compact({ partition, part }: CleanableLog, config: ServerConfig): Promise<void> {
+  async #compact({ partition, part }: CleanableLog, config: EffectiveServerConfig): Promise<void> {
     const { clock, compressor, random, logger } = this.options;
     const { log, settings, topicPartition, directory } = partition;
     invariant(

@@ -1,7 +1,7 @@
 import {
   layeredServerConfig,
   resolveTopicConfig,
-  type ServerConfig,
+  type EffectiveServerConfig,
   type ServerConfigLayers,
   type TopicConfig,
 } from '@milena/config-schema';
@@ -111,7 +111,7 @@ function topicCompression(config: TopicConfig): TopicCompression {
   }
 }
 
-function logConfig(config: TopicConfig, server: ServerConfig): LogConfig {
+function logConfig(config: TopicConfig, server: EffectiveServerConfig): LogConfig {
   const policy = config.list('cleanup.policy');
   const isDeleted = policy.includes('delete');
   // The active segment is never compacted, so it must roll within `max.compaction.lag.ms`.

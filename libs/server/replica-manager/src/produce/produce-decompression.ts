@@ -1,4 +1,4 @@
-import type { ServerConfig } from '@milena/config-schema';
+import type { EffectiveServerConfig } from '@milena/config-schema';
 import type { Counter, InlineDecompression, Meter } from '@milena/platform';
 
 const BUDGET_KEY = 'produce.decompression.inline.budget.ms';
@@ -9,7 +9,7 @@ export class ProduceDecompression implements InlineDecompression {
   readonly #onEventLoop: Counter;
   readonly #inThreadPool: Counter;
 
-  constructor(meter: Meter, server: ServerConfig) {
+  constructor(meter: Meter, server: EffectiveServerConfig) {
     this.budgetMs = server.number(BUDGET_KEY);
     const counter = (thread: string): Counter =>
       meter.counter('milena_produce_decompressions_total', 'Produced batches that were decompressed.', { thread });
@@ -17,7 +17,7 @@ export class ProduceDecompression implements InlineDecompression {
     this.#inThreadPool = counter('pool');
   }
 
-  configure(server: ServerConfig): void {
+  configure(server: EffectiveServerConfig): void {
     this.budgetMs = server.number(BUDGET_KEY);
   }
 

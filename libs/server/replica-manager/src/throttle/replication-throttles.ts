@@ -1,4 +1,4 @@
-import { REASSIGNMENT_THROTTLE_KEY, type ServerConfig } from '@milena/config-schema';
+import { REASSIGNMENT_THROTTLE_KEY, type EffectiveServerConfig } from '@milena/config-schema';
 import { isBalanceActive, moveKey, type MetadataImage } from '@milena/metadata';
 import type { Counter, Platform } from '@milena/platform';
 import type { Partition } from '../partition/partition';
@@ -49,7 +49,7 @@ export class ReplicationThrottles {
   }
 
   /** Applies the broker's configuration. Waiting replicas notice a change within QUOTA_RECHECK_MS. */
-  configure(server: ServerConfig): void {
+  configure(server: EffectiveServerConfig): void {
     const defaultRate = server.number(DEFAULT_RATE_KEY);
     this.#defaultRate = defaultRate < 0 ? undefined : defaultRate;
     this.#listedRate = server.number(this.#listedRateKey);
