@@ -10,7 +10,7 @@ export const BROKER_BUGS = [
   {
     bug: 'a consenting broker acknowledges acks=1 before replication',
     profile: 'fencing',
-    patches: [{ file: 'partition.ts', find: 'this.#options.allowsFastFencing()', replace: 'false' }],
+    patches: [{ file: 'partition-leader.ts', find: 'replica.options.allowsFastFencing()', replace: 'false' }],
   },
   {
     bug: 'fast fencing ignores the min.insync.replicas of brokers',
@@ -37,7 +37,7 @@ export const BROKER_BUGS = [
     profile: 'cluster',
     patches: [
       { file: 'batch-filter.ts', find: 'at < this.options.minCleanOffset', replace: 'true' },
-      { file: 'partition.ts', find: 'this.#mustCopyAgain(leader)', replace: 'false' },
+      { file: 'partition-follower.ts', find: 'this.#mustCopyAgain(leader)', replace: 'false' },
     ],
   },
   {
@@ -56,7 +56,7 @@ export const BROKER_BUGS = [
   {
     bug: '5 follower acknowledges before its sync',
     profile: 'cluster',
-    patches: [{ file: 'partition.ts', find: 'this.#acknowledged.settled()', replace: 'undefined' }],
+    patches: [{ file: 'partition-follower.ts', find: 'this.replica.acknowledged.settled()', replace: 'undefined' }],
   },
   {
     bug: '6 a replica being added to the ISR is not waited for',
@@ -113,7 +113,7 @@ export const BROKER_BUGS = [
         file: 'partition.ts',
         after: "this.#stopLeading('NOT_LEADER_OR_FOLLOWER');",
         find: 'this.#options.events.onRoleChanged(this);',
-        insert: 'if (!this.truncateTo(this.#highWatermark).ok) return;',
+        insert: 'if (!this.asFollower.truncateTo(this.highWatermark).ok) return;',
       },
     ],
   },

@@ -22,7 +22,7 @@ export async function resignLeadership(options: ResignOptions, partition: Partit
   const { leaderState, topicId, topicPartition, settings } = partition;
   if (leaderState === undefined || leaderState.isr.length < 2) return false;
   const { leaderEpoch, partitionEpoch } = leaderState;
-  if (!(await partition.prepareToResign())) return false;
+  if (!(await partition.asLeader.prepareToResign())) return false;
   const proposal = {
     partition: topicPartition.partition,
     leaderEpoch,

@@ -96,7 +96,7 @@ export class LogMaintenance {
   }
 
   #maybeShrinkIsrs(): void {
-    for (const partition of this.options.hosted.all()) partition.maybeShrinkIsr();
+    for (const partition of this.options.hosted.all()) partition.asLeader.maybeShrinkIsr();
   }
 
   #flushByAgeAfter(delayMs: number): void {

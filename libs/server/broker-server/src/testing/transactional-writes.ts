@@ -34,7 +34,7 @@ export function endTransaction(fixture: BrokerFixture, outcome: TransactionOutco
 }
 
 function append(fixture: BrokerFixture, batch: Buffer): Promise<void> {
-  const appended = replicaOn(fixture, fixture.partition.leader).appendAsLeader(batch);
+  const appended = replicaOn(fixture, fixture.partition.leader).asLeader.append(batch);
   if (!appended.ok) throw new Error(appended.error.message);
   return fixture.time.advance(1000);
 }

@@ -27,7 +27,7 @@ export function appendForBroker(partition: Partition, { leaderEpoch, batches }: 
     return failure('NOT_ENOUGH_REPLICAS', message);
   }
   const { messageBytesMax } = partition.settings;
-  if (batches.length <= messageBytesMax) return partition.appendAsLeader(batches);
+  if (batches.length <= messageBytesMax) return partition.asLeader.append(batches);
   return failure(
     'MESSAGE_TOO_LARGE',
     `The record batch of ${batches.length} bytes exceeds the topic's max.message.bytes (${messageBytesMax}).`,

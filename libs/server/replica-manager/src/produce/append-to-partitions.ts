@@ -72,9 +72,9 @@ function appendAll(context: AppendContext, request: AppendRequest, { batches, ad
 /** Returns the offset acknowledged so far for this `acks` setting, and the queue in which to wait for more. */
 function waitFor(partition: Partition, acks: RequiredAcks) {
   if (acks === -1) {
-    return { reached: partition.highWatermark, queue: partition.replicatedAcks };
+    return { reached: partition.highWatermark, queue: partition.asLeader.replicatedAcks };
   }
-  return { reached: partition.localAckEnd, queue: partition.localAcks };
+  return { reached: partition.asLeader.localAckEnd, queue: partition.asLeader.localAcks };
 }
 
 interface AppendedEntry {
@@ -138,7 +138,7 @@ function appendEntry(
   const rejection =
     batch.ok && transaction !== undefined ? admissionError(admission, batch.value, transaction) : undefined;
   if (rejection !== undefined) return rejectedByLeader(entry, partition, { code: rejection, message: '' });
-  const appended = batch.ok ? partition.appendAsLeader(batch.value) : batch;
+  const appended = batch.ok ? partition.asLeader.append(batch.value) : batch;
   if (!appended.ok) return rejectedByLeader(entry, partition, appended.error);
   const { firstOffset, lastOffset, isDuplicate } = appended.value;
   if (isDuplicate) context.traffic.produced(entry.topicPartition.topic, 0, 0);

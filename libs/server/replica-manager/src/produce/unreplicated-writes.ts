@@ -33,6 +33,7 @@ export class UnreplicatedWrites {
 
   /** Completes the produce requests with acks=1 that waited only because the broker could be fenced early. */
   acknowledge(): void {
-    for (const partition of this.#endOffsets.keys()) partition.localAcks.reached(partition.localAckEnd);
+    for (const partition of this.#endOffsets.keys())
+      partition.asLeader.localAcks.reached(partition.asLeader.localAckEnd);
   }
 }

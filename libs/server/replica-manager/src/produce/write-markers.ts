@@ -57,5 +57,5 @@ function writeMarker(partition: Partition, { marker }: MarkerEntry, clock: Clock
     return failure('NOT_ENOUGH_REPLICAS', 'The ISR is smaller than min.insync.replicas.');
   const accepted = validateMarker(partition.log.producer(marker.producerId), marker);
   if (!accepted.ok) return accepted;
-  return partition.appendAsLeader(encodeTransactionMarker({ ...marker, timestamp: timestampMs(clock.wallMs()) }));
+  return partition.asLeader.append(encodeTransactionMarker({ ...marker, timestamp: timestampMs(clock.wallMs()) }));
 }

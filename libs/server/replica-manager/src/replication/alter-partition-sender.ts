@@ -97,7 +97,7 @@ export class AlterPartitionSender {
     for (const [partition, proposal] of proposals) {
       const key = `${partition.topicId}:${partition.topicPartition.partition}`;
       const result = outcomes.get(key);
-      if (result?.ok === true) partition.proposalAccepted(proposal, result.value);
+      if (result?.ok === true) partition.asLeader.proposalAccepted(proposal, result.value);
       else
         this.#failed(
           partition,
@@ -108,6 +108,6 @@ export class AlterPartitionSender {
   }
 
   #failed(partition: Partition, proposal: IsrProposal, error: ErrorName): void {
-    if (partition.proposalFailed(proposal, error)) this.#sender.requeue(partition, proposal);
+    if (partition.asLeader.proposalFailed(proposal, error)) this.#sender.requeue(partition, proposal);
   }
 }

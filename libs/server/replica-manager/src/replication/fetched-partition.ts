@@ -141,13 +141,13 @@ export class FetchedPartition {
     if (error === 'OFFSET_OUT_OF_RANGE') return this.#outOfRange(result);
     if (error !== 'NONE') return { ok: false, error: { code: error, message: 'The leader rejected the fetch.' } };
     if (divergingEpoch !== undefined) return this.#truncate(divergingEpoch);
-    return partition.appendAsFollower(result.records, result);
+    return partition.asFollower.append(result.records, result);
   }
 
   #truncate(divergingEpoch: EpochEnd): Result<unknown> {
     const { partition } = this;
     const before = { end: partition.log.logEndOffset, epoch: partition.log.latestEpoch };
-    const truncated = partition.truncateTo(truncationOffset(partition.log, divergingEpoch));
+    const truncated = partition.asFollower.truncateTo(truncationOffset(partition.log, divergingEpoch));
     const { logEndOffset, latestEpoch } = partition.log;
     if (!truncated.ok || logEndOffset < before.end || latestEpoch < before.epoch) return truncated;
     return {
@@ -170,9 +170,9 @@ export class FetchedPartition {
     const action = outOfRangeAction(this.partition.log, leader);
     switch (action.kind) {
       case 'truncate-to':
-        return this.partition.truncateTo(action.offset);
+        return this.partition.asFollower.truncateTo(action.offset);
       case 'restart-at':
-        return this.partition.restartAt(action.offset);
+        return this.partition.asFollower.restartAt(action.offset);
       case 'continue':
         return {
           ok: false,

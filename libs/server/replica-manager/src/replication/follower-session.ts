@@ -81,7 +81,7 @@ export class FollowerSession {
     for (const [partition, position] of this.#active) {
       if (validateFollowerPosition(partition, replicaId, position) !== undefined) continue;
       const { fetchOffset, logStartOffset, cleanOffset } = position;
-      partition.followerFetched({ replicaId, brokerEpoch, fetchOffset, logStartOffset, cleanOffset });
+      partition.asLeader.followerFetched({ replicaId, brokerEpoch, fetchOffset, logStartOffset, cleanOffset });
       if (this.#isIdle(partition, position, replicaId)) this.#active.delete(partition);
     }
   }

@@ -109,7 +109,7 @@ export class ReplicaFetcher {
   /** Sends a request unless more than `inFlightMax` requests are already in flight. */
   #fetch(inFlightMax: 0 | 1): void {
     if (this.#isClosed || this.#isSyncing || this.#sent.length > inFlightMax) return;
-    const syncs = this.partitions.due.flatMap(({ partition }) => partition.acknowledgeable() ?? []);
+    const syncs = this.partitions.due.flatMap(({ partition }) => partition.asFollower.acknowledgeable() ?? []);
     if (syncs.length > 0) {
       void this.#fetchAfter(syncs);
       return;

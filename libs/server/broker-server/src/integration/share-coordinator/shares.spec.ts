@@ -103,8 +103,8 @@ class LagFixture extends ShareFixture {
     const place = { baseOffset: offset(0), partitionLeaderEpoch: -1, baseSequence: 0 };
     const records = [{ key: null, value: Buffer.from('t') }];
     const partition = (this.broker(1).server.context.replicaManager as BrokerReplicas).hosted.byId(TOPIC.id, 0)!;
-    partition.appendAsLeader(encodeBatch({ ...header, ...place, records, isTransactional: true }));
-    partition.appendAsLeader(encodeTransactionMarker({ ...header, outcome, coordinatorEpoch: 0 }));
+    partition.asLeader.append(encodeBatch({ ...header, ...place, records, isTransactional: true }));
+    partition.asLeader.append(encodeTransactionMarker({ ...header, outcome, coordinatorEpoch: 0 }));
     await this.time.advance(1_000);
   }
 

@@ -1,0 +1,187 @@
+import type { LogAppend } from '@milena/log-store';
+import type { PartitionState } from '@milena/metadata';
+import { invariant, maxOffset, type ErrorName, type Offset, type Result } from '@milena/model';
+import { DiskError } from '@milena/platform';
+import { LeaderState, type FollowerFetch, type IsrDecision, type IsrProposal } from '@milena/replication';
+import { AckQueue } from './ack-queue';
+import type { LocalReplica, ReplicaOwner } from './local-replica';
+
+/** The leader role of a partition: appends, the ISR, the high watermark, and the produce requests that wait for it. */
+export class PartitionLeader<Partition extends ReplicaOwner> {
+  /** Produce requests with acks=all that wait for the high watermark. */
+  readonly replicatedAcks = new AckQueue();
+  /** Produce requests with acks=1 that wait for `localAckEnd`. */
+  readonly localAcks = new AckQueue();
+  /** The partition epoch in which this broker has last tried to resign as leader. */
+  #resignEpoch: number | undefined;
+
+  constructor(private readonly replica: LocalReplica<Partition>) {}
+
+  /** Begins to lead in the leader epoch of `state`. Returns false if the log could not record the epoch. */
+  begin({ leaderEpoch, partitionEpoch, replicas, isr }: PartitionState): boolean {
+    const { log, options, settings, highWatermark } = this.replica;
+    const epochStartOffset = log.logEndOffset;
+    const state = new LeaderState({
+      localId: options.nodeId,
+      leaderEpoch,
+      partitionEpoch,
+      replicas,
+      isr,
+      epochStartOffset,
+      highWatermark,
+      minInsyncReplicas: settings.minInsyncReplicas,
+      lagTimeMaxMs: options.lagTimeMaxMs,
+      isEligible: options.isEligible,
+      nowMs: this.#now(),
+    });
+    try {
+      log.assignEpochStartOffset(leaderEpoch, epochStartOffset);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.replica.partition.diskFailed(error);
+      return false;
+    }
+    this.replica.makeLeader(state);
+    this.applySettings();
+    return true;
+  }
+
+  /** Applies a metadata change within the current leader epoch. */
+  update(partitionState: PartitionState): void {
+    const state = this.replica.leaderState;
+    if (state?.update(partitionState, this.#now()) === true) this.#isrChanged(state);
+  }
+
+  /** Applies the topic's `min.insync.replicas` and `flush.messages`. */
+  applySettings(): void {
+    const state = this.replica.leaderState;
+    if (state === undefined) return;
+    state.setMinInsyncReplicas(this.replica.settings.minInsyncReplicas);
+    this.replica.acknowledged.appended();
+    this.acknowledgedEndMoved();
+    this.#isrChanged(state);
+  }
+
+  /** Fails the produce requests that are waiting. */
+  end(error: ErrorName): void {
+    this.replicatedAcks.fail(error);
+    this.localAcks.fail(error);
+  }
+
+  /** Appends validated batches. The caller must have checked that this broker is the leader. */
+  append(batches: Buffer): Result<LogAppend> {
+    const { replica } = this;
+    const { log, leader, newProducers, options } = replica;
+    const before = log.logEndOffset;
+    const isLeader = replica.leaderState?.leaderEpoch === leader.leaderEpoch;
+    invariant(isLeader, 'only the leader of the latest leader epoch may assign offsets', options.topicPartition);
+    invariant(
+      replica.highWatermark <= before,
+      'a leader must not append below its high watermark',
+      options.topicPartition,
+    );
+    const appended = replica.onLog(() => log.appendAsLeader(batches, leader.leaderEpoch, newProducers.firstId));
+    if (!appended.ok || appended.value.isDuplicate || log.logEndOffset === before) return appended;
+    replica.appended(batches.length);
+    this.acknowledgedEndMoved();
+    options.events.onAppended(replica.partition, batches.length);
+    return appended;
+  }
+
+  /** The offset up to which acks=1 is acknowledged. Fast fencing must not lose acknowledged records (decision 69). */
+  get localAckEnd(): Offset {
+    const { replica } = this;
+    const waitsForIsr = replica.options.allowsFastFencing() || this.#isResigning;
+    return waitsForIsr ? replica.highWatermark : replica.acknowledged.offset;
+  }
+
+  /** Whether the controller may yet accept a request to resign. A new partition epoch invalidates such a request. */
+  get #isResigning(): boolean {
+    const state = this.#resignEpoch === undefined ? undefined : this.replica.leaderState;
+    return state?.hasMinIsr === true && state.partitionEpoch === this.#resignEpoch;
+  }
+
+  /**
+   * Makes acks=1 wait for the high watermark until the partition epoch changes, and waits until the ISR has the records that
+   * were acknowledged before. Resolves to true if another ISR member can now take over without losing any of them.
+   */
+  async prepareToResign(): Promise<boolean> {
+    const { replica } = this;
+    this.#resignEpoch = replica.leaderState?.partitionEpoch;
+    const end = replica.log.logEndOffset;
+    if (this.#isResigning && replica.highWatermark < end) {
+      await new Promise((settle) => this.replicatedAcks.add(end, { hasResponse: false, settle }, 0));
+    }
+    return this.#isResigning && replica.highWatermark >= end;
+  }
+
+  /**
+   * Records a follower's fetch offset. This may advance the high watermark and propose adding the follower to the ISR.
+   */
+  followerFetched(fetch: Omit<FollowerFetch, 'nowMs'>): void {
+    const { leaderState: state, log, options, partition } = this.replica;
+    if (state === undefined) return;
+    const nowMs = this.#now();
+    const previousStart = state.follower(fetch.replicaId)?.logStartOffset ?? 0;
+    if (!state.followerFetched({ ...fetch, nowMs }, log.logEndOffset)) return;
+    const { logStartOffset = 0 } = fetch;
+    if (logStartOffset > previousStart) options.events.onFollowerDeletedRecords(partition);
+    // A follower that missed a DeleteRecords request must not become eligible as leader before it has applied it.
+    const proposal = logStartOffset < log.logStartOffset ? undefined : state.proposeExpansion(fetch.replicaId);
+    if (proposal !== undefined) options.events.onProposal(partition, proposal);
+    this.#advance(state);
+  }
+
+  /** Proposes removing lagging followers from the ISR. */
+  maybeShrinkIsr(): void {
+    const { leaderState, log, options, partition } = this.replica;
+    const proposal = leaderState?.proposeShrink(log.logEndOffset, this.#now());
+    if (proposal !== undefined) options.events.onProposal(partition, proposal);
+  }
+
+  /** Applies an ISR change that the controller accepted. */
+  proposalAccepted(proposal: IsrProposal, decision: IsrDecision): void {
+    const state = this.replica.leaderState;
+    if (state?.proposalAccepted(proposal, decision) === true) this.#isrChanged(state);
+  }
+
+  /** Handles an ISR change that the controller rejected or did not respond to. Returns true if it must be retried. */
+  proposalFailed(proposal: IsrProposal, error: ErrorName): boolean {
+    const state = this.replica.leaderState;
+    if (state === undefined) return false;
+    const retry = state.proposalFailed(proposal, error) === 'retry';
+    this.#advance(state);
+    return retry;
+  }
+
+  /** Acknowledges what an append or an fsync has completed. Does nothing unless this broker is the leader. */
+  acknowledgedEndMoved(): void {
+    const state = this.replica.leaderState;
+    if (state === undefined) return;
+    // Committed records were already acknowledged, even if the recovery point from before a restart is lower.
+    state.localEndMoved(maxOffset(this.replica.acknowledged.offset, state.highWatermark));
+    this.localAcks.reached(this.localAckEnd);
+    this.#advance(state);
+  }
+
+  #isrChanged(state: LeaderState): void {
+    if (!state.hasMinIsr) this.replicatedAcks.fail('NOT_ENOUGH_REPLICAS_AFTER_APPEND');
+    // The change may have ended an attempt to resign.
+    this.localAcks.reached(this.localAckEnd);
+    this.#advance(state);
+  }
+
+  #advance(state: LeaderState): void {
+    const { log, options } = this.replica;
+    if (!state.advanceHighWatermark(log.logEndOffset, this.#now())) return;
+    const isInLog = state.highWatermark <= log.logEndOffset;
+    invariant(isInLog, 'the high watermark must not advance beyond the log end offset', options.topicPartition);
+    this.replicatedAcks.reached(state.highWatermark);
+    this.localAcks.reached(state.highWatermark);
+    this.replica.highWatermarkAdvanced();
+  }
+
+  #now(): number {
+    return this.replica.options.clock.monotonicMs();
+  }
+}
