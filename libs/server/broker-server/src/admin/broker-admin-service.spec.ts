@@ -12,7 +12,8 @@ import { fakeGroups, fakeShares } from '@milena/kafka-apis/testing';
 import { consumerAssignment } from '@milena/kafka-protocol';
 import { errorCode, addOffset, NO_EPOCH, ZERO_OFFSET, type ErrorName, type Result } from '@milena/model';
 import type { ServiceHost, UnaryHandler } from '@milena/platform';
-import { BrokerFixture, TOPIC } from '../testing/broker-fixture';
+import { TOPIC } from '@milena/replica-manager/testing';
+import { BrokerFixture } from '../testing/broker-fixture';
 import { serveBrokerAdmin } from './broker-admin-service';
 
 /** Calls a broker over the fixture's network. */

@@ -1,7 +1,8 @@
 import { brokerRecordRpcs, type Rpc } from '@milena/cluster-protocol';
 import { offset, timestampMs } from '@milena/model';
 import { encodeBatch } from '@milena/record-batch';
-import { BrokerFixture, TOPIC } from '../testing/broker-fixture';
+import { TOPIC } from '@milena/replica-manager/testing';
+import { BrokerFixture } from '../testing/broker-fixture';
 
 const access = { topicId: TOPIC.id, principal: 'User:alice', remoteAddress: '10.0.0.1:1' };
 const header = { baseOffset: offset(0), partitionLeaderEpoch: -1, timestamp: timestampMs(0) };

@@ -1,20 +1,22 @@
 import { materializeBytes } from '@milena/bytes';
+import { committing, GroupCoordinatorFixture } from '@milena/group-coordinator/testing';
 import { TRANSACTION_TOPIC } from '@milena/metadata';
 import { NO_EPOCH, offset, timestampMs, type ProducerIdentity } from '@milena/model';
 import { batchesOf, encodeBatch } from '@milena/record-batch';
 import type { AppendOutcome, FetchOutcome } from '@milena/replica-manager';
+import { TOPIC, valuesOf, type ClusterFixtureOptions } from '@milena/replica-manager/testing';
 import type { InitProducerResponse } from '@milena/transactions';
-import { TOPIC, valuesOf, type BrokerFixtureOptions } from './broker-fixture';
-import { committing, GroupCoordinatorFixture } from './group-coordinator-fixture';
+import type { BrokerServer } from '../broker-server';
+import { createBrokerServer } from './broker-fixture';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
 /** The transactional id that the fixture uses. */
 export const ID = 'orders';
 
 /** Test fixture for transactions: brokers with one topic and a single transaction coordinator. */
-export class TransactionCoordinatorFixture extends GroupCoordinatorFixture {
-  constructor({ config = {}, ...options }: BrokerFixtureOptions = {}) {
-    super({ ...options, config: { 'transaction.state.log.num.partitions': '1', ...config } });
+export class TransactionCoordinatorFixture extends GroupCoordinatorFixture<BrokerServer> {
+  constructor({ config = {}, ...options }: ClusterFixtureOptions = {}) {
+    super(createBrokerServer, { ...options, config: { 'transaction.state.log.num.partitions': '1', ...config } });
   }
 
   /** Starts brokers, creates the topic with the first broker as leader, and waits for the coordinators. */

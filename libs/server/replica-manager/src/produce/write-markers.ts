@@ -43,8 +43,8 @@ export function writeMarkers(
     outcomes.push(written.ok ? appendedOutcome(entry, written.value) : failedAppend(entry, written.error.code));
     if (!lookup.found || !written.ok) continue;
     const endOffset = addOffset(written.value.lastOffset, 1);
-    const { highWatermark, replicatedAcks } = lookup.partition;
-    if (highWatermark < endOffset) waits.push({ index, queue: replicatedAcks, endOffset });
+    const { highWatermark, asLeader } = lookup.partition;
+    if (highWatermark < endOffset) waits.push({ index, queue: asLeader.replicatedAcks, endOffset });
   }
   if (waits.length === 0) respond(outcomes);
   else context.pendingAcks.park(outcomes, waits, request.timeoutMs, respond);

@@ -14,9 +14,9 @@ const RECORD = { records: Buffer.alloc(1) };
 /** A minimal fake partition for a follower. Each byte counts as one record. */
 function followerOf(partition: number): Partition {
   const log = { logStartOffset: 0, logEndOffset: 0, latestEpoch: 0 };
-  const appendAsFollower = ({ length }: Buffer) => success((log.logEndOffset += length));
+  const asFollower = { append: ({ length }: Buffer) => success((log.logEndOffset += length)) };
   const standing = { role: { kind: 'follower' }, leader: { leaderEpoch: 0 } };
-  return { topicId: 't', topicPartition: { partition }, log, appendAsFollower, ...standing } as unknown as Partition;
+  return { topicId: 't', topicPartition: { partition }, log, asFollower, ...standing } as unknown as Partition;
 }
 
 /** Sets up three partitions, all listed in request 1. */
@@ -55,7 +55,9 @@ test("a follower's lag is the distance to the leader's high watermark, and survi
 test.each([0, 8])('a follower that keeps failing to append logs once, after %i rejected fetches', (rejected) => {
   const logger = createRecordingLogger();
   const fetched = new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99, logger, throttleOf });
-  fetched.add(Object.assign(followerOf(0), { appendAsFollower: () => failure('OFFSET_OUT_OF_RANGE', 'an overlap') }));
+  fetched.add(
+    Object.assign(followerOf(0), { asFollower: { append: () => failure('OFFSET_OUT_OF_RANGE', 'an overlap') } }),
+  );
   for (let request = 1; request <= 20; request += 1) {
     fetched.nextRequest(request, 100 * request);
     const result = request <= rejected ? ({ error: 'UNKNOWN_LEADER_EPOCH' } as const) : RECORD;

@@ -1,0 +1,1 @@
+export { committing, GroupCoordinatorFixture } from './group-coordinator-fixture';

@@ -1,0 +1,72 @@
+import { TOPIC } from '../testing/cluster-fixture';
+import { ReplicaFixture } from '../testing/replica-fixture';
+
+const DIR = `/data/${TOPIC.name}-0`;
+
+/** Starts brokers, produces records, and then shuts broker 1 down cleanly or kills it. */
+async function written(replicas: readonly number[], how: 'stopped' | 'killed'): Promise<ReplicaFixture> {
+  const fixture = new ReplicaFixture();
+  await fixture.start(...replicas);
+  fixture.createTopic(replicas);
+  await fixture.time.advance(100);
+  await fixture.produced(1, ['a', 'b', 'c']);
+  await fixture.time.advance(5_000);
+  if (how === 'stopped') await fixture.time.resolve(fixture.broker(1).server.stop(), 60_000);
+  fixture.kill(1);
+  return fixture;
+}
+
+describe('a replica whose records are missing at startup', () => {
+  it('does not lead with an empty log, and logs which partition directory to restore', async () => {
+    const fixture = await written([1], 'stopped');
+    fixture.disk(1).removeDirectory(DIR);
+    for (let start = 0; start < 2; start += 1) {
+      await fixture.start(1);
+      await fixture.time.advance(1_000);
+      expect(await fixture.produced(1, ['d'])).toMatchObject({ error: 'KAFKA_STORAGE_ERROR' });
+      expect(fixture.fetch(1, 0).outcome).toMatchObject({ error: 'KAFKA_STORAGE_ERROR' });
+      fixture.kill(1);
+    }
+    expect(fixture.disk(1).list(DIR)).toContain('missing-records');
+    fixture.disk(1).removeFile(`${DIR}/missing-records`);
+    await fixture.start(1);
+    await fixture.time.advance(1_000);
+    expect(await fixture.produced(1, ['d'])).toMatchObject({ error: 'NONE' });
+  });
+
+  it('replicates the records from the leader, and may then lead again', async () => {
+    const fixture = await written([1, 2], 'stopped');
+    fixture.disk(1).removeDirectory(DIR);
+    fixture.changePartition({ leader: 2, isr: [2] });
+    await fixture.start(1);
+    await fixture.time.advance(5_000);
+    expect(fixture.disk(1).list(DIR)).not.toContain('missing-records');
+    fixture.changePartition({ leader: 1, isr: [1, 2] });
+    await fixture.time.advance(1_000);
+    expect(await fixture.produced(1, ['d'])).toMatchObject({ error: 'NONE', baseOffset: 3 });
+  });
+});
+
+it.each(['stopped', 'killed'] as const)(
+  'a %s broker keeps its records when partition.metadata is lost',
+  async (how) => {
+    const fixture = await written([1], how);
+    fixture.disk(1).removeFile(`${DIR}/partition.metadata`);
+    await fixture.start(1);
+    await fixture.time.advance(1_000);
+    expect(await fixture.produced(1, ['d'])).toMatchObject({ error: 'NONE', baseOffset: 3 });
+    expect(fixture.disk(1).list(DIR)).toContain('partition.metadata');
+  },
+);
+
+it('a directory without partition.metadata may be from a deleted topic, so an out-of-sync replica refetches its records', async () => {
+  const fixture = await written([1, 2], 'killed');
+  fixture.disk(1).removeFile(`${DIR}/partition.metadata`);
+  fixture.changePartition({ leader: 2, isr: [2] });
+  await fixture.start(1);
+  await fixture.time.advance(5_000);
+  expect(fixture.disk(1).list('/data')).toContainEqual(expect.stringMatching(/-stray$/));
+  fixture.changePartition({ leader: 1, isr: [1, 2] });
+  await fixture.time.advance(1_000);
+  expect(await fixture.produced(1, ['d'])).toMatchObject({ error: 'NONE', baseOffset: 3 });
+});
