@@ -204,7 +204,7 @@ export const BROKER_BUGS = [
       {
         file: 'replica-manager/src/replica-logs.ts',
         find: 'logOf(lookup.partition)',
-        replace: '{ ...logOf(lookup.partition), lastEpoch: 0, logEndOffset: offset(1) } satisfies ReplicaLogState',
+        replace: '{ ...logOf(lookup.partition), lastEpoch: 0, logEndOffset: offset(1) } satisfies Plain<ReplicaLog>',
       },
     ],
   },
