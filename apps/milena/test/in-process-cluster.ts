@@ -50,6 +50,11 @@ export class InProcessCluster {
     return { host: HOST, port };
   }
 
+  /** Stops the node that was started last. */
+  async stopLast(): Promise<void> {
+    await this.#running.shift()?.stop();
+  }
+
   /** Throws if a node reported a fatal error. */
   async stop(): Promise<void> {
     for (const node of this.#running.splice(0)) await node.stop();

@@ -1,3 +1,4 @@
+import { unlessMalformed } from '@milena/bytes';
 import { consumerAssignment } from '@milena/kafka-protocol';
 import { OFFSETS_TOPIC } from '@milena/metadata';
 import { topicPartitionName, type TopicPartition } from '@milena/model';
@@ -43,8 +44,9 @@ export async function describeGroup(
   }
   const { state, protocolType, ...classic } = await coordinator.describeGroup(groupId);
   const members = classic.members.map(({ memberId, clientId, assignment }) => {
-    const isReadable = protocolType === 'consumer' && assignment.length > 0;
-    const assigned = isReadable ? consumerAssignment.decode(assignment).assignedPartitions : [];
+    const decoded =
+      protocolType === 'consumer' ? unlessMalformed(() => consumerAssignment.decode(assignment)) : undefined;
+    const assigned = decoded?.assignedPartitions ?? [];
     return {
       memberId,
       clientId,

@@ -21,7 +21,7 @@ export {
   type QuotaEntity,
   type QuotaEntityType,
 } from './client-quotas';
-export { SCRAM_SECRET_KEY, type ScramCredential, type ScramMechanism } from './scram-credential';
+export { SCRAM_MECHANISMS, SCRAM_SECRET_KEY, type ScramCredential, type ScramMechanism } from './scram-credential';
 export { configResourceKey, type ConfigResource, type ConfigResourceType } from './config-resource';
 export { METADATA_RECORD_TYPES, type MetadataRecord, type MetadataRecordType } from './metadata-record';
 export { balanceMoveOnWire, type BrokerModeRecord } from './records/balancing-record-types';
@@ -84,3 +84,4 @@ export type { BrokerModeState } from './balancing/broker-mode';
 export { isCordoned } from './balancing/is-cordoned';
 export { isMetadataOnlyInZookeeper, type ZkMigration, type ZkMigrationState } from './migration/zk-migration';
 export { finalizeBlockers, type MigrationBlocker } from './migration/finalize-blockers';
+export { reportedReplicationFactor } from './reported-replication-factor';

@@ -1,5 +1,8 @@
-/** The SCRAM mechanisms that Kafka supports. */
-export type ScramMechanism = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
+/** The SCRAM mechanisms that Kafka supports, in the order of their ids. */
+export const SCRAM_MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
+
+/** A SCRAM mechanism that Kafka supports. */
+export type ScramMechanism = (typeof SCRAM_MECHANISMS)[number];
 
 /** A user's stored SCRAM credential (RFC 5802). Neither the password nor the salted password can be derived from it. */
 export interface ScramCredential {

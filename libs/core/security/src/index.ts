@@ -1,9 +1,11 @@
 export { Access, type Denial, type Operation } from './access';
 export { AclIndex } from './acl-index';
+export { parseAccessCheck, parseAclInput, type AclInput } from './acl-input';
 export { AUDITED_CHARACTERS_MAX, withoutSecrets, type AdmitChange, type Audit, type AuditEvent } from './audit';
 export { Authorizer } from './authorizer';
 export { ANONYMOUS, decideAccess, superUsersIn } from './decide-access';
 export { grantedPatterns } from './granted-patterns';
+export { DEFAULT_SCRAM_MECHANISM, passwordChange } from './password-change';
 export { principalMapper } from './principal-mapper';
 export { QuotaBuckets, createQuotaBuckets } from './quotas/quota-buckets';
 export { clientLimit, type ClientQuotaKey } from './quotas/client-limit';

@@ -22,7 +22,14 @@ export {
   type TimestampMs,
 } from './numbers';
 export { isUuid, METADATA_TOPIC_ID, randomUuid, uuidFromBytes, uuidToBytes, ZERO_UUID, type Uuid } from './uuid';
-export { METADATA_PARTITION, parseTopicPartition, topicPartitionName, type TopicPartition } from './topic-partition';
+export {
+  compareTopicPartitions,
+  METADATA_PARTITION,
+  parseTopicPartition,
+  selectPartitions,
+  topicPartitionName,
+  type TopicPartition,
+} from './topic-partition';
 export { compareLogEnds, type OffsetAndEpoch } from './offset-and-epoch';
 export { CLUSTER_ID_CHARACTERS_MAX, isClusterId } from './cluster-id';
 export { addressBytes } from './address-bytes';
@@ -30,7 +37,14 @@ export { isInRange, isRange } from './address-range';
 export { endpointText, parseEndpoint, parseReachableEndpoint, type Endpoint } from './endpoint';
 export { exponentialBackoffMs, type Backoff } from './exponential-backoff';
 export { TokenBucket, type TokenRate } from './token-bucket';
-export { consumerLag, type ReadableOffsets } from './consumer-lag';
+export {
+  clampOffset,
+  consumerLag,
+  partitionLag,
+  totalLag,
+  type GroupPosition,
+  type ReadableOffsets,
+} from './group-offsets';
 export { runAtOnce, runFirstStep, type Steps } from './steps';
 export { KeyCounts } from './key-counts';
 export {

@@ -10,3 +10,4 @@ export { createChannelCache, type ChannelCache } from './channel-cache';
 export { observeQuorum } from './observe-quorum';
 export { createQuorumLeaderChannel, type QuorumLeaderChannel } from './quorum-leader-channel';
 export type { LeaderInfo, QuorumLink, QuorumView } from './quorum-view';
+export { sendVoterChange } from './send-voter-change';

@@ -23,7 +23,7 @@ export { verifyWithCoordinator, TransactionGuard } from './partition/transaction
 export type { TransactionVerificationRequest } from './produce/admit-transaction';
 export type { AppendEntry, AppendOutcome, AppendRequest, RequiredAcks } from './produce/append-request';
 export type { MarkerEntry } from './produce/write-markers';
-export { compare, type ReplicaLogs } from './replica-logs';
+export type { ReplicaLogs } from './replica-logs';
 export type { ReplicaManager } from './replica-manager';
 export { partitionAttributes } from './tracing/partition-attributes';
 export { loadRecords } from './fetch/load-records';

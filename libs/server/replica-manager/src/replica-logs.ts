@@ -1,5 +1,5 @@
 import type { Plain } from '@milena/cluster-protocol';
-import { offset, type TopicPartition } from '@milena/model';
+import { compareTopicPartitions, offset, type TopicPartition } from '@milena/model';
 import type { EpochStart, ReplicaLog } from '@milena/proto/broker/broker_admin';
 import type { HostedPartitions } from './partition/hosted-partitions';
 import type { Partition } from './partition/partition';
@@ -18,9 +18,9 @@ export function createReplicaLogs(hosted: HostedPartitions): ReplicaLogs {
   return {
     list(after, limit) {
       const found = [...hosted.all()].filter(
-        ({ topicPartition }) => after === undefined || compare(topicPartition, after) > 0,
+        ({ topicPartition }) => after === undefined || compareTopicPartitions(topicPartition, after) > 0,
       );
-      found.sort((left, right) => compare(left.topicPartition, right.topicPartition));
+      found.sort((left, right) => compareTopicPartitions(left.topicPartition, right.topicPartition));
       return found.slice(0, limit).map(logOf);
     },
     find(topicPartition) {
@@ -56,10 +56,4 @@ function epochStartsOf({ log }: Partition): readonly Plain<EpochStart>[] {
     starts.push({ epoch, startOffset: end });
   }
   return starts;
-}
-
-/** Orders partitions by topic name, then by partition index. */
-export function compare(left: TopicPartition, right: TopicPartition): number {
-  if (left.topic !== right.topic) return left.topic < right.topic ? -1 : 1;
-  return left.partition - right.partition;
 }

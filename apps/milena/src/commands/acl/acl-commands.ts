@@ -1,10 +1,9 @@
 import { CommandFailure, printRows } from '@milena/cli-runtime';
 import { throwOnError, withCluster, type ClusterClient, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import { createAcls, deleteAcls, describeAcls, describeConfigs } from '@milena/kafka-protocol';
-import { aclKey, ALL_ACLS, CLUSTER_RESOURCE, numberedAcl, parseAcl, readAcl, type Acl } from '@milena/metadata';
-import { AclIndex, decideAccess, superUsersIn } from '@milena/security';
-
-const BROKER_RESOURCE = 4;
+import { aclKey, ALL_ACLS, configResourceTypeOnWire, numberedAcl, readAcl, type Acl } from '@milena/metadata';
+import type { Result } from '@milena/model';
+import { AclIndex, decideAccess, parseAccessCheck, parseAclInput, superUsersIn, type AclInput } from '@milena/security';
 
 /** The arguments of an ACL command, such as `alice READ,WRITE topic orders`. */
 interface AclArguments extends Readonly<Record<'user' | 'operations' | 'type', string>> {
@@ -13,16 +12,28 @@ interface AclArguments extends Readonly<Record<'user' | 'operations' | 'type', s
 
 type Options = ClusterOptions & { readonly host: string };
 
-function aclsOf({ user, operations, type, name }: AclArguments, { host }: Options, permissionType = 'ALLOW'): Acl[] {
-  const prefix = /^(.+)\*$/.exec(name ?? '')?.[1];
-  const resourceName = prefix ?? name ?? (type.toUpperCase() === 'CLUSTER' ? CLUSTER_RESOURCE : '');
+/** Calls `parse` for each of the operations. Throws a CommandFailure if it fails. */
+function parseEach(
+  { user, operations, type: resourceType, name: resourceName = '' }: AclArguments,
+  { host }: Options,
+  parse: (input: Omit<AclInput, 'patternType' | 'permissionType'>) => Result<Acl>,
+): Acl[] {
   const principal = user.startsWith('User:') ? user : `User:${user}`;
-  const patternType = prefix === undefined ? 'LITERAL' : 'PREFIXED';
   return operations.split(',').map((operation) => {
-    const acl = parseAcl({ resourceType: type, resourceName, patternType, principal, host, operation, permissionType });
+    const acl = parse({ resourceType, resourceName, principal, host, operation });
     if (!acl.ok) throw new CommandFailure(2, acl.error.message);
     return acl.value;
   });
+}
+
+function aclsOf(sentence: AclArguments, options: Options, permissionType = 'ALLOW'): Acl[] {
+  // An empty host would mean all hosts, which a script with an unset variable does not intend.
+  if (options.host === '') throw new CommandFailure(2, '--host must not be empty');
+  const prefix = /^(.+)\*$/.exec(sentence.name ?? '')?.[1];
+  const patternType = prefix === undefined ? 'LITERAL' : 'PREFIXED';
+  return parseEach({ ...sentence, name: prefix ?? sentence.name }, options, (input) =>
+    parseAclInput({ ...input, patternType, permissionType }),
+  );
 }
 
 function textOf({ permissionType, principal, operation, resourceType, resourceName, patternType, host }: Acl): string {
@@ -75,7 +86,8 @@ export async function remove(sentence: AclArguments, options: Options): Promise<
 async function rulesOf(cluster: ClusterClient) {
   const brokerId = (await cluster.brokers()).find(({ isFenced }) => !isFenced)?.brokerId ?? -1;
   const configurationKeys = ['super.users', 'allow.everyone.if.no.acl.found'];
-  const resources = [{ resourceType: BROKER_RESOURCE, resourceName: `${brokerId}`, configurationKeys }];
+  const resourceType = configResourceTypeOnWire.toWire('BROKER');
+  const resources = [{ resourceType, resourceName: `${brokerId}`, configurationKeys }];
   const [described] = (await (await cluster.broker(brokerId)).request(describeConfigs, { resources })).results;
   throwOnError(`broker ${brokerId}`, described?.errorCode ?? -1, described?.errorMessage ?? null);
   const [users, withoutAcl] = configurationKeys.map(
@@ -93,8 +105,7 @@ async function rulesOf(cluster: ClusterClient) {
  * unfenced broker.
  */
 export async function why(sentence: AclArguments, options: Options): Promise<void> {
-  if (options.host.includes('/')) throw new CommandFailure(2, '--host must be the address of one client, not a range');
-  const checks = aclsOf(sentence, options);
+  const checks = parseEach(sentence, options, parseAccessCheck);
   const rules = await withCluster(options, rulesOf);
   const rows = checks.map((check) => ({ operation: check.operation, ...decideAccess(rules, check, check) }));
   await printRows(options.output, rows, [

@@ -1,9 +1,8 @@
 import type { KafkaClient } from '@milena/cli-runtime/kafka';
 import { DISK_RESERVE_RESUME_FACTOR, diskReserveBytes } from '@milena/config-schema';
 import { describeConfigs, describeLogDirs } from '@milena/kafka-protocol';
+import { configResourceTypeOnWire } from '@milena/metadata';
 
-/** Kafka's config resource type for brokers. */
-const BROKER = 4;
 const RESERVE_KEY = 'log.dir.reserve.bytes';
 
 /**
@@ -28,7 +27,8 @@ export async function brokerDisk(broker: KafkaClient, id: number): Promise<Broke
 
 /** Returns the broker's `log.dir.reserve.bytes`, or 0 if the broker does not know that key. */
 async function configuredReserve(broker: KafkaClient, id: number): Promise<number> {
-  const resource = { resourceType: BROKER, resourceName: `${id}`, configurationKeys: [RESERVE_KEY] };
+  const resourceType = configResourceTypeOnWire.toWire('BROKER');
+  const resource = { resourceType, resourceName: `${id}`, configurationKeys: [RESERVE_KEY] };
   const { results } = await broker.request(describeConfigs, { resources: [resource] });
   return Number(results[0]?.configs[0]?.value ?? 0);
 }

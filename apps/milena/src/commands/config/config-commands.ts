@@ -6,22 +6,21 @@ import {
   type ClusterOptions,
   type KafkaClient,
 } from '@milena/cli-runtime/kafka';
-import { mayBeSecret } from '@milena/config-schema';
+import { CONFIG_SOURCES, mayBeSecret } from '@milena/config-schema';
 import { describeConfigs, incrementalAlterConfigs } from '@milena/kafka-protocol';
+import { configResourceTypeOnWire } from '@milena/metadata';
 
-/** Kafka's config resource types. */
-const RESOURCE_TYPES = { topic: 2, broker: 4, group: 32 } as const;
+const RESOURCE_TYPES = { topic: 'TOPIC', broker: 'BROKER', group: 'GROUP' } as const;
 const OPERATIONS = { set: 0, delete: 1 } as const;
 /** Display names of Kafka's config sources; `default` is the built-in default. */
-const SOURCES = new Map([
-  [1, 'topic'],
-  [2, 'broker (dynamic)'],
-  [3, 'brokers (dynamic)'],
-  [4, 'broker (static)'],
-  [5, 'default'],
-  [8, 'group'],
+const SOURCES = new Map<number, string>([
+  [CONFIG_SOURCES.topic, 'topic'],
+  [CONFIG_SOURCES.broker, 'broker (dynamic)'],
+  [CONFIG_SOURCES.cluster, 'brokers (dynamic)'],
+  [CONFIG_SOURCES.static, 'broker (static)'],
+  [CONFIG_SOURCES.default, 'default'],
+  [CONFIG_SOURCES.group, 'group'],
 ]);
-const DEFAULT_SOURCE = 5;
 /** Timeout of a config change, which the broker forwards to the controller. */
 const CHANGE_TIMEOUT_MS = 20_000;
 
@@ -64,7 +63,7 @@ export async function getConfig(
   const rows = await withCluster(options, async (cluster) => {
     const client = await brokerForConfig(cluster, resource, name);
     const wanted = {
-      resourceType: RESOURCE_TYPES[resource],
+      resourceType: configResourceTypeOnWire.toWire(RESOURCE_TYPES[resource]),
       resourceName: resourceName(resource, name),
       configurationKeys: keys.length > 0 ? keys : null,
     };
@@ -72,7 +71,7 @@ export async function getConfig(
     const [result] = results;
     throwOnError(subject, result?.errorCode ?? 0, result?.errorMessage);
     return (result?.configs ?? [])
-      .filter(({ configSource }) => options.changed !== true || configSource !== DEFAULT_SOURCE)
+      .filter(({ configSource }) => options.changed !== true || configSource !== CONFIG_SOURCES.default)
       .map(({ name: key, value, configSource, readOnly, isSensitive }) => {
         const source = SOURCES.get(configSource) ?? `source ${configSource}`;
         return { key, value: isSensitive ? null : (value ?? ''), source, readOnly };
@@ -147,7 +146,13 @@ export async function alterConfigs(
     value,
   }));
   const body = {
-    resources: [{ resourceType: RESOURCE_TYPES[resource], resourceName: resourceName(resource, name), configs }],
+    resources: [
+      {
+        resourceType: configResourceTypeOnWire.toWire(RESOURCE_TYPES[resource]),
+        resourceName: resourceName(resource, name),
+        configs,
+      },
+    ],
     validateOnly,
   };
   const { responses } = await client.request(incrementalAlterConfigs, body, { timeoutMs: CHANGE_TIMEOUT_MS });

@@ -52,6 +52,8 @@ export async function changeFeatures(
     const body = { timeoutMs: TIMEOUT_MS, featureUpdates, validateOnly: options.dryRun === true };
     const response = await any.request(updateFeatures, body, BOUNDS);
     throwOnError('features', response.errorCode, response.errorMessage);
+    // Before version 2, errors are reported for each feature.
+    for (const { feature, errorCode, errorMessage } of response.results) throwOnError(feature, errorCode, errorMessage);
     await printFeatures(any, options);
   });
 }

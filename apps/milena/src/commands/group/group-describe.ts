@@ -1,19 +1,21 @@
-import { MalformedInput } from '@milena/bytes';
 import { dataText, printObject, printRows, type Column } from '@milena/cli-runtime';
 import {
   fetchGroupOffsets,
-  kafkaFailure,
   LOG_ENDS,
   partitionEnds,
   withCluster,
   type ClusterClient,
   type ClusterOptions,
 } from '@milena/cli-runtime/kafka';
-import { consumerAssignment, describeGroups, type ResponseOf } from '@milena/kafka-protocol';
-import { consumerLag, type Int64 } from '@milena/model';
+import {
+  compareTopicPartitions,
+  parseTopicPartition,
+  partitionLag,
+  topicPartitionName,
+  totalLag,
+  type GroupPosition,
+} from '@milena/model';
 import { describeGroupOfType, groupType, shareOffsets, type GroupMember } from './group-types';
-
-const CONSUMER = 'consumer';
 
 interface GroupOffset {
   readonly topic: string;
@@ -34,8 +36,8 @@ interface DescribedGroup {
   readonly protocolType: string;
   readonly protocol: string;
   readonly coordinator: number;
-  /** Total lag of the partitions whose lag is known. */
-  readonly lag: number;
+  /** Total lag of the partitions with a committed offset, or null if the lag of one of them is unknown. */
+  readonly lag: number | null;
   readonly members: readonly GroupMember[];
   readonly offsets: readonly GroupOffset[];
 }
@@ -81,51 +83,14 @@ export async function describeGroupsCommand(groupIds: readonly string[], options
 
 async function describeGroup(cluster: ClusterClient, groupId: string): Promise<DescribedGroup> {
   const type = await groupType(cluster, groupId);
-  const { members, ...group } = await (type === 'classic'
-    ? describeClassicGroup(cluster, groupId)
-    : describeGroupOfType(cluster, groupId, type));
+  const { members, ...group } = await describeGroupOfType(cluster, groupId, type ?? 'classic');
   const committed = await (type === 'share' ? startOffsets(cluster, groupId) : committedOffsets(cluster, groupId));
   const offsets = await groupOffsets(cluster, committed, members);
-  return { groupId, ...group, lag: offsets.reduce((sum, { lag }) => sum + (lag ?? 0), 0), members, offsets };
+  const lags = offsets.filter((each) => each.committed !== null).map(({ lag }) => lag ?? undefined);
+  return { groupId, ...group, lag: totalLag(lags) ?? null, members, offsets };
 }
 
-async function describeClassicGroup(cluster: ClusterClient, groupId: string) {
-  const group = await cluster.callCoordinator(groupId, async (coordinator) => {
-    const body = { groups: [groupId], includeAuthorizedOperations: false };
-    const [described] = (await coordinator.request(describeGroups, body)).groups;
-    if (described !== undefined) return described;
-    throw kafkaFailure(`group ${groupId}`, 'GROUP_ID_NOT_FOUND');
-  });
-  // Before KIP-1043, brokers report an unknown group as Dead instead of returning an error.
-  if (group.groupState === 'Dead') throw kafkaFailure(`group ${groupId}`, 'GROUP_ID_NOT_FOUND');
-  const members = group.members.map((member) => groupMember(member, group.protocolType));
-  const { groupState: state, protocolType, protocolData: protocol, coordinatorId: coordinator } = group;
-  return { state, protocolType, protocol, coordinator, members };
-}
-
-type ProtocolMember = ResponseOf<typeof describeGroups>['groups'][number]['members'][number];
-
-function groupMember(member: ProtocolMember, protocolType: string): GroupMember {
-  const { memberId, groupInstanceId: instanceId, clientId, clientHost: host } = member;
-  const assignment = protocolType === CONSUMER ? assignedPartitions(member.memberAssignment) : [];
-  return { memberId, instanceId, clientId, host, assignment };
-}
-
-/** Decodes a member assignment. It is opaque to the broker and may be malformed, in which case the result is empty. */
-function assignedPartitions(bytes: Buffer): GroupMember['assignment'] {
-  if (bytes.length === 0) return [];
-  try {
-    return consumerAssignment.decode(bytes).assignedPartitions;
-  } catch (error) {
-    if (error instanceof MalformedInput) return [];
-    throw error;
-  }
-}
-
-interface Committed {
-  readonly offset: Int64;
-  /** Set for a share group, which may have acknowledged records after its offset; null if unknown. */
-  readonly shareLag?: number | null;
+interface Committed extends GroupPosition {
   readonly metadata: string;
 }
 
@@ -141,25 +106,24 @@ async function groupOffsets(
       ),
     ),
   );
-  const keys = [...new Set([...committed.keys(), ...assigned.keys()])].map(ofKey).sort(byTopicAndPartition);
+  const names = new Set([...committed.keys(), ...assigned.keys()]);
+  const keys = [...names].flatMap((name) => parseTopicPartition(name) ?? []).sort(compareTopicPartitions);
   const topics = [...new Set(keys.map(({ topic }) => topic))];
   const starts = await partitionEnds(cluster, topics, LOG_ENDS.start);
   const ends = await partitionEnds(cluster, topics);
   return keys.map(({ topic, partition }) => {
-    const { offset = null, metadata = '', shareLag } = committed.get(keyOf(topic, partition)) ?? {};
-    const end = ends.get(topic)?.get(partition) ?? null;
-    const logStartOffset = starts.get(topic)?.get(partition);
-    const isKnown = offset !== null && end !== null && logStartOffset !== undefined;
-    const lag = isKnown ? consumerLag(Number(offset), { logStartOffset, highWatermark: end }) : null;
-    const memberId = assigned.get(keyOf(topic, partition)) ?? null;
+    const position = committed.get(keyOf(topic, partition));
+    const end = ends.get(topic)?.get(partition);
+    const start = starts.get(topic)?.get(partition);
+    const log = start === undefined || end === undefined ? undefined : { logStartOffset: start, highWatermark: end };
     return {
       topic,
       partition,
-      committed: typeof offset === 'bigint' ? String(offset) : offset,
-      end,
-      lag: shareLag === undefined ? lag : shareLag,
-      metadata,
-      memberId,
+      committed: typeof position?.offset === 'bigint' ? String(position.offset) : (position?.offset ?? null),
+      end: end ?? null,
+      lag: (position && partitionLag(position, log)) ?? null,
+      metadata: position?.metadata ?? '',
+      memberId: assigned.get(keyOf(topic, partition)) ?? null,
     };
   });
 }
@@ -181,22 +145,9 @@ async function startOffsets(cluster: ClusterClient, groupId: string): Promise<Re
   return new Map(
     (await shareOffsets(cluster, groupId)).map(({ topic, partition, startOffset: offset, lag }) => [
       keyOf(topic, partition),
-      { offset, metadata: '', shareLag: lag < 0 ? null : lag },
+      { offset, metadata: '', shareLag: lag },
     ]),
   );
 }
 
-const keyOf = (topic: string, partition: number) => `${partition}@${topic}`;
-
-function ofKey(key: string): { readonly topic: string; readonly partition: number } {
-  const split = key.indexOf('@');
-  return { topic: key.slice(split + 1), partition: Number(key.slice(0, split)) };
-}
-
-function byTopicAndPartition(
-  left: { readonly topic: string; readonly partition: number },
-  right: { readonly topic: string; readonly partition: number },
-): number {
-  if (left.topic === right.topic) return left.partition - right.partition;
-  return left.topic < right.topic ? -1 : 1;
-}
+const keyOf = (topic: string, partition: number) => topicPartitionName({ topic, partition });

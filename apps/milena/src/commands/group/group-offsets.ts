@@ -3,20 +3,14 @@ import {
   kafkaFailure,
   LOG_ENDS,
   partitionEnds,
-  throwOnError,
   withCluster,
   type ClusterClient,
   type ClusterOptions,
 } from '@milena/cli-runtime/kafka';
-import {
-  alterShareGroupOffsets,
-  deleteShareGroupOffsets,
-  metadata,
-  offsetCommit,
-  offsetDelete,
-} from '@milena/kafka-protocol';
-import { errorName } from '@milena/model';
-import { groupType } from './group-types';
+import { alterShareGroupOffsets, deleteShareGroupOffsets, offsetCommit, offsetDelete } from '@milena/kafka-protocol';
+import { clampOffset, errorName } from '@milena/model';
+import { topicPartitions } from '../topic-partitions';
+import { describeGroupOfType, groupType } from './group-types';
 
 /** The last version of OffsetCommit that identifies topics by name instead of id. */
 const BY_NAME_VERSION = 9;
@@ -48,16 +42,9 @@ function parseTarget(text: string): { readonly offset: number } | { readonly tim
   throw new CommandFailure(2, `--to ${text}: must be start, end, an offset, or a time such as 2026-01-31T12:00:00Z`);
 }
 
-async function partitionsOf(cluster: ClusterClient, { topic, partitions }: OffsetsOf): Promise<readonly number[]> {
-  const named = new Set(partitions.map((text) => partitionNumber(text, 'partition')));
-  const [found] = (await cluster.any.request(metadata, { topics: [{ name: topic }], allowAutoTopicCreation: false }))
-    .topics;
-  throwOnError(`topic ${topic}`, found?.errorCode ?? -1);
-  const all = (found?.partitions ?? []).map(({ partitionIndex }) => partitionIndex);
-  const stray = [...named].find((partition) => partition >= all.length);
-  if (stray !== undefined)
-    throw new CommandFailure(3, `topic ${topic}: there is no partition ${stray}; the partition count is ${all.length}`);
-  return [...(named.size > 0 ? named : all)].sort((left, right) => left - right);
+function partitionsOf(cluster: ClusterClient, { topic, partitions }: OffsetsOf): Promise<readonly number[]> {
+  const named = partitions.map((text) => partitionNumber(text, 'partition'));
+  return topicPartitions(cluster, topic, named);
 }
 
 async function offsetsAt(cluster: ClusterClient, of: OffsetsOf, target: ReturnType<typeof parseTarget>) {
@@ -72,8 +59,8 @@ async function offsetsAt(cluster: ClusterClient, of: OffsetsOf, target: ReturnTy
     const end = ends?.get(partition);
     const first = firsts?.get(partition);
     if (end === undefined || first === undefined) throw kafkaFailure(`${topic}-${partition}`, 'LEADER_NOT_AVAILABLE');
-    const wanted = 'offset' in target ? Math.min(target.offset, end) : first;
-    return { topic, partition, offset: first < 0 ? end : Math.max(first, wanted) };
+    if ('timestamp' in target) return { topic, partition, offset: first < 0 ? end : first };
+    return { topic, partition, offset: clampOffset(target.offset, { logStartOffset: first, highWatermark: end }) };
   });
 }
 
@@ -92,10 +79,13 @@ export async function resetOffsets(of: OffsetsOf, options: ResetOffsetsOptions):
       committedMetadata: '',
     }));
     const body = { groupId, memberId: '', topics: [{ name, partitions }] };
-    const isShare = options.dryRun !== true && (await groupType(cluster, groupId)) === 'share';
+    const type = await groupType(cluster, groupId);
+    // As in Kafka's tool, a dry run fails too if the group is active.
+    if (type !== undefined && (await describeGroupOfType(cluster, groupId, type)).members.length > 0)
+      throw kafkaFailure(`group ${groupId}`, 'NON_EMPTY_GROUP');
     if (options.dryRun !== true)
       await cluster.callCoordinator(groupId, async (coordinator) => {
-        if (isShare) {
+        if (type === 'share') {
           const starts = rows.map(({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset }));
           const response = await coordinator.request(alterShareGroupOffsets, {
             groupId,

@@ -1,6 +1,9 @@
+import { unlessMalformed } from '@milena/bytes';
 import { kafkaFailure, throwOnError, type ClusterClient, type KafkaClient } from '@milena/cli-runtime/kafka';
 import {
+  consumerAssignment,
   consumerGroupDescribe,
+  describeGroups,
   describeShareGroupOffsets,
   listGroups,
   shareGroupDescribe,
@@ -16,22 +19,23 @@ export interface GroupMember {
   readonly assignment: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
 }
 
-/** The group types that DescribeGroups does not describe (KIP-848, KIP-932, KIP-1071). */
-const NEW_TYPES = ['consumer', 'share', 'streams'] as const;
+/** The classic group type and those of KIP-848, KIP-932 and KIP-1071. */
+const GROUP_TYPES = ['classic', 'consumer', 'share', 'streams'] as const;
 
-type NewType = (typeof NEW_TYPES)[number];
+type GroupType = (typeof GROUP_TYPES)[number];
 
-/** Returns the type of a group. An unknown group, and any group of a broker without group types, is `classic`. */
-export async function groupType(cluster: ClusterClient, groupId: string): Promise<NewType | 'classic'> {
+/** Returns the type of a group, `classic` on a broker without group types. Undefined if the group is not listed. */
+export async function groupType(cluster: ClusterClient, groupId: string): Promise<GroupType | undefined> {
   const { groups } = await cluster.callCoordinator(groupId, (coordinator) =>
     coordinator.request(listGroups, { statesFilter: [], typesFilter: [] }),
   );
-  const type = groups.find((group) => group.groupId === groupId)?.groupType.toLowerCase();
-  return NEW_TYPES.find((each) => each === type) ?? 'classic';
+  const listed = groups.find((group) => group.groupId === groupId);
+  return listed && (GROUP_TYPES.find((each) => each === listed.groupType.toLowerCase()) ?? 'classic');
 }
 
-/** Describes a consumer, share or streams group. The tasks of a streams member are not partitions, and are omitted. */
-export async function describeGroupOfType(cluster: ClusterClient, groupId: string, type: NewType) {
+/** Describes a group. The tasks of a streams member are not partitions, and are omitted. */
+export async function describeGroupOfType(cluster: ClusterClient, groupId: string, type: GroupType) {
+  if (type === 'classic') return describeClassicGroup(cluster, groupId);
   const body = { groupIds: [groupId], includeAuthorizedOperations: false };
   const describe = (coordinator: KafkaClient) => {
     if (type === 'consumer') return coordinator.request(consumerGroupDescribe, body);
@@ -56,6 +60,27 @@ export async function describeGroupOfType(cluster: ClusterClient, groupId: strin
   });
   const { groupState: state, assignorName, coordinatorId: coordinator } = group;
   return { state, protocolType: type, protocol: assignorName ?? '', coordinator, members };
+}
+
+async function describeClassicGroup(cluster: ClusterClient, groupId: string) {
+  const group = await cluster.callCoordinator(groupId, async (coordinator) => {
+    const body = { groups: [groupId], includeAuthorizedOperations: false };
+    const [described] = (await coordinator.request(describeGroups, body)).groups;
+    if (described !== undefined) return described;
+    throw kafkaFailure(`group ${groupId}`, 'GROUP_ID_NOT_FOUND');
+  });
+  // Before KIP-1043, brokers report an unknown group as Dead instead of returning an error.
+  if (group.groupState === 'Dead') throw kafkaFailure(`group ${groupId}`, 'GROUP_ID_NOT_FOUND');
+  const { groupState: state, protocolType, protocolData: protocol, coordinatorId: coordinator } = group;
+  const members = group.members.map((member): GroupMember => {
+    const { memberId, groupInstanceId: instanceId, clientId, clientHost: host } = member;
+    const decoded =
+      protocolType === 'consumer'
+        ? unlessMalformed(() => consumerAssignment.decode(member.memberAssignment))
+        : undefined;
+    return { memberId, instanceId, clientId, host, assignment: decoded?.assignedPartitions ?? [] };
+  });
+  return { state, protocolType, protocol, coordinator, members };
 }
 
 /** Returns the start offset and the lag of a share group in each partition that it has read. -1 is an unknown lag. */

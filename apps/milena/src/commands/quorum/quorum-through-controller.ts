@@ -1,7 +1,7 @@
 import { CommandFailure } from '@milena/cli-runtime';
 import { controllerConnection, type ControllerOptions } from '@milena/cli-runtime/controller';
-import { addVoterRpc, describeQuorumRpc, removeVoterRpc } from '@milena/cluster-protocol';
-import { createQuorumLeaderChannel, type QuorumLeaderChannel } from '@milena/controller-client';
+import { describeQuorumRpc } from '@milena/cluster-protocol';
+import { createQuorumLeaderChannel, sendVoterChange, type QuorumLeaderChannel } from '@milena/controller-client';
 import { errorInfo, type Result } from '@milena/model';
 import type { RaftResponseBase } from '@milena/raft';
 import { GRACE_MS, type QuorumAdmin } from './quorum-admin';
@@ -17,12 +17,15 @@ export function quorumThroughController(options: ControllerOptions): QuorumAdmin
     },
     async addVoter({ clusterId, voter, endpoint, timeoutMs }) {
       const request = { type: 'addVoter', clusterId, voter, endpoint, timeoutMs, ackWhenCommitted: true } as const;
-      const call = { kind: 'change', timeoutMs: timeoutMs + GRACE_MS, alreadyMade: 'DUPLICATE_VOTER' } as const;
-      await callQuorumLeader(options, (quorum) => quorum.send(addVoterRpc, request, call));
+      await callQuorumLeader(options, (quorum) =>
+        sendVoterChange(quorum, request, { timeoutMs: timeoutMs + GRACE_MS }),
+      );
     },
     async removeVoter(voter, timeoutMs) {
-      const call = { kind: 'change', timeoutMs: timeoutMs + GRACE_MS, alreadyMade: 'VOTER_NOT_FOUND' } as const;
-      await callQuorumLeader(options, (quorum) => quorum.send(removeVoterRpc, { type: 'removeVoter', voter }, call));
+      const request = { type: 'removeVoter', voter } as const;
+      await callQuorumLeader(options, (quorum) =>
+        sendVoterChange(quorum, request, { timeoutMs: timeoutMs + GRACE_MS }),
+      );
     },
   };
 }

@@ -1,14 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { CommandFailure } from '@milena/cli-runtime';
-import { encodeMetadataRecord, type ScramMechanism } from '@milena/metadata';
+import { encodeMetadataRecord, SCRAM_MECHANISMS, type ScramMechanism } from '@milena/metadata';
 import { SCRAM_SHAPE } from '@milena/authentication';
 import { deriveScramKeys, scramHashes } from '@milena/platform-node';
-
-/** The SCRAM mechanisms, in the order of Kafka's mechanism ids, which start at 1. */
-export const SCRAM_MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
-
-/** The mechanism of the one credential that a new user gets. */
-export const DEFAULT_MECHANISM: ScramMechanism = 'SCRAM-SHA-512';
 
 const ITERATIONS = { min: 4_096, max: 16_384 } as const;
 const ADD_SCRAM =

@@ -2,9 +2,10 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, wri
 import { resolve } from 'node:path';
 import { clientSecurity } from '@milena/cli-runtime/kafka';
 import { propertiesText, STANDARD_AUTHORIZER } from '@milena/config';
-import { roleUri, type ServiceRole } from '@milena/security';
+import { SCRAM_MECHANISMS } from '@milena/metadata';
+import { DEFAULT_SCRAM_MECHANISM, roleUri, type ServiceRole } from '@milena/security';
 import { issueCertificate, createCertificateAuthority } from '@milena/tls';
-import { DEFAULT_MECHANISM, bootstrapScramRecord, newPassword, salted, SCRAM_MECHANISMS } from './credentials';
+import { bootstrapScramRecord, newPassword, salted } from './credentials';
 
 const CA_VALIDITY_DAYS = 3_650;
 /**
@@ -59,7 +60,7 @@ export class SecurityDirectory {
     await this.issue('operator', { roles: ['operator'] });
     this.write('operator.properties', { 'security.protocol': 'SSL', ...this.#trust(), ...this.#own('operator') });
     const password = newPassword();
-    const login = { 'security.protocol': 'SASL_SSL', 'sasl.mechanism': DEFAULT_MECHANISM };
+    const login = { 'security.protocol': 'SASL_SSL', 'sasl.mechanism': DEFAULT_SCRAM_MECHANISM };
     const jaas = `org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="${password}";`;
     const librdkafka = {
       ...login,
@@ -94,7 +95,7 @@ export class SecurityDirectory {
   adminRecords(): readonly Buffer[] {
     const { sasl } = clientSecurity({ commandConfig: this.path('admin.properties') });
     if (sasl === undefined) return [];
-    const mechanism = SCRAM_MECHANISMS.find((each) => each === sasl.mechanism) ?? DEFAULT_MECHANISM;
+    const mechanism = SCRAM_MECHANISMS.find((each) => each === sasl.mechanism) ?? DEFAULT_SCRAM_MECHANISM;
     return [bootstrapScramRecord(sasl.username, mechanism, salted(mechanism, sasl.password))];
   }
 

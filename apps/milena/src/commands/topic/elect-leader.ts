@@ -1,7 +1,8 @@
 import { CommandFailure, partitionNumber, printRows, type Column } from '@milena/cli-runtime';
-import { throwOnError, withCluster, type ClusterOptions, type KafkaClient } from '@milena/cli-runtime/kafka';
-import { electLeaders, metadata } from '@milena/kafka-protocol';
+import { throwOnError, withCluster, type ClusterOptions } from '@milena/cli-runtime/kafka';
+import { electLeaders } from '@milena/kafka-protocol';
 import { errorName } from '@milena/model';
+import { topicPartitions } from '../topic-partitions';
 
 const TIMEOUT_MS = 15_000;
 const BOUNDS = { timeoutMs: TIMEOUT_MS + 5_000 };
@@ -30,9 +31,9 @@ const COLUMNS: readonly Column<ElectionRow>[] = [
 export async function electLeader(topic: string | undefined, options: ElectLeaderOptions): Promise<void> {
   const named = options.partition.map((text) => partitionNumber(text, '--partition'));
   if (topic === undefined && named.length > 0) throw new CommandFailure(2, '--partition requires a topic');
-  await withCluster(options, async ({ any: client }) => {
-    const partitions = topic === undefined || named.length > 0 ? named : await partitionsOf(client, topic);
-    const response = await client.request(
+  await withCluster(options, async (cluster) => {
+    const partitions = topic === undefined || named.length > 0 ? named : await topicPartitions(cluster, topic);
+    const response = await cluster.any.request(
       electLeaders,
       {
         electionType: options.unclean === true ? 1 : 0,
@@ -58,11 +59,4 @@ export async function electLeader(topic: string | undefined, options: ElectLeade
       throwOnError(`partition ${name}-${partitionId}`, errorCode, errorMessage);
     }
   });
-}
-
-async function partitionsOf(client: KafkaClient, topic: string): Promise<readonly number[]> {
-  const response = await client.request(metadata, { topics: [{ name: topic }], allowAutoTopicCreation: false });
-  const [found] = response.topics;
-  throwOnError(`topic ${topic}`, found?.errorCode ?? response.errorCode);
-  return (found?.partitions ?? []).map(({ partitionIndex }) => partitionIndex).sort((left, right) => left - right);
 }

@@ -3,6 +3,7 @@ import { CommandFailure, partitionNumber, placement, printRows, type Column } fr
 import { throwOnError, withCluster, type ClusterOptions, type KafkaClient } from '@milena/cli-runtime/kafka';
 import { REASSIGNMENT_THROTTLE_KEY } from '@milena/config-schema';
 import { alterPartitionReassignments, listPartitionReassignments } from '@milena/kafka-protocol';
+import { compareTopicPartitions } from '@milena/model';
 import { alterConfigs } from '../config/config-commands';
 
 /** Timeout of the AlterPartitionReassignments request. The client waits 5 s longer for the response. */
@@ -112,9 +113,5 @@ async function ongoingReassignments(client: KafkaClient, topic?: string): Promis
       removing: removingReplicas,
     })),
   );
-  const found = rows.filter((row) => topic === undefined || row.topic === topic);
-  return found.sort(
-    (left, right) =>
-      (left.topic < right.topic ? -1 : left.topic > right.topic ? 1 : 0) || left.partition - right.partition,
-  );
+  return rows.filter((row) => topic === undefined || row.topic === topic).sort(compareTopicPartitions);
 }

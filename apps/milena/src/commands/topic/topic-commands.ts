@@ -5,9 +5,11 @@ import {
   createTopics,
   deleteTopics,
   describeTopicPartitions,
+  listPartitionReassignments,
   metadata,
   type ResponseOf,
 } from '@milena/kafka-protocol';
+import { reportedReplicationFactor } from '@milena/metadata';
 import { errorName, ZERO_UUID } from '@milena/model';
 
 /** Timeout of a topic change request, which the broker forwards to the controller. */
@@ -50,8 +52,8 @@ export async function createTopic(name: string, options: CreateOptions): Promise
       throw new CommandFailure(1, `topic ${name}: missing from the broker's CreateTopics response`);
     const exists = errorName(topic.errorCode) === 'TOPIC_ALREADY_EXISTS';
     if (exists && options.ifNotExists === true) {
-      const found = await describe(client, [name]);
-      return await printRows(options.output, found.map(topicRow), TOPIC_COLUMNS, found.map(topicRow)[0]);
+      const rows = await topicRows(client, await describe(client, [name]));
+      return await printRows(options.output, rows, TOPIC_COLUMNS, rows[0]);
     }
     throwOnError(`topic ${name}`, topic.errorCode, topic.errorMessage);
     const row = {
@@ -69,14 +71,7 @@ export async function listTopics(options: ClusterOptions): Promise<void> {
   await withCluster(options, async ({ any: client }) => {
     const response = await client.request(metadata, { topics: null, allowAutoTopicCreation: false });
     throwOnError('topics', response.errorCode);
-    const rows = response.topics
-      .map((topic) => ({
-        name: topic.name ?? '',
-        topicId: topic.topicId,
-        partitions: topic.partitions.length,
-        replicationFactor: topic.partitions[0]?.replicaNodes.length ?? 0,
-      }))
-      .sort((left, right) => (left.name < right.name ? -1 : 1));
+    const rows = (await topicRows(client, response.topics)).sort((left, right) => (left.name < right.name ? -1 : 1));
     await printRows(options.output, rows, TOPIC_COLUMNS);
   });
 }
@@ -91,8 +86,9 @@ export async function describeTopics(names: readonly string[], options: ClusterO
     const rows = topics.flatMap((topic) =>
       topic.partitions.map((partition) => ({ name: topic.name ?? '', partition })),
     );
-    const json = topics.map((topic) => ({
-      ...topicRow(topic),
+    const summaries = await topicRows(client, topics);
+    const json = topics.map((topic, index) => ({
+      ...summaries[index],
       partitions: topic.partitions.map((partition) => ({
         partition: partition.partitionIndex,
         leader: partition.leaderId,
@@ -143,7 +139,7 @@ export async function addPartitions(name: string, options: ClusterOptions & { re
     const body = { topics, timeoutMs: CHANGE_TIMEOUT_MS, validateOnly: false };
     const { results } = await client.request(createPartitions, body, CHANGE_BOUNDS);
     throwOnError(`topic ${name}`, results[0]?.errorCode ?? 0, results[0]?.errorMessage);
-    const rows = (await describe(client, [name])).map(topicRow);
+    const rows = await topicRows(client, await describe(client, [name]));
     await printRows(options.output, rows, TOPIC_COLUMNS, rows[0]);
   });
 }
@@ -167,7 +163,20 @@ async function describe(client: KafkaClient, names: readonly string[]): Promise<
   return [...topics.values()];
 }
 
-function topicRow(topic: DescribedTopic): TopicRow {
-  const replicationFactor = topic.partitions[0]?.replicaNodes.length ?? 0;
-  return { name: topic.name ?? '', topicId: topic.topicId, partitions: topic.partitions.length, replicationFactor };
+interface ListedTopic extends Pick<DescribedTopic, 'name' | 'topicId'> {
+  readonly partitions: readonly Pick<DescribedPartition, 'partitionIndex' | 'replicaNodes'>[];
+}
+
+async function topicRows(client: KafkaClient, topics: readonly ListedTopic[]): Promise<TopicRow[]> {
+  // Like Kafka's tool, ignore an error: only a user who may describe the cluster can list reassignments.
+  const reassigning = await client.request(listPartitionReassignments, {
+    topics: topics.map(({ name }) => ({ name: name ?? '', partitionIndexes: [0] })),
+  });
+  const reassignments = new Map(reassigning.topics.map(({ name, partitions }) => [name, partitions[0]]));
+  return topics.map(({ name, topicId, partitions }) => {
+    const replicas = partitions.find(({ partitionIndex }) => partitionIndex === 0)?.replicaNodes ?? [];
+    const first = reassignments.get(name ?? '') ?? { replicas, addingReplicas: [] };
+    const replicationFactor = reportedReplicationFactor(first);
+    return { name: name ?? '', topicId, partitions: partitions.length, replicationFactor };
+  });
 }

@@ -2,8 +2,9 @@ import { text } from 'node:stream/consumers';
 import { CommandFailure, printRows } from '@milena/cli-runtime';
 import { throwOnError, withCluster, type ClusterClient, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import { alterUserScramCredentials, describeUserScramCredentials, type RequestInputOf } from '@milena/kafka-protocol';
-import type { ScramMechanism } from '@milena/metadata';
-import { DEFAULT_MECHANISM, newPassword, salted, SCRAM_MECHANISMS } from '../security/credentials';
+import { SCRAM_MECHANISMS, scramMechanismOnWire, type ScramMechanism } from '@milena/metadata';
+import { passwordChange } from '@milena/security';
+import { newPassword, salted } from '../security/credentials';
 
 /** Sends one credential change. A request may name a user only once, so each mechanism needs its own request. */
 async function alter(
@@ -38,19 +39,18 @@ export async function setUser(
   name: string,
   options: ClusterOptions & { readonly passwordStdin?: true; readonly mechanism?: string },
 ): Promise<void> {
-  const named = options.mechanism === undefined ? undefined : parseMechanisms(options.mechanism);
+  const named = options.mechanism === undefined ? [] : parseMechanisms(options.mechanism);
   const password = options.passwordStdin ? (await text(process.stdin)).replace(/\r?\n$/, '') : newPassword();
   if (password === '') throw new CommandFailure(2, 'there is no password on standard input');
-  const numberOf = (mechanism: ScramMechanism): number => SCRAM_MECHANISMS.indexOf(mechanism) + 1;
+  const { toWire, fromWire } = scramMechanismOnWire;
   await withCluster(options, async (cluster) => {
     const found = (await allUsers(cluster)).find(({ user }) => user === name);
-    const existing = found?.credentialInfos.flatMap(({ mechanism }) => SCRAM_MECHANISMS[mechanism - 1] ?? []);
-    const wanted = named ?? existing ?? [DEFAULT_MECHANISM];
-    for (const mechanism of wanted)
-      await alter(cluster, { upsertions: [{ name, mechanism: numberOf(mechanism), ...salted(mechanism, password) }] });
-    for (const mechanism of existing ?? [])
-      if (!wanted.includes(mechanism)) await alter(cluster, { deletions: [{ name, mechanism: numberOf(mechanism) }] });
-    if (named === undefined && wanted.length > 1)
+    const current = found?.credentialInfos.map(({ mechanism }) => fromWire(mechanism)) ?? [];
+    const { upserted, deleted } = passwordChange({ named, current });
+    for (const mechanism of upserted)
+      await alter(cluster, { upsertions: [{ name, mechanism: toWire(mechanism), ...salted(mechanism, password) }] });
+    for (const mechanism of deleted) await alter(cluster, { deletions: [{ name, mechanism: toWire(mechanism) }] });
+    if (options.mechanism === undefined && upserted.length > 1)
       process.stderr.write(`user ${name} has two credentials, and both were changed; --mechanism keeps only one\n`);
   });
   if (!options.passwordStdin) process.stdout.write(`${password}\n`);
@@ -60,7 +60,7 @@ export async function setUser(
 export async function listUsers(options: ClusterOptions): Promise<void> {
   const rows = (await withCluster(options, allUsers)).map(({ user, credentialInfos }) => ({
     user,
-    mechanisms: credentialInfos.map(({ mechanism }) => SCRAM_MECHANISMS[mechanism - 1]),
+    mechanisms: credentialInfos.map(({ mechanism }) => scramMechanismOnWire.fromWire(mechanism)),
   }));
   await printRows(options.output, rows, [
     { heading: 'USER', cell: ({ user }) => user },

@@ -1,10 +1,8 @@
 import { hash, randomBytes } from 'node:crypto';
 import type { NodeConfig } from '@milena/config';
-import type { MetadataImage } from '@milena/metadata';
+import { SCRAM_MECHANISMS, type MetadataImage } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import type { Clock, Meter } from '@milena/platform';
-
-const MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
 /** The session of a user who has signed in to the web console. It holds neither the password nor the token. */
 export interface BrowserSession {
@@ -97,5 +95,7 @@ export class BrowserSessions {
 
 /** A value that changes whenever one of the user's SCRAM credentials is set or deleted. */
 function passwordVersion(image: MetadataImage, user: string): string {
-  return MECHANISMS.map((mechanism) => image.scramCredential({ user, mechanism })?.storedKey.toString('hex')).join();
+  return SCRAM_MECHANISMS.map((mechanism) =>
+    image.scramCredential({ user, mechanism })?.storedKey.toString('hex'),
+  ).join();
 }

@@ -3,7 +3,7 @@ import type { GroupCoordinators } from '@milena/group-coordinator';
 import type { CommitOffsetsResponse } from '@milena/groups';
 import type { BrokerContext } from '@milena/kafka-apis';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
-import { errorCode, NO_EPOCH, success, type ErrorName, type Result } from '@milena/model';
+import { compareTopicPartitions, errorCode, NO_EPOCH, success, type ErrorName, type Result } from '@milena/model';
 import type {
   BatchGetGroupOffsetsResponse,
   CommitGroupOffsetsRequest,
@@ -16,7 +16,6 @@ import type {
   ListGroupsResponse,
   OffsetsOfGroup,
 } from '@milena/proto/broker/broker_admin';
-import { compare } from '@milena/replica-manager';
 import {
   alterShareOffsets,
   deleteShareOffsets,
@@ -154,8 +153,8 @@ async function offsetsOf(
       partitions.map((committed) => ({ ...committed, topicPartition: { topic, partition: committed.partition } })),
     )
     .filter((each) => each.error === 'NONE' && each.offset >= 0)
-    .filter(({ topicPartition }) => after === undefined || compare(topicPartition, after) > 0)
-    .sort((left, right) => compare(left.topicPartition, right.topicPartition))
+    .filter(({ topicPartition }) => after === undefined || compareTopicPartitions(topicPartition, after) > 0)
+    .sort((left, right) => compareTopicPartitions(left.topicPartition, right.topicPartition))
     .slice(0, limit);
   return success(
     offsets.map(({ topicPartition, offset, leaderEpoch, metadata }) => ({

@@ -3,7 +3,7 @@ import type { ShareGroupDescription } from '@milena/groups';
 import type { BrokerContext } from '@milena/kafka-apis';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
 import type { MetadataImage } from '@milena/metadata';
-import { failure, NO_EPOCH, success, type Result, type Uuid } from '@milena/model';
+import { compareTopicPartitions, failure, NO_EPOCH, success, type Result, type Uuid } from '@milena/model';
 import type {
   CommitGroupOffsetsRequest,
   DeleteGroupOffsetsRequest,
@@ -11,7 +11,6 @@ import type {
   GroupOffset,
   ListGroupOffsetsRequest,
 } from '@milena/proto/broker/broker_admin';
-import { compare } from '@milena/replica-manager';
 import { groupFailure } from './group-failure';
 
 /** Each offset takes a call to the share coordinator and one to the partition leader. */
@@ -62,8 +61,8 @@ export async function listShareOffsets(
     .flatMap(([topicId, { name, partitions }]) =>
       [...partitions].map((partition) => ({ topicId, topic: name, partition })),
     )
-    .filter((key) => after === undefined || compare(key, after) > 0)
-    .sort(compare);
+    .filter((key) => after === undefined || compareTopicPartitions(key, after) > 0)
+    .sort(compareTopicPartitions);
   const offsets: Plain<GroupOffset>[] = [];
   for (let from = 0; from < keys.length && offsets.length < limit; from += READS_AT_A_TIME) {
     const reads = keys.slice(from, from + READS_AT_A_TIME).map(async ({ topicId, topic, partition }) => ({

@@ -1,5 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { addVoterRpc, describeQuorumRpc, removeVoterRpc } from '@milena/cluster-protocol';
+import { describeQuorumRpc } from '@milena/cluster-protocol';
+import { sendVoterChange } from '@milena/controller-client';
 import { errorInfo, failure, success, type Result } from '@milena/model';
 import { QuorumService, type QuorumReplicaSchema } from '@milena/proto/admin/quorum';
 import type { DescribeQuorumResponse, ReplicaProgress, VoterChangeResponse } from '@milena/raft';
@@ -20,7 +21,7 @@ export function quorumService(context: GatewayContext): readonly AdminMethod[] {
       const described = await context.quorum.send(
         describeQuorumRpc,
         { type: 'describeQuorum' },
-        leaderCall('lookup', DESCRIBE_TIMEOUT_MS, call),
+        { kind: 'lookup', ...leaderCall(DESCRIBE_TIMEOUT_MS, call) },
       );
       return described.ok ? success({ quorum: quorumMessage(described.value) }) : described;
     },
@@ -34,18 +35,18 @@ export function quorumService(context: GatewayContext): readonly AdminMethod[] {
         timeoutMs,
         ackWhenCommitted: true,
       } as const;
-      return changed(await context.quorum.send(addVoterRpc, request, leaderCall('change', timeoutMs + GRACE_MS, call)));
+      return changed(await sendVoterChange(context.quorum, request, leaderCall(timeoutMs + GRACE_MS, call)));
     },
     async removeVoter({ nodeId = 0, directoryId }, call) {
       const request = { type: 'removeVoter', voter: { id: nodeId, directoryId } } as const;
-      const limits = leaderCall('change', CHANGE_TIMEOUT_MS.default, call);
-      return changed(await context.quorum.send(removeVoterRpc, request, limits));
+      const limits = leaderCall(CHANGE_TIMEOUT_MS.default, call);
+      return changed(await sendVoterChange(context.quorum, request, limits));
     },
   });
 }
 
-function leaderCall(kind: 'lookup' | 'change', timeoutMs: number, { trace }: AdminCall) {
-  return { kind, timeoutMs, ...(trace === undefined ? {} : { trace }) };
+function leaderCall(timeoutMs: number, { trace }: AdminCall) {
+  return { timeoutMs, ...(trace === undefined ? {} : { trace }) };
 }
 
 function changed(response: Result<VoterChangeResponse>): Result<Record<string, never>> {

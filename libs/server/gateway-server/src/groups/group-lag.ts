@@ -1,6 +1,6 @@
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
-import { errorCode, failure, success, type Result } from '@milena/model';
+import { errorCode, failure, success, totalLag, type Result } from '@milena/model';
 import type { GroupOffset, ListedGroup as ListedGroupMessage } from '@milena/proto/broker/broker_admin';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
@@ -15,8 +15,8 @@ const OFFSETS_MAX = 1_000_000;
 export interface ListedGroup extends Plain<ListedGroupMessage> {
   readonly coordinatorId: number;
   readonly lag?: number | undefined;
-  /** The lag in each topic that `lag` covers; NaN where it is unknown. */
-  readonly topicLags?: ReadonlyMap<string, number>;
+  /** The lag in each topic that `lag` covers; undefined where it is unknown. */
+  readonly topicLags?: ReadonlyMap<string, number | undefined>;
 }
 
 /** Groups, and the resource names of what could not be reached while listing them. */
@@ -75,13 +75,12 @@ export async function withLag(
   }
   const ends = await logEnds(context, image, [...offsets.values()].flat(), call);
   const groups = listing.groups.map((group) => {
-    const topicLags = new Map<string, number>();
+    const topicLags = new Map<string, number | undefined>();
     for (const offset of offsets.get(group) ?? []) {
       const { topic } = offset.topicPartition;
-      topicLags.set(topic, (topicLags.get(topic) ?? 0) + (lagOf(offset, ends) ?? NaN));
+      topicLags.set(topic, totalLag([topicLags.has(topic) ? topicLags.get(topic) : 0, lagOf(offset, ends)]));
     }
-    const lag = [...topicLags.values()].reduce((sum, each) => sum + each, offsets.has(group) ? 0 : NaN);
-    return { ...group, lag: Number.isNaN(lag) ? undefined : lag, topicLags };
+    return { ...group, lag: offsets.has(group) ? totalLag([...topicLags.values()]) : undefined, topicLags };
   });
   return success({ groups, unreachable: [...new Set([...unreachable, ...ends.unreachable])] });
 }

@@ -1,5 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { MalformedInput } from '@milena/bytes';
+import { unlessMalformed } from '@milena/bytes';
 import type { Plain } from '@milena/cluster-protocol';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
 import type { GroupMemberSchema } from '@milena/proto/admin/group';
@@ -21,8 +21,8 @@ export function groupMemberMessage(
 ): MessageInitShape<typeof GroupMemberSchema> {
   const { memberId, groupInstanceId, clientId, clientHost, metadata, assignment } = member;
   const isReader = CONSUMER_PROTOCOL_TYPES.includes(protocolType);
-  const subscription = isReader ? decodedOrUndefined(consumerSubscription, metadata) : undefined;
-  const assigned = isReader ? decodedOrUndefined(consumerAssignment, assignment) : undefined;
+  const subscription = isReader ? unlessMalformed(() => consumerSubscription.decode(Buffer.from(metadata))) : undefined;
+  const assigned = isReader ? unlessMalformed(() => consumerAssignment.decode(Buffer.from(assignment))) : undefined;
   const isVisible = (topic: string): boolean => access.may('DESCRIBE', 'TOPIC', topic);
   return {
     memberId,
@@ -37,18 +37,4 @@ export function groupMemberMessage(
         partitionIndexes: [...partitions].sort((left, right) => left - right),
       })),
   };
-}
-
-/** Decodes bytes that a client encoded; undefined if they are malformed. The broker does not validate them. */
-function decodedOrUndefined<Decoded>(
-  codec: { decode(bytes: Buffer): Decoded },
-  bytes: Uint8Array,
-): Decoded | undefined {
-  if (bytes.length === 0) return undefined;
-  try {
-    return codec.decode(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength));
-  } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
-  }
 }

@@ -72,7 +72,7 @@ export async function highestLags(
   if (!all.ok) return all;
   const lags = new Map<string, number>();
   for (const { topicLags = [] } of all.value.groups)
-    for (const [topic, lag] of topicLags) lags.set(topic, Math.max(lags.get(topic) ?? 0, lag));
+    for (const [topic, lag = NaN] of topicLags) lags.set(topic, Math.max(lags.get(topic) ?? 0, lag));
   return success({ lags, unreachable: all.value.unreachable });
 }
 

@@ -1,5 +1,5 @@
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
-import { failure, success, type Result } from '@milena/model';
+import { failure, NO_NODE, selectPartitions, success, type Result } from '@milena/model';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { GroupService } from '@milena/proto/admin/group';
 import type { CommitGroupOffsetsRequest } from '@milena/proto/broker/broker_admin';
@@ -40,18 +40,12 @@ async function selectOffsets(
   const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
   const found = metadata.ok ? findTopic(metadata.value.image, request.topic) : metadata;
   if (!found.ok) return found;
-  const named = [...new Set(request.partitionIndexes)].sort((left, right) => left - right);
-  const partitions: ResetPartition[] = [];
-  for (const partition of named.length > 0 ? named : Array(found.value.partitionCount).keys()) {
-    const state = found.value.partition(partition);
-    if (state === undefined)
-      return invalidField(
-        'partition_indexes',
-        `${request.topic} has no partition ${partition}`,
-        'UNKNOWN_TOPIC_OR_PARTITION',
-      );
-    partitions.push({ topicPartition: { topic, partition }, leaderId: state.leader });
-  }
+  const selected = selectPartitions(found.value, request.partitionIndexes);
+  if (!selected.ok) return invalidField('partition_indexes', selected.error.message, selected.error.code);
+  const partitions = selected.value.map((partition) => ({
+    topicPartition: { topic, partition },
+    leaderId: found.value.partition(partition)?.leader ?? NO_NODE,
+  }));
   return success({ groupId, topic, partitions });
 }
 

@@ -1,6 +1,6 @@
 import type { Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
-import { consumerLag, NO_NODE, type ReadableOffsets } from '@milena/model';
+import { NO_NODE, partitionLag, type ReadableOffsets } from '@milena/model';
 import type { GroupOffset } from '@milena/proto/broker/broker_admin';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
@@ -45,12 +45,7 @@ export async function logEnds(
   return { logs, unreachable: [...unreachable] };
 }
 
-/**
- * Returns a group's lag in one partition; undefined if it is unknown. The coordinator computes the lag of a share group,
- * because that group may have acknowledged records after its start offset.
- */
-export function lagOf({ topicPartition, offset, shareLag }: Plain<GroupOffset>, ends: LogEnds): number | undefined {
-  if (shareLag !== undefined) return shareLag < 0 ? undefined : shareLag;
-  const log = ends.logs.get(partitionKey(topicPartition));
-  return log === undefined ? undefined : consumerLag(Number(offset), log);
+/** Returns a group's lag in one partition; undefined if it is unknown. */
+export function lagOf(committed: Plain<GroupOffset>, ends: LogEnds): number | undefined {
+  return partitionLag(committed, ends.logs.get(partitionKey(committed.topicPartition)));
 }

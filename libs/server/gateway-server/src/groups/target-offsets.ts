@@ -1,5 +1,5 @@
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
-import { failure, NO_NODE, offset, success, type Result, type TopicPartition } from '@milena/model';
+import { clampOffset, failure, NO_NODE, offset, success, type Result, type TopicPartition } from '@milena/model';
 import { LogPosition, type GroupService } from '@milena/proto/admin/group';
 import type { PartitionOffset } from '@milena/proto/broker/broker_admin';
 import type { AdminCall, AdminRequest } from '../admin-method';
@@ -47,8 +47,7 @@ async function nearest(
     const { topicPartition } = each;
     const log = logs.get(partitionKey(topicPartition));
     if (log === undefined) return noLeader(topicPartition);
-    const within = Math.max(log.logStartOffset, Math.min(wanted(each), log.highWatermark));
-    offsets.push({ partition: topicPartition.partition, offset: offset(within) });
+    offsets.push({ partition: topicPartition.partition, offset: offset(clampOffset(wanted(each), log)) });
   }
   return success(offsets);
 }

@@ -1,6 +1,15 @@
 import { brokerRecordRpcs, type Plain, type Rpc } from '@milena/cluster-protocol';
 import type { TopicImage } from '@milena/metadata';
-import { errorInfo, errorName, failure, NO_NODE, success, type Failure, type Result } from '@milena/model';
+import {
+  errorInfo,
+  errorName,
+  failure,
+  NO_NODE,
+  selectPartitions,
+  success,
+  type Failure,
+  type Result,
+} from '@milena/model';
 import { sleep } from '@milena/platform';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { PartitionFailure, TopicAccess } from '@milena/proto/broker/broker_records';
@@ -73,12 +82,8 @@ export class TopicLeaders {
 
   /** Validates the request field `field`, and returns its distinct partitions in order, or all if it is empty. */
   select(indexes: readonly number[], field = 'partition_indexes'): Result<readonly number[]> {
-    const { name, partitionCount } = this.topic;
-    if (indexes.length === 0) return success(Array.from({ length: partitionCount }, (_, index) => index));
-    const missing = indexes.find((index) => index < 0 || index >= partitionCount);
-    if (missing === undefined) return success([...new Set(indexes)].sort((left, right) => left - right));
-    const description = `topic '${name}' has no partition ${missing}, only 0 to ${partitionCount - 1}`;
-    return invalidField(field, description, 'UNKNOWN_TOPIC_OR_PARTITION');
+    const selected = selectPartitions(this.topic, indexes);
+    return selected.ok ? selected : invalidField(field, selected.error.message, selected.error.code);
   }
 
   /** Groups partitions by their current leader, which is NO_NODE if there is none. */

@@ -1,7 +1,8 @@
 import { alterAclsRpc } from '@milena/cluster-protocol';
-import { aclKey, numberedAcl, parseAcl, type Acl } from '@milena/metadata';
+import { aclKey, numberedAcl, type Acl } from '@milena/metadata';
 import { failure, invariant, type Result, success } from '@milena/model';
 import { AclService } from '@milena/proto/admin/acl';
+import { parseAclInput, type AclInput } from '@milena/security';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields } from '../lists/list-query';
@@ -19,16 +20,10 @@ const FIELDS: ListFields<Acl> = {
   permission_type: { type: 'string', of: (acl) => acl.permissionType },
 };
 
-function wanted(given: Readonly<Record<keyof Acl, string>> | undefined, { access }: AdminCall): Result<Acl> {
+function wanted(given: AclInput | undefined, { access }: AdminCall): Result<Acl> {
   if (!access.isChecked) return DISABLED;
   invariant(given !== undefined, 'a valid request has an ACL');
-  const { host, patternType, permissionType } = given;
-  const acl = parseAcl({
-    ...given,
-    host: host || '*',
-    patternType: patternType || 'LITERAL',
-    permissionType: permissionType || 'ALLOW',
-  });
+  const acl = parseAclInput(given);
   return acl.ok ? acl : invalidField('acl', acl.error.message);
 }
 

@@ -1,11 +1,10 @@
 import { authorizerRpcs } from '@milena/cluster-protocol';
-import { CLUSTER_RESOURCE, isActiveBroker, parseAcl } from '@milena/metadata';
-import { addressBytes, failure, success } from '@milena/model';
+import { isActiveBroker } from '@milena/metadata';
+import { failure, success } from '@milena/model';
 import { AccessDecision_Cause as AccessCause, type UserService } from '@milena/proto/admin/user';
-import { decideAccess } from '@milena/security';
+import { decideAccess, parseAccessCheck } from '@milena/security';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import { invalidField } from '../requests/invalid-field';
 
 /** Number of brokers that are tried if the request names none. Each may take the whole timeout of a call. */
 const BROKERS_TRIED = 3;
@@ -24,13 +23,8 @@ export async function explainAccess(
 ): AdminResponse<typeof UserService, 'explainAccess'> {
   const { rules } = call.access;
   if (rules === undefined) return failure('SECURITY_DISABLED', 'no authorizer is configured');
-  const host = request.host || '127.0.0.1';
-  if (addressBytes(host) === undefined) return invalidField('host', 'must be the IP address of one client');
-  const isCluster = request.resourceType.toUpperCase() === 'CLUSTER';
-  const resourceName = request.resourceName || (isCluster ? CLUSTER_RESOURCE : '');
-  const action = parseAcl({ ...request, host, resourceName, patternType: 'LITERAL', permissionType: 'ALLOW' });
+  const action = parseAccessCheck(request);
   if (!action.ok) return action;
-  if (action.value.operation === 'ALL') return invalidField('operation', 'must be one operation, such as READ');
   const found = await authorizerConfig(context, request.brokerId, call);
   if (!found.ok) return found;
   const { brokerId, enabled, ...configs } = found.value;

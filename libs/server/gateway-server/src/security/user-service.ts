@@ -1,8 +1,9 @@
 import { alterUserScramCredentialsRpc } from '@milena/cluster-protocol';
-import type { MetadataImage, ScramCredential, ScramMechanism } from '@milena/metadata';
+import { SCRAM_MECHANISMS, type MetadataImage, type ScramCredential } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import { UserService } from '@milena/proto/admin/user';
+import { passwordChange } from '@milena/security';
 import { adminMethods, type AdminCall, type AdminMethod, type AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields } from '../lists/list-query';
@@ -11,8 +12,6 @@ import { resourceId, userName } from '../requests/resource-name';
 import { explainAccess } from './explain-access';
 import { getCaller } from './get-caller';
 
-const MECHANISMS: readonly ScramMechanism[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
-const DEFAULT_MECHANISM: ScramMechanism = 'SCRAM-SHA-512';
 /** A change must see every credential of the user, or an old password could stay valid. */
 const LATEST = { readConsistency: ReadConsistency.LINEARIZABLE };
 
@@ -58,16 +57,16 @@ async function setUserPassword(
   { name, password, mechanisms, validateOnly }: AdminRequest<typeof UserService, 'setUserPassword'>,
   call: AdminCall,
 ) {
-  const named = MECHANISMS.filter((mechanism) => mechanisms.includes(mechanism));
+  const named = SCRAM_MECHANISMS.filter((mechanism) => mechanisms.includes(mechanism));
   const found = await readUser(context, { name, ...LATEST }, call);
   if (!found.ok) return found;
   const { user, credentials } = found.value;
   const current = credentials.map(({ mechanism }) => mechanism);
-  const wanted = [named, current].find((list) => list.length > 0) ?? [DEFAULT_MECHANISM];
+  const { upserted, deleted } = passwordChange({ named, current });
   const upsertions = await Promise.all(
-    wanted.map((mechanism) => context.newScramCredential({ user, mechanism }, password)),
+    upserted.map((mechanism) => context.newScramCredential({ user, mechanism }, password)),
   );
-  const deletions = credentials.filter(({ mechanism }) => !wanted.includes(mechanism));
+  const deletions = credentials.filter(({ mechanism }) => deleted.includes(mechanism));
   const altered = validateOnly ? success({}) : await alter(context, { upsertions, deletions }, call);
   return altered.ok ? success({ user: userMessage({ user, credentials: upsertions }), ...altered.value }) : altered;
 }
@@ -103,7 +102,10 @@ async function readUser(
 }
 
 function userIn(image: MetadataImage, user: string): User {
-  return { user, credentials: MECHANISMS.flatMap((mechanism) => image.scramCredential({ user, mechanism }) ?? []) };
+  return {
+    user,
+    credentials: SCRAM_MECHANISMS.flatMap((mechanism) => image.scramCredential({ user, mechanism }) ?? []),
+  };
 }
 
 function existing(found: Result<User>): Result<User> {

@@ -1,6 +1,6 @@
 import { create } from '@bufbuild/protobuf';
 import type { Plain } from '@milena/cluster-protocol';
-import { isInternalTopic, type MetadataImage } from '@milena/metadata';
+import { isInternalTopic, reportedReplicationFactor, type MetadataImage } from '@milena/metadata';
 import { failure, success, type Failure } from '@milena/model';
 import { ThroughputSchema } from '@milena/proto/admin/throughput';
 import type { TopicService } from '@milena/proto/admin/topic';
@@ -24,7 +24,7 @@ const RATE_FIELDS: ListFields<MeasuredTopic> = {
 const FIELDS: ListFields<MeasuredTopic> = {
   name: { type: 'string', of: ({ topic }) => topicName(topic.name) },
   partition_count: { type: 'number', of: ({ topic }) => topic.partitionCount },
-  replication_factor: { type: 'number', of: ({ topic }) => topic.replicationFactor },
+  replication_factor: { type: 'number', of: ({ topic }) => reportedReplicationFactor(topic.partition(0)) },
   internal: { type: 'boolean', of: ({ topic }) => isInternalTopic(topic.name) },
   size_bytes: { type: 'number', of: ({ sizeBytes }) => sizeBytes },
   disk_bytes: { type: 'number', of: ({ diskBytes }) => diskBytes },

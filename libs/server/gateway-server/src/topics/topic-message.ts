@@ -1,5 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { isInternalTopic, type MetadataImage, type TopicImage } from '@milena/metadata';
+import { isInternalTopic, reportedReplicationFactor, type MetadataImage, type TopicImage } from '@milena/metadata';
 import { failure, success, type Failure, type Result } from '@milena/model';
 import type { TopicSchema } from '@milena/proto/admin/topic';
 import type { Access } from '@milena/security';
@@ -15,7 +15,7 @@ export function topicMessage(image: MetadataImage, topic: TopicImage, access: Ac
     name: topicName(name),
     uid: id,
     partitionCount,
-    replicationFactor: topic.replicationFactor,
+    replicationFactor: reportedReplicationFactor(topic.partition(0)),
     configs: access.may('DESCRIBE_CONFIGS', 'TOPIC', name)
       ? Object.fromEntries(image.config({ type: 'TOPIC', name }))
       : {},

@@ -121,6 +121,18 @@ describe('TopicService, reassignments and elections', () => {
     expect(failed?.code).toBe('UNKNOWN_TOPIC_OR_PARTITION');
   });
 
+  it('does not fail an election for a partition that has its preferred leader', async () => {
+    const fixture = await GatewayFixture.with(orders);
+    const partitions = [{ partition: 0, result: failure('ELECTION_NOT_NEEDED', 'not needed') }];
+    fixture.controller(electLeadersRpc, () =>
+      success({ topics: [{ name: 'orders', partitions }], metadataOffset: NO_OFFSET }),
+    );
+    const response = await fixture.call('TopicService/ElectLeaders', { name, electionType: 1, partitionIndexes: [0] });
+    expect(response).toEqual({
+      failures: [{ partition: partition(0), error: 'ELECTION_NOT_NEEDED', errorMessage: 'not needed' }],
+    });
+  });
+
   it('elects leaders and, for an entire topic, reports only the partitions that needed an election', async () => {
     const fixture = await GatewayFixture.with(orders);
     fixture.controller(electLeadersRpc, ({ electionType, topics }) => {

@@ -106,8 +106,8 @@ export async function electLeaders(
   const response = await context.change(electLeadersRpc, request, call);
   if (!response.ok) return isAll ? response : ofTopic(response.error, id);
   // If the request names no partitions, omit those that did not need an election.
-  const isWorthAWord = ({ code }: Failure): boolean => partitionIndexes.length > 0 || code !== 'ELECTION_NOT_NEEDED';
-  const outcome = outcomesOf(response.value, isWorthAWord);
+  const isReported = ({ code }: Failure): boolean => partitionIndexes.length > 0 || code !== 'ELECTION_NOT_NEEDED';
+  const outcome = outcomesOf(response.value, isReported);
   if (!outcome.ok) return outcome;
   const { done, failures, offset } = outcome.value;
   return success({ partitions: done.map(partitionName), failures, ...offset });
@@ -162,14 +162,16 @@ interface Outcomes {
  */
 function outcomesOf(
   { topics, metadataOffset }: PartitionOutcomes,
-  isWorthAWord: (error: Failure) => boolean = () => true,
+  isReported: (error: Failure) => boolean = () => true,
 ): Result<Outcomes> {
   const all = topics.flatMap(({ name, partitions }) => partitions.map((outcome) => ({ topic: name, ...outcome })));
   const done = all.filter(({ result }) => result.ok);
   const failures: MessageInitShape<typeof PartitionFailureSchema>[] = [];
   for (const { topic, partition, result } of all) {
-    if (result.ok || !isWorthAWord(result.error)) continue;
-    if (done.length === 0) return aboutPartition(result.error, { topic, partition });
+    if (result.ok || !isReported(result.error)) continue;
+    // As in Kafka's tool, a partition that has the right leader already is no reason to fail.
+    if (done.length === 0 && result.error.code !== 'ELECTION_NOT_NEEDED')
+      return aboutPartition(result.error, { topic, partition });
     const { code, message } = result.error;
     failures.push({ partition: partitionName({ topic, partition }), error: code, errorMessage: message });
   }

@@ -1,4 +1,3 @@
-import { addVoterRpc } from '@milena/cluster-protocol';
 import { addRaftVoter } from '@milena/kafka-protocol';
 import type { NodeApiHandler } from '../api-handler';
 import { controllerListenerName } from './controller-listener-name';
@@ -28,9 +27,6 @@ export const addRaftVoterApi: NodeApiHandler<typeof addRaftVoter> = {
       timeoutMs: Math.max(1, timeoutMs),
       ackWhenCommitted,
     } as const;
-    return changeVoters(context, addVoterRpc, request, {
-      timeoutMs: request.timeoutMs,
-      alreadyMade: 'DUPLICATE_VOTER',
-    });
+    return changeVoters(context, request, request.timeoutMs);
   },
 };

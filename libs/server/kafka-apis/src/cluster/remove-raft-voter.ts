@@ -1,4 +1,3 @@
-import { removeVoterRpc } from '@milena/cluster-protocol';
 import { removeRaftVoter } from '@milena/kafka-protocol';
 import type { NodeApiHandler } from '../api-handler';
 import { changeVoters } from './voter-change';
@@ -15,6 +14,6 @@ export const removeRaftVoterApi: NodeApiHandler<typeof removeRaftVoter> = {
       ...(clusterId === null ? {} : { clusterId }),
       voter: { id: voterId, directoryId: voterDirectoryId },
     } as const;
-    return changeVoters(context, removeVoterRpc, request, { timeoutMs: TIMEOUT_MS, alreadyMade: 'VOTER_NOT_FOUND' });
+    return changeVoters(context, request, TIMEOUT_MS);
   },
 };

@@ -1,8 +1,6 @@
-import type { addVoterRpc, removeVoterRpc, Rpc } from '@milena/cluster-protocol';
+import { sendVoterChange } from '@milena/controller-client';
 import { errorCode, type ErrorName } from '@milena/model';
 import type { NodeRequestContext } from '../api-handler';
-
-type VoterChangeResponse = ReturnType<(typeof addVoterRpc | typeof removeVoterRpc)['decodeResponse']>;
 
 /** Maximum time that a voter change request may wait for the quorum, in milliseconds. */
 const QUORUM_WAIT_MAX_MS = 60_000;
@@ -14,21 +12,14 @@ export interface VoterChangeApiResponse {
   readonly errorMessage: string | null;
 }
 
-/**
- * Sends a voter change to the Raft leader of the metadata log and converts the result to a Kafka response. If the
- * leader fails, the request is retried on the new leader; `alreadyMade` is the error that the new leader returns if the
- * first attempt succeeded.
- */
-export async function changeVoters<Request, Response extends VoterChangeResponse>(
+/** Sends a voter change to the Raft leader of the metadata log and converts the result to a Kafka response. */
+export async function changeVoters(
   { broker, trace }: Pick<NodeRequestContext, 'broker' | 'trace'>,
-  rpc: Rpc<Request, Response>,
-  request: Request,
-  { timeoutMs, alreadyMade }: { readonly timeoutMs: number; readonly alreadyMade: ErrorName },
+  request: Parameters<typeof sendVoterChange>[1],
+  timeoutMs: number,
 ): Promise<VoterChangeApiResponse> {
-  const response = await broker.quorum.send(rpc, request, {
-    kind: 'change',
+  const response = await sendVoterChange(broker.quorum, request, {
     timeoutMs: Math.min(timeoutMs, QUORUM_WAIT_MAX_MS),
-    alreadyMade,
     ...(trace === undefined ? {} : { trace }),
   });
   if (!response.ok) return voterChangeError(response.error.code, response.error.message);

@@ -1,10 +1,10 @@
 import { changeMetadata } from '@milena/broker-lifecycle';
 import { alterUserScramCredentialsRpc } from '@milena/cluster-protocol';
 import { alterUserScramCredentials, type RequestOf } from '@milena/kafka-protocol';
+import { SCRAM_MECHANISMS, scramMechanismOnWire, type ScramMechanism } from '@milena/metadata';
 import { failure, type Result } from '@milena/model';
 import type { NodeApiHandler } from '../api-handler';
 import { errorFields } from '../error-fields';
-import { scramMechanism } from './scram-mechanism';
 import { mapInSlices } from '../map-in-slices';
 
 type Request = RequestOf<typeof alterUserScramCredentials>;
@@ -61,4 +61,9 @@ function invalidUsers({ deletions, upsertions }: Request): ReadonlyMap<string, R
     rejected.set(name, name === '' ? failure('UNACCEPTABLE_CREDENTIAL', 'the user name must not be empty') : error);
   }
   return rejected;
+}
+
+/** The SCRAM mechanism with the given Kafka id; undefined if there is none. */
+function scramMechanism(number: number): ScramMechanism | undefined {
+  return SCRAM_MECHANISMS.find((mechanism) => scramMechanismOnWire.toWire(mechanism) === number);
 }

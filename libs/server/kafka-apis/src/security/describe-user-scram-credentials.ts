@@ -1,9 +1,8 @@
 import { describeUserScramCredentials } from '@milena/kafka-protocol';
-import type { MetadataImage } from '@milena/metadata';
+import { SCRAM_MECHANISMS, scramMechanismOnWire, type MetadataImage } from '@milena/metadata';
 import { failure, success } from '@milena/model';
 import type { NodeApiHandler } from '../api-handler';
 import { errorFields } from '../error-fields';
-import { SCRAM_MECHANISMS } from './scram-mechanism';
 
 /**
  * DescribeUserScramCredentials: returns mechanisms and iteration counts from this node's metadata image, never keys.
@@ -25,8 +24,9 @@ export const describeUserScramCredentialsApi: NodeApiHandler<typeof describeUser
 };
 
 function describedUser(image: MetadataImage, user: string) {
-  const credentialInfos = SCRAM_MECHANISMS.flatMap(([number, mechanism]) => {
+  const credentialInfos = SCRAM_MECHANISMS.flatMap((mechanism) => {
     const credential = image.scramCredential({ user, mechanism });
+    const number = scramMechanismOnWire.toWire(mechanism);
     return credential === undefined ? [] : [{ mechanism: number, iterations: credential.iterations }];
   });
   if (credentialInfos.length === 0)

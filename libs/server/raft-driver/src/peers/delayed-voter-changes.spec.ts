@@ -1,5 +1,5 @@
 import { addVoterRpc, removeVoterRpc } from '@milena/cluster-protocol';
-import { createQuorumLeaderChannel } from '@milena/controller-client';
+import { createQuorumLeaderChannel, sendVoterChange } from '@milena/controller-client';
 import type { Channel, Connector } from '@milena/platform';
 import { createSeededRandom } from '@milena/platform/testing';
 import { readMetaProperties } from '../storage/meta-properties';
@@ -31,11 +31,10 @@ async function setUp() {
   const id = (leaderId() % 3) + 1;
   const voter = { id, directoryId: readMetaProperties(cluster.disk(id), '/data')!.directoryId };
   const add = { type: 'addVoter', voter, endpoint: endpointOf(id), timeoutMs: 5_000, ackWhenCommitted: true } as const;
-  const call = { kind: 'change', timeoutMs: 10_000 } as const;
+  const call = { timeoutMs: 10_000 };
   const sends = {
-    add: () => quorum.send(addVoterRpc, add, { ...call, alreadyMade: 'DUPLICATE_VOTER' }),
-    remove: () =>
-      quorum.send(removeVoterRpc, { type: 'removeVoter', voter }, { ...call, alreadyMade: 'VOTER_NOT_FOUND' }),
+    add: () => sendVoterChange(quorum, add, call),
+    remove: () => sendVoterChange(quorum, { type: 'removeVoter', voter }, call),
   };
   return {
     cluster,

@@ -1,7 +1,6 @@
 import type { MetadataImage } from '@milena/metadata';
-import type { ErrorName, TopicPartition } from '@milena/model';
+import { compareTopicPartitions, type ErrorName, type TopicPartition } from '@milena/model';
 import type { DiskSpace } from '@milena/platform';
-import { compare } from '../replica-logs';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { BrokerDirectories } from './broker-directories';
 import type { ReplicaMoves } from './replica-moves';
@@ -64,7 +63,7 @@ export function createLogDirectories(
       const opened = [...replicas].map(([directory, found]): DirectoryState => {
         const { path, failure, diskSpace } = directory;
         if (failure !== undefined) return { path, space: undefined, replicas: [] };
-        found.sort((left, right) => compare(left.topicPartition, right.topicPartition));
+        found.sort((left, right) => compareTopicPartitions(left.topicPartition, right.topicPartition));
         return {
           path,
           space: diskSpace.space,

@@ -29,7 +29,7 @@ export type Acl = Message<"milena.admin.v1.Acl"> & {
   resourceType: string;
 
   /**
-   * Resource name, name prefix, or `*` for all resources of the type. The name of the cluster is `kafka-cluster`.
+   * Resource name, name prefix, or `*` for all resources of the type. For the cluster, the default is `kafka-cluster`.
    *
    * @generated from field: string resource_name = 2;
    */

@@ -453,6 +453,7 @@ export type ElectLeadersResponse = Message<"milena.admin.v1.ElectLeadersResponse
 
   /**
    * Partitions for which the request failed. If it failed for all of them, the call itself fails with the first error.
+   * ELECTION_NOT_NEEDED never fails the call, and is listed only for partitions that the request names.
    *
    * @generated from field: repeated milena.admin.v1.PartitionFailure failures = 2;
    */

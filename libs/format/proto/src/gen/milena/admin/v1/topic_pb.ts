@@ -55,7 +55,8 @@ export type Topic = Message<"milena.admin.v1.Topic"> & {
   partitionCount: number;
 
   /**
-   * Replication factor; that of partition 0 if the partitions differ. In CreateTopic, 0 selects the cluster's default.
+   * Replication factor of partition 0, without the replicas that a reassignment is adding. In CreateTopic, 0 selects
+   * the cluster's default.
    *
    * @generated from field: int32 replication_factor = 4;
    */
