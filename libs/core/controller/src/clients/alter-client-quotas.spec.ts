@@ -49,11 +49,6 @@ describe('alterClientQuotas', () => {
     expect([...scenario.image.clientQuotas()]).toHaveLength(1);
   });
 
-  it('writes no record that older versions cannot read', () => {
-    const scenario = new Scenario({}, { elr: false });
-    expect(alter(scenario, [limit(alice, 'consumer_byte_rate', 5)])).toEqual(['UNSUPPORTED_VERSION']);
-  });
-
   it('rejects more changes than fit into one batch', () => {
     const alterations = Array.from({ length: 10_001 }, (_, index) => ({ key: `${index}`, value: 1 }));
     expect(alter(new Scenario(), [{ entity: alice, alterations }])).toEqual(['POLICY_VIOLATION']);

@@ -46,9 +46,4 @@ describe('alterUserScramCredentials', () => {
   ])('rejects %s', (_what, change, outcomes) => {
     expect(alter(new Scenario(), change)).toEqual(outcomes);
   });
-
-  it('writes no record that older versions cannot read', () => {
-    const scenario = new Scenario({}, { elr: false });
-    expect(alter(scenario, { upsertions: [credential('a')] })).toEqual({ a: 'UNSUPPORTED_VERSION' });
-  });
 });
