@@ -14,6 +14,7 @@ export const covers = [
   'libs/core/controller/src/balancing/',
   'libs/server/broker-server/src/restart-checker.ts',
   'libs/server/controller-client/src/observe-quorum.ts',
+  'libs/server/controller-client/src/run-restart-check.ts',
   'libs/process/service-process/src/in-sync-latch.ts',
   'libs/process/controller-process/src/quorum-checks.ts',
   'libs/adapter/telemetry/src/restart-check-page.ts',
@@ -55,7 +56,8 @@ function untilInSync(cluster, role, id) {
 }
 
 async function expectExit(cluster, code, ...args) {
-  const command = [milena, 'broker', 'restart-check', ...args, '-b', cluster.listener('broker', 1, 'PLAINTEXT')];
+  const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
+  const command = [milena, 'broker', 'restart-check', ...args, '--admin-server', gateway];
   const result = await execute(process.execPath, command, { anyExit: true, timeoutMs: 2 * withinMs });
   expect(
     result.code === code,
@@ -87,7 +89,7 @@ async function brokers(cluster) {
   await cluster.kill9('broker', 3);
   await expectUnsafe(cluster, 'broker', 1, 'three partitions', losesMinIsr);
   const output = await expectExit(cluster, 124, '2', '--wait', '--timeout', '2');
-  expect(/orders +0 +under min ISR/.test(output), `the CLI does not list the partition: ${output}`);
+  expect(/topics\/orders\/partitions\/0 +under min ISR/.test(output), `the CLI does not list the partition: ${output}`);
   const call = adminCallers['JSON over HTTP']({ http: cluster.monitor('gateway', cluster.ids('gateway')[0]) });
   const { restartCheck } = await call('ClusterService/GetRestartCheck', { nodeId: 1 });
   expect(
@@ -143,7 +145,7 @@ async function restartOne(cluster, accepts) {
   await expectUnsafe(cluster, 'broker', 1, 'what depends on it', accepts);
   cluster.restart('broker', 3);
   await untilInSync(cluster, 'broker', 3);
-  await expectExit(cluster, 0, '1', '--wait', '--timeout', '60');
+  await untilSafe(cluster, 'broker', 1);
 }
 
 /** After all nodes were killed, two become ready although a partition on the third has no leader. */

@@ -76,6 +76,8 @@ export interface GrpcServerOptions extends ServerTlsMode {
    * dominate.
    */
   readonly startsTraces?: boolean;
+  /** The one streaming method that is also served as a framed stream (decision 55). Default: none. */
+  readonly framedMethod?: string;
   /** Keep-alive ping interval. Default: 5 s. */
   readonly keepAliveMs?: number;
   /** The connection is closed if a keep-alive ping gets no response within this time. Default: 5 s. */
@@ -291,17 +293,13 @@ class RegisteringServer implements GrpcServer {
     );
   }
 
-  /**
-   * Serves any streaming method, because older nodes also open the Raft Fetch as a framed stream. Their framed streams
-   * to unary methods are closed without a message, which makes them send those calls over gRPC.
-   */
   #serveFramed(socket: Socket, connection: PeerConnection, maxQueuedBytes: number): void {
     const { context } = connection;
     acceptFramedStream(socket, {
       maxQueuedBytes,
       maxReceiveBytes: this.options.maxReceiveBytes ?? 4 * MIB,
       accept: (method, stream) => {
-        if (!this.#admitsStream(method, connection)) return undefined;
+        if (method !== this.options.framedMethod || !this.#admitsStream(method, connection)) return undefined;
         return this.#streams.get(method)?.(stream, context);
       },
     });

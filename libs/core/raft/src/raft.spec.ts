@@ -180,44 +180,6 @@ describe('a leader that crashed before it persisted its leadership', () => {
   });
 });
 
-describe('a pre-vote that fails with UNSUPPORTED_VERSION', () => {
-  /** Voter 1 starts a pre-vote after leader 3 dies. Voter 2, which would otherwise grant it, responds with `error`. */
-  function standing(error: 'UNSUPPORTED_VERSION' | 'INVALID_REQUEST') {
-    const cluster = quorum();
-    const requested: VoteRequest[] = [];
-    cluster.node(2).kill({ losesUnflushed: false });
-    cluster.network.peers.set(2, {
-      isUp: () => true,
-      incarnation: () => 99,
-      serve: (request, reply) => {
-        if (request.type !== 'vote') return;
-        requested.push(request);
-        reply({ type: 'vote', error, epoch: 1, leaderId: -1, voteGranted: false });
-      },
-    });
-    cluster.node(3).kill({ losesUnflushed: false });
-    cluster.runUntil(() => requested.length > 0);
-    cluster.run(4);
-    return { cluster, requested };
-  }
-
-  test('makes the sender a candidate at once, because the peer cannot grant pre-votes', () => {
-    const { cluster, requested } = standing('UNSUPPORTED_VERSION');
-    expect(requested[0]).toMatchObject({ preVote: true, epoch: 1 });
-    expect(requested[1]).toMatchObject({ preVote: false, epoch: 2, candidate: { id: 1 } });
-    expect(cluster.node(1).file).toMatchObject({ leaderEpoch: 2, votedId: 1, leaderId: -1 });
-    expect(cluster.node(1).raft?.leadership).toMatchObject({ role: 'candidate', epoch: 2 });
-  });
-
-  test('is the only pre-vote error that makes the sender a candidate', () => {
-    const { cluster, requested } = standing('INVALID_REQUEST');
-    cluster.run(5000);
-    expect(requested.length).toBeGreaterThan(1);
-    expect(requested.every(({ preVote, epoch }) => preVote && epoch === 1)).toBe(true);
-    expect(cluster.node(1).raft?.leadership.epoch).toBe(1);
-  });
-});
-
 describe('fetches', () => {
   test('a parked fetch completes on an append, on a new high watermark and when its wait expires', () => {
     const cluster = quorum();

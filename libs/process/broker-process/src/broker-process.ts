@@ -110,10 +110,9 @@ export class BrokerProcess {
 
   /** Checks whether this node may stop now: its partitions and, if it is also a voter, the quorum. */
   async checkRestart(): Promise<RestartCheck> {
-    const context = this.#servers?.broker.context;
-    if (context === undefined) return inconclusiveRestartCheck(this.#config.nodeId, this.whyNotReady());
-    const check = await context.checkRestart(context.nodeId);
-    return check.ok ? check.value : inconclusiveRestartCheck(context.nodeId, check.error.message);
+    return (
+      this.#servers?.broker.restartChecker.check() ?? inconclusiveRestartCheck(this.#config.nodeId, this.whyNotReady())
+    );
   }
 
   #whyNotInEveryIsr(): string | undefined {

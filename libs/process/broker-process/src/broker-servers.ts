@@ -5,6 +5,7 @@ import {
   BrokerServer,
   type BrokerServerOptions,
 } from '@milena/broker-server';
+import { replicaFetchRpc } from '@milena/cluster-protocol';
 import type { NodeConfig } from '@milena/config';
 import { withoutDynamicConfigs } from '@milena/config-schema';
 import { admissionLimits, ConnectionAdmission, type AdmissionLimits } from '@milena/connection-admission';
@@ -67,6 +68,7 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
     checkHeaders: undefined,
     ...security.serverOptions(peer.name),
     health,
+    framedMethod: replicaFetchRpc.method,
     maxReceiveBytes: PEER_MESSAGE_BYTES_MAX,
   });
   const { metadataLog, registrar } = metadata.follow(storage, grpc);

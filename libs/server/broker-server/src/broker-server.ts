@@ -95,7 +95,7 @@ export class BrokerServer {
   readonly #groups: GroupCoordinators;
   readonly #transactions: TransactionCoordinators;
   readonly #shares: HostedShares;
-  readonly #restartChecker: RestartChecker;
+  readonly restartChecker: RestartChecker;
   #started: { readonly resolve: () => void; readonly reject: (error: Error) => void } | undefined;
   #hasFailed = false;
   /** The configuration including the dynamic broker configs. */
@@ -159,9 +159,8 @@ export class BrokerServer {
       quorum: createQuorumLeaderChannel({ ...options, bootstrap: options.controllers ?? [] }),
       image,
       waitForMetadata,
-      checkRestart: (id) => this.#restartChecker.check(id),
     };
-    this.#restartChecker = this.#createRestartChecker();
+    this.restartChecker = this.#createRestartChecker();
     this.#serveRpcs();
     this.handleRequest = options.requestHandler(this.context);
   }
@@ -244,7 +243,7 @@ export class BrokerServer {
     const { brokerEpoch } = this.#lifecycle;
     const isGone = this.#lifecycle.close();
     this.context.quorum.close();
-    this.#restartChecker.close();
+    this.restartChecker.close();
     this.#follower.close();
     await isGone;
     await this.scrubber.close();

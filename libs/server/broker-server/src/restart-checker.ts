@@ -1,9 +1,9 @@
 import { BrokerPeers, type BrokerConfig } from '@milena/broker-lifecycle';
 import { brokerAdminRpcs, readIndexRpc } from '@milena/cluster-protocol';
-import { inconclusiveRestartCheck, restartCheck, type RestartCheck } from '@milena/controller';
-import { observeQuorum, type QuorumLeaderChannel } from '@milena/controller-client';
-import { readyBrokers, type MetadataFollower } from '@milena/metadata-follower';
-import { errorInfo, success, type Result } from '@milena/model';
+import { inconclusiveRestartCheck, type RestartCheck } from '@milena/controller';
+import { runRestartCheck, type QuorumLeaderChannel } from '@milena/controller-client';
+import type { MetadataFollower } from '@milena/metadata-follower';
+import { errorInfo } from '@milena/model';
 import type { Connector, Platform } from '@milena/platform';
 import type { MetadataLog } from '@milena/raft-driver';
 
@@ -21,7 +21,7 @@ export interface RestartCheckerOptions {
   readonly isReady: () => boolean;
 }
 
-/** Collects the current state of the cluster on a broker, and checks whether a node may stop. */
+/** Checks whether the node of this broker may stop. */
 export class RestartChecker {
   readonly #peers: BrokerPeers;
 
@@ -29,23 +29,23 @@ export class RestartChecker {
     this.#peers = new BrokerPeers({ ...options, image: () => options.follower.image }, 'restart check');
   }
 
-  /** Checks this broker or any other node. Fails with BROKER_ID_NOT_REGISTERED if the cluster does not know the node. */
-  async check(nodeId: number): Promise<Result<RestartCheck>> {
+  async check(): Promise<RestartCheck> {
     const { platform, config, follower, metadataLog } = this.options;
     const quorum = metadataLog.quorumLink?.isActive() === false ? undefined : this.options.quorum;
-    const fetchTimeoutMs = config.server.number('controller.quorum.fetch.timeout.ms');
-    const [ready, members] = await Promise.all([
-      readyBrokers(follower.image, (id) =>
+    const check = await runRestartCheck({
+      nodeId: config.nodeId,
+      platform,
+      quorum,
+      fetchTimeoutMs: config.server.number('controller.quorum.fetch.timeout.ms'),
+      image: follower.image,
+      queryBroker: (id) =>
         this.#peers.call(id, brokerAdminRpcs.getReplicationConfig, {}, { timeoutMs: STEP_TIMEOUT_MS }),
-      ),
-      quorum && observeQuorum({ platform, quorum, nodeId, fetchTimeoutMs }),
-    ]);
-    if (members?.ok === false) return success(inconclusiveRestartCheck(nodeId, members.error.message));
-    // The image is read last, so that it has the registration of each broker that responded, and with it the removal
-    // of that broker's previous incarnation from the ISRs.
-    const stale = quorum === undefined ? this.#whyNoController(ready) : await this.#catchUp(quorum);
-    if (stale !== undefined) return success(inconclusiveRestartCheck(nodeId, stale));
-    return restartCheck(nodeId, { image: follower.image, readyBrokers: ready, quorum: members?.value });
+      currentImage: async (ready) => {
+        const whyStale = quorum === undefined ? this.#whyNoController(ready) : await this.#catchUp(quorum);
+        return whyStale ?? follower.image;
+      },
+    });
+    return check.ok ? check.value : inconclusiveRestartCheck(config.nodeId, check.error.message);
   }
 
   close(): void {
@@ -66,7 +66,7 @@ export class RestartChecker {
   }
 
   /** ZooKeeper mode has no read index. The image counts as current while the controller that pushes it is alive. */
-  #whyNoController(ready: ReadonlyMap<number, number>): string | undefined {
+  #whyNoController(ready: ReadonlyMap<number, unknown>): string | undefined {
     const { config, metadataLog, isReady } = this.options;
     const { leaderId } = metadataLog.leader();
     if (isReady() && leaderId !== undefined && ready.has(leaderId)) return undefined;

@@ -11,3 +11,4 @@ export { observeQuorum } from './observe-quorum';
 export { createQuorumLeaderChannel, type QuorumLeaderChannel } from './quorum-leader-channel';
 export type { LeaderInfo, QuorumLink, QuorumView } from './quorum-view';
 export { sendVoterChange } from './send-voter-change';
+export { runRestartCheck } from './run-restart-check';

@@ -214,7 +214,8 @@ function classifyFailure(error: ChannelFailure, kind: LeaderCall['kind'], peer: 
     return kind !== 'change' || FORWARDED.has(remoteFailure.code)
       ? { problem: remoteFailure }
       : { response: { ok: false, error: remoteFailure } };
-  if (status === 'UNIMPLEMENTED') return { response: failure('UNSUPPORTED_VERSION', `${peer} is too old: ${message}`) };
+  if (status === 'UNIMPLEMENTED')
+    return { response: failure('UNSUPPORTED_VERSION', `${peer} does not support this request: ${message}`) };
   if (kind !== 'change' || reason === 'refused') {
     return { problem: failure('LEADER_NOT_AVAILABLE', `${peer} cannot be reached: ${message}`).error };
   }

@@ -80,7 +80,6 @@ export function createControllerServer(options: ControllerServerOptions): Contro
   serveApi(serviceHost, controller, registerControllerApi);
   serveApi(serviceHost, controller, attachZookeeperSessionApi);
   serveApi(serviceHost, controller, renewZookeeperSessionsApi);
-  serveApi(serviceHost, controller, writeZnodesApi);
   const writeStreams = new ZnodeWriteStreams(apiHandler(controller, writeZnodesApi), platform.tracer);
   writeStreams.serve(serviceHost);
   registerControllerMetrics(platform.meter, controller);

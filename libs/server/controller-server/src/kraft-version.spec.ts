@@ -25,7 +25,7 @@ const levelOf = (cluster: TestCluster, nodeId: number) =>
   cluster.controller(nodeId).committedImage().featureLevel(KRAFT);
 
 describe('kraft.version', () => {
-  it('follows the quorum, even if metadata written by an older version disagrees', async () => {
+  it('follows the quorum, even if the metadata disagrees', async () => {
     const cluster = await staticQuorum();
     expect(levelOf(cluster, 102)).toBe(0);
     cluster.quorum.append(1, [encodeMetadataRecord({ type: 'FeatureLevelRecord', name: KRAFT, featureLevel: 1 })]);

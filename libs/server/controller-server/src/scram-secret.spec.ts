@@ -38,7 +38,7 @@ describe('the secret behind the SCRAM salts of unknown users', () => {
     const cluster = new TestCluster();
     await elect(cluster, 101);
     const record = { type: 'UserScramCredentialRecord', ...credential('alice') } as const;
-    cluster.controller(101).submitInBackground('as an older version', () => decide([record], undefined));
+    cluster.controller(101).submitInBackground('add a user without a secret', () => decide([record], undefined));
     await cluster.time.advance(10);
     await elect(cluster, 102);
     expect(secretOn(cluster, 102)).toHaveLength(32);

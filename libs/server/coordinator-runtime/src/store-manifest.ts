@@ -3,7 +3,7 @@ import { offset, uuidFromBytes, uuidToBytes, type Uuid } from '@milena/model';
 import { LOG_BEGINNING, type LogPosition } from './log-position';
 import { pagesChecksum, type StorePage } from './store-page';
 
-/** Version 1 had one entry per record, and a manifest without version or checksum. */
+/** A store with another version is rebuilt from the log. */
 const FORMAT_VERSION = 2;
 const MANIFEST_BYTES = 69;
 /** Reading a page costs about as much as replaying this many bytes, so that many small pages trigger compaction too. */

@@ -36,7 +36,7 @@ served:
       Kafka 4.4 does not advertise v6 (two-phase commit, KIP-939) either. At most 100,000 transactional ids per partition of
       `__transaction_state`
   DescribeCluster:
-    notes: Endpoint type 2 (controllers) gets MISMATCHED_ENDPOINT_TYPE on a broker. Tagged field 10000 is Milena's restart check
+    notes: Endpoint type 2 (controllers) gets MISMATCHED_ENDPOINT_TYPE on a broker
   DescribeProducers:
     notes: Returns the producer state of the broker's own replica, whether leader or follower
   DescribeTopicPartitions:

@@ -1,9 +1,8 @@
 import type { BrokerConfig, RecentlyFencedBrokers, ProducerIds } from '@milena/broker-lifecycle';
-import type { RestartCheck } from '@milena/controller';
 import type { ActiveControllerChannel, QuorumLeaderChannel } from '@milena/controller-client';
 import type { GroupCoordinators } from '@milena/group-coordinator';
 import type { MetadataImage } from '@milena/metadata';
-import type { Result, Uuid } from '@milena/model';
+import type { Uuid } from '@milena/model';
 import type { Platform } from '@milena/platform';
 import type { LogDirectories, ReplicaLogs, ReplicaManager } from '@milena/replica-manager';
 import type { BrokerShares } from '@milena/share-coordinator';
@@ -36,8 +35,6 @@ export interface BrokerContext {
   image(): MetadataImage;
   /** Resolves to true once `image()` includes `offset` of the metadata log, or to false on timeout. */
   waitForMetadata(offset: number, timeoutMs: number): Promise<boolean>;
-  /** Checks whether a broker or controller may stop now. Fails with BROKER_ID_NOT_REGISTERED for an unknown node. */
-  checkRestart(nodeId: number): Promise<Result<RestartCheck>>;
 }
 
 /**

@@ -18,7 +18,6 @@ import { NO_QUORUM } from './log-without-quorum';
 import { BrokerAnnouncer } from './migration/broker-announcer';
 import { zookeeperModeError } from './migration/zookeeper-mode-error';
 import { AllPushes } from './push/all-pushes';
-import { CLIENT_RECORDS_FEATURE } from './push/client-records-feature';
 import { PushedMetadataLog } from './push/pushed-metadata-log';
 import { BrokerZnode } from './session/broker-znode';
 import { NodeSession } from './session/node-session';
@@ -91,8 +90,7 @@ class RunningNode implements ZookeeperNode {
 
   constructor(private readonly options: ZookeeperNodeOptions) {
     const { platform, nodeId, clusterId, server, serviceHost, zookeeper, listeners, rack, quorum } = options;
-    const needsAcls = server.string('authorizer.class.name') !== '';
-    this.metadataLog = new PushedMetadataLog(nodeId, platform, serviceHost, { needsAcls });
+    this.metadataLog = new PushedMetadataLog(nodeId, platform, serviceHost);
     for (const { method } of [describeQuorumRpc, addVoterRpc, removeVoterRpc, updateVoterRpc]) {
       serviceHost.unary(method, () => Promise.resolve(NO_QUORUM));
     }
@@ -109,7 +107,7 @@ class RunningNode implements ZookeeperNode {
     this.#znode = new BrokerZnode({
       platform,
       nodeId,
-      body: { listeners, features: [CLIENT_RECORDS_FEATURE], ...(rack === undefined ? {} : { rack }) },
+      body: { listeners, features: [], ...(rack === undefined ? {} : { rack }) },
       acl,
       holderTimeoutMs: HOLDER_TIMEOUT_FACTOR * zookeeper.timeoutMs,
     });

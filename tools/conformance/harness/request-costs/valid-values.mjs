@@ -73,7 +73,7 @@ const byApi = {
   DescribeConfigs: { resourceType: 16, configurationKeys: null },
   AlterConfigs: config,
   IncrementalAlterConfigs: config,
-  DescribeCluster: { endpointType: 1, restartCheckNodeId: -1 },
+  DescribeCluster: { endpointType: 1 },
   ListConfigResources: { '': 2 },
   AlterClientQuotas: { entityType: 'client-id', key: 'producer_byte_rate', value: 1e9 },
   CreateAcls: acl,

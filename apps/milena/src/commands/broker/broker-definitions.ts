@@ -28,7 +28,7 @@ export function addBroker(program: MilenaCommand): void {
     .example('Show broker 1, including its free disk space', 'milena broker describe 1')
     .argument('<broker...>', 'Broker ids', resourceIds('brokers'))
     .action(async (ids: string[], options: ClusterOptions) => (await commands()).describeBrokers(ids, options));
-  clusterCommand(broker, 'restart-check', 'Check whether a broker or controller may stop now; exit code 0 if it may')
+  adminCommand(broker, 'restart-check', 'Check whether a broker or controller may stop now; exit code 0 if it may')
     .example('List the partitions that depend on broker 1', 'milena broker restart-check 1')
     .example(
       'Wait up to ten minutes until controller 101 may stop',

@@ -1,15 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CommandFailure, dataText, tableText, type Column, type OutputFormat } from '@milena/cli-runtime';
-import { kafkaFailure, withCluster, type ClusterOptions } from '@milena/cli-runtime/kafka';
-import type { PartitionAtRisk, RestartCheck } from '@milena/controller';
-import { describeCluster } from '@milena/kafka-protocol';
-import { errorName } from '@milena/model';
+import { create } from '@bufbuild/protobuf';
+import { CommandFailure, tableText, type Column, type GatewayOptions, type OutputFormat } from '@milena/cli-runtime';
+import { kafkaErrorOf, printMessage, withGateway } from '@milena/cli-runtime/gateway';
+import { ClusterService } from '@milena/proto/admin/cluster';
+import { RestartCheckSchema, type PartitionAtRisk, type RestartCheck } from '@milena/proto/admin/restart_check';
 
 const POLL_MS = 1_000;
-/** Longer than the steps of a check on the broker take if each of them times out. */
-const REQUEST_TIMEOUT_MS = 15_000;
 
-export interface RestartCheckOptions extends ClusterOptions {
+export interface RestartCheckOptions extends GatewayOptions {
   /** Repeat the check until the node may stop. */
   readonly wait?: true;
   /** How long `wait` repeats the check, in seconds. */
@@ -19,11 +17,10 @@ export interface RestartCheckOptions extends ClusterOptions {
 }
 
 const COLUMNS: readonly Column<PartitionAtRisk & { readonly risk: string }>[] = [
-  { heading: 'TOPIC', cell: ({ topic }) => topic },
   { heading: 'PARTITION', cell: ({ partition }) => partition },
   { heading: 'RISK', cell: ({ risk }) => risk },
-  { heading: 'REPLICAS', cell: ({ replicas }) => replicas.join() },
-  { heading: 'REMAINING ISR', cell: ({ remainingIsr }) => remainingIsr.join() || '-' },
+  { heading: 'REPLICAS', cell: ({ replicaIds }) => replicaIds.join() },
+  { heading: 'REMAINING ISR', cell: ({ remainingIsrIds }) => remainingIsrIds.join() || '-' },
   { heading: 'MIN ISR', cell: ({ minInsyncReplicas }) => minInsyncReplicas },
 ];
 
@@ -34,53 +31,45 @@ const COLUMNS: readonly Column<PartitionAtRisk & { readonly risk: string }>[] = 
 export async function checkRestart(nodeId: number, options: RestartCheckOptions): Promise<void> {
   const deadlineMs = performance.now() + (options.wait ? options.timeout * 1_000 : 0);
   let check = await attempt(nodeId, options);
-  while (!check.safe && performance.now() < deadlineMs) {
+  while (check.safe !== true && performance.now() < deadlineMs) {
     await sleep(POLL_MS);
     check = await attempt(nodeId, options);
   }
   await print(options.output, check);
-  if (check.safe) return;
+  if (check.safe === true) return;
   const reasons = check.reasons.join('; ');
   if (options.wait)
     throw new CommandFailure(124, `node ${nodeId} must not stop after ${options.timeout} s: ${reasons}`);
   throw new CommandFailure(1, `node ${nodeId} must not stop now: ${reasons}`);
 }
 
-/** Runs one check. It connects each time, because the bootstrap broker may be one that is restarting. */
+/** Runs one check. It connects each time, because the gateway may be on a node that is restarting. */
 async function attempt(nodeId: number, options: RestartCheckOptions): Promise<RestartCheck> {
-  const body = { includeClusterAuthorizedOperations: false, restartCheckNodeId: nodeId };
-  let response;
   try {
-    response = await withCluster(options, ({ any }) =>
-      any.request(describeCluster, body, { timeoutMs: REQUEST_TIMEOUT_MS }),
+    const { restartCheck: check = create(RestartCheckSchema) } = await withGateway(options, (gateway) =>
+      gateway.client(ClusterService).getRestartCheck({ nodeId }),
     );
+    if (!options.strict || check.warnings.length === 0) return check;
+    return { ...check, safe: false, reasons: [...check.reasons, ...check.warnings], warnings: [] };
   } catch (error) {
-    if (!options.wait || !(error instanceof CommandFailure) || error.exitCode === 2) throw error;
-    return { nodeId, safe: false, reasons: [error.message], warnings: [] };
+    if (!options.wait || !isTransient(error)) throw error;
+    return create(RestartCheckSchema, { nodeId, safe: false, reasons: [error.message] });
   }
-  const error = errorName(response.errorCode);
-  if (error === 'BROKER_ID_NOT_REGISTERED') {
-    throw new CommandFailure(3, `${response.errorMessage}; see milena broker list and milena quorum describe`);
-  }
-  if (error !== 'NONE') throw kafkaFailure('cluster', error, response.errorMessage);
-  if (response.restartCheck === null) {
-    throw new CommandFailure(1, 'the bootstrap broker has no restart check: it runs Apache Kafka or an older Milena');
-  }
-  const check = JSON.parse(response.restartCheck.toString()) as RestartCheck;
-  if (!options.strict || check.warnings.length === 0) return check;
-  return { ...check, safe: false, reasons: [...check.reasons, ...check.warnings], warnings: [] };
+}
+
+/** Whether waiting may help: not for a usage error, an unknown node or a denied request. */
+function isTransient(error: unknown): error is CommandFailure {
+  if (!(error instanceof CommandFailure) || error.exitCode === 2 || error.exitCode === 3) return false;
+  return kafkaErrorOf(error.cause) !== 'CLUSTER_AUTHORIZATION_FAILED';
 }
 
 async function print(format: OutputFormat, check: RestartCheck): Promise<void> {
-  if (format !== 'table') {
-    process.stdout.write(await dataText(format, check));
-    return;
-  }
+  if (format !== 'table') return printMessage(format, RestartCheckSchema, check);
   const lists = { offline: check.offline, 'under min ISR': check.underMinIsr, 'never safe': check.neverSafe };
   const rows = Object.entries(lists).flatMap(([risk, list]) => list?.partitions.map((row) => ({ ...row, risk })) ?? []);
-  const omitted = Object.values(lists).reduce((sum, list) => sum + (list?.count ?? 0), 0) - rows.length;
+  const omitted = Object.values(lists).reduce((sum, list) => sum + (list?.partitionCount ?? 0), 0) - rows.length;
   if (rows.length > 0) process.stdout.write(tableText(rows, COLUMNS));
   if (omitted > 0) process.stdout.write(`and ${omitted} more partitions\n`);
   for (const warning of check.warnings) process.stderr.write(`warning: ${warning}\n`);
-  if (check.safe) process.stdout.write(`Node ${check.nodeId} may stop now.\n`);
+  if (check.safe === true) process.stdout.write(`Node ${check.nodeId} may stop now.\n`);
 }

@@ -49,7 +49,7 @@ function statusOf({ status }: ClusterHealth): keyof typeof EXIT_CODES {
 
 async function reportText(health: ClusterHealth, output: OutputFormat): Promise<string> {
   if (output !== 'table') return dataText(output, messageJson(ClusterHealthSchema, health));
-  // `reasons` has one sentence for each finding. An older gateway returns only the reasons.
+  // `reasons` has one sentence for each finding.
   const paragraphs = health.reasons.map((problem, index) => {
     const action = health.findings[index]?.action;
     return `\n${index + 1}. ${problem}\n${action === undefined ? '' : `   ${action}\n`}`;

@@ -20,7 +20,7 @@ afterEach(() => server?.stop());
 
 async function serve(handler: (stream: ChannelStream, message: Uint8Array) => void) {
   const ends: (ChannelFailure | undefined)[] = [];
-  server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0 });
+  server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0, framedMethod: METHOD });
   server.stream(METHOD, (stream) => ({
     onMessage: (message) => handler(stream, message),
     onClosed(failure) {
@@ -81,13 +81,12 @@ describe('a framed stream', () => {
     expect(await call({ host: 'a\0b', port: 70_000 }).closed).toMatchObject({ reason: 'reset' });
   });
 
-  it('to a unary method is closed without a message, so that an older caller keeps using gRPC', async () => {
+  it('is rejected for a method that is served only over gRPC', async () => {
+    const accept = jest.fn();
     server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0 });
-    server.unary(METHOD, (value) => Promise.resolve({ ok: true, value }));
-    const { closed, messages, channel } = call(await server.start());
-    expect([await closed, messages]).toMatchObject([{ reason: 'reset' }, []]);
-    expect(await channel.unary(METHOD, Buffer.from('a'), { timeoutMs: 10_000 })).toMatchObject({ ok: true });
-    channel.close();
+    server.stream(METHOD, accept);
+    expect(await call(await server.start()).closed).toMatchObject({ reason: 'reset' });
+    expect(accept).not.toHaveBeenCalled();
   });
 
   it('treats a name that does not resolve as a timeout, not as a refused connection', async () => {
@@ -107,15 +106,15 @@ describe('a framed stream', () => {
   });
 
   it('falls back to gRPC if the server supports nothing else, also on a replacement channel', async () => {
-    const older = createHttp2Server().listen(0, '127.0.0.1');
-    await once(older, 'listening');
-    const endpoint = { host: '127.0.0.1', port: (older.address() as AddressInfo).port };
+    const proxy = createHttp2Server().listen(0, '127.0.0.1');
+    await once(proxy, 'listening');
+    const endpoint = { host: '127.0.0.1', port: (proxy.address() as AddressInfo).port };
     const connector = createGrpcConnector();
     expect(await call(endpoint, METHOD, connector.connect(endpoint, 'raft')).closed).toMatchObject({ reason: 'reset' });
     const { channel } = call(endpoint, METHOD, connector.connect(endpoint, 'raft'));
-    expect((await once(older, 'stream'))[1]).toMatchObject({ ':path': METHOD });
+    expect((await once(proxy, 'stream'))[1]).toMatchObject({ ':path': METHOD });
     channel.close();
-    older.close();
+    proxy.close();
   });
 
   it('yields the same frames however its bytes are split', () => {

@@ -1,6 +1,6 @@
 import { endpointText, type Endpoint } from '@milena/model';
 
-/** How long a peer is remembered as gRPC-only. After that, framing is tried again: the peer may have been upgraded. */
+/** How long a peer is remembered as gRPC-only. After that, framing is tried again: the proxy may be gone. */
 const REMEMBERED_MS = 600_000;
 const PEERS_MAX = 1_024;
 

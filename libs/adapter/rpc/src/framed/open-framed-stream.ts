@@ -13,9 +13,7 @@ export interface FramedCall extends ClientStreamSettings {
   readonly tls: ClientTls | undefined;
   readonly method: string;
   readonly maxReceiveBytes: number;
-  /**
-   * Records a server that supports only gRPC, such as an older version or a proxy. The stream then fails with `reset`.
-   */
+  /** Records a server that supports only gRPC, such as a proxy. The stream then fails with `reset`. */
   readonly grpcOnly: GrpcOnlyPeers;
 }
 

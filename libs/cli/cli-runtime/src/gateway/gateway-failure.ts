@@ -29,7 +29,8 @@ function named(name: ErrorName, text: string): string {
 /** Describes an error that has no details, and therefore does not come from a handler of the gateway. */
 function callProblem(code: Code, text: string): string {
   if (code === Code.DeadlineExceeded) return 'no response in time; a change may still take effect';
-  if (code === Code.Unimplemented) return `${text}; the port is not a gateway's gRPC port, or the gateway is too old`;
+  if (code === Code.Unimplemented)
+    return `${text}; the port is not a gateway's gRPC port, or the gateway does not have this method`;
   if (code === Code.ResourceExhausted) return text;
   return `the connection failed (${text}); check that this is the gateway's gRPC port, and if it requires TLS, ${SECURITY_HINT}`;
 }

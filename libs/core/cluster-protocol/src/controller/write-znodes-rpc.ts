@@ -8,6 +8,8 @@ import type {
 } from '@milena/zookeeper';
 import { ControllerService } from '@milena/proto/controller/controller';
 import {
+  WriteZnodesRequestSchema,
+  WriteZnodesResponseSchema,
   ZookeeperClientReplies_SessionState as ZookeeperClientRepliesSessionState,
   type ZookeeperClientReplies,
   type ZookeeperClientWrites,
@@ -22,9 +24,12 @@ const STATES: Readonly<Record<SessionState, ZookeeperClientRepliesSessionState>>
   moved: ZookeeperClientRepliesSessionState.MOVED,
 };
 
-/** Executes the write requests of ZooKeeper clients, which it carries as ZooKeeper protocol packets. */
+/**
+ * One call on a StreamZnodeWrites stream, without the envelope of `streamZnodeWritesRpc`. It executes the write requests
+ * of ZooKeeper clients, which it carries as ZooKeeper protocol packets.
+ */
 export const writeZnodesRpc = defineRpc(
-  ControllerService.method.writeZnodes,
+  { ...ControllerService.method.streamZnodeWrites, input: WriteZnodesRequestSchema, output: WriteZnodesResponseSchema },
   {
     toWire: ({ clients, ...chroot }: WriteZnodesRequest) => ({ clients: clients.map(writesToWire), ...chroot }),
     fromWire: ({ clients, kafkaChroot }): WriteZnodesRequest => ({

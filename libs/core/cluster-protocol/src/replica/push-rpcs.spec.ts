@@ -63,7 +63,6 @@ const facts = {
   controllerEpoch: 2,
   brokerId: 3,
   brokerEpoch: offset(2 ** 40),
-  hasClientRecords: true,
   sequence: 4,
   isFull: true,
   isLast: false,

@@ -44,7 +44,6 @@ function pushFromWire(type: PushType, push: Push | undefined): PushRequest {
     brokerId: naturalFromWire(push.brokerId, 'broker id'),
     brokerEpoch: offsetFromWire(push.brokerEpoch),
     sequence: naturalFromWire(push.sequence, 'sequence'),
-    hasClientRecords: push.hasClientRecords,
     isFull: push.isFull,
     isLast: push.isLast,
     metadataOffset: offsetFromWire(push.metadataOffset),

@@ -5,7 +5,7 @@ import { quorumRisk, type QuorumMembers, type QuorumRisk } from './quorum-risk';
 
 /**
  * Whether a node may stop now. The partition lists are set for a broker, `quorum` for a voter, and neither if the
- * check could not be made. As JSON, this is the body of `/restart-check` and the input of the CLI: only add fields.
+ * check could not be made. As JSON, this is the body of `/restart-check`: only add fields.
  */
 export interface RestartCheck extends Partial<PartitionRisks> {
   readonly nodeId: number;

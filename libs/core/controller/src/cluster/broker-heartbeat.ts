@@ -26,7 +26,7 @@ export interface BrokerHeartbeatRequest {
   readonly sequence?: number;
   /** Epoch of the controller that may fence the broker before its session expires (decision 69); absent if none may. */
   readonly fastFencingControllerEpoch?: number;
-  /** The `min.insync.replicas` that the broker applies to topics that do not set it; absent from older versions. */
+  /** The `min.insync.replicas` that the broker applies to topics that do not set it. Default: 1. */
   readonly minInsyncReplicas?: number;
 }
 

@@ -94,11 +94,6 @@ export function handleVoteResponse(context: RaftContext, sent: OutgoingRequest, 
     role.ballot.record(sent.nodeId, response.voteGranted);
     return;
   }
-  if (response.error === 'UNSUPPORTED_VERSION' && role.name === 'prospective') {
-    // The peer predates KIP-996 and cannot grant pre-votes, so go straight to the standard vote.
-    context.quorum.becomeCandidate(context.nowMs);
-    return;
-  }
   handleVoteFailure(context, sent);
 }
 

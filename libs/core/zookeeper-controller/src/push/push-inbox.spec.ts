@@ -12,7 +12,6 @@ function push(sequence: number, changes: Partial<PushRequest> = {}): PushRequest
     controllerEpoch: 5,
     brokerId: 2,
     brokerEpoch: offset(20),
-    hasClientRecords: true,
     sequence,
     isFull: sequence === 0,
     isLast: true,
@@ -43,13 +42,6 @@ describe('a broker that receives pushes from controllers', () => {
     expect(codeOf(inbox.take(push(1, { controllerEpoch: 6 })))).toBe('STALE_BROKER_EPOCH');
     expect(codeOf(inbox.take(push(0, { controllerEpoch: 6, brokerEpoch: offset(30) })))).toBe('NONE');
     expect(codeOf(inbox.take(push(1, { controllerEpoch: 6, brokerId: 3 })))).toBe('INVALID_REQUEST');
-  });
-
-  it('rejects a controller that sends no ACLs only if it has an authorizer', () => {
-    const old = push(0, { hasClientRecords: false });
-    expect(codeOf(new PushInbox(2).take(old))).toBe('NONE');
-    expect(codeOf(new PushInbox(2, { needsAcls: true }).take(old))).toBe('UNSUPPORTED_VERSION');
-    expect(codeOf(new PushInbox(2, { needsAcls: true }).take(push(0)))).toBe('NONE');
   });
 
   it('accepts requests only in sequence, and applies each once', () => {

@@ -39,7 +39,6 @@ const NO_OP_RECORD: MetadataRecord = { type: 'NoOpRecord' };
  */
 export class PushInbox {
   readonly #brokerId: number;
-  readonly #needsAcls: boolean;
   #controllerEpoch = NO_EPOCH;
   #brokerEpoch: Offset = NO_OFFSET;
   #sequence = 0;
@@ -51,9 +50,7 @@ export class PushInbox {
   /** Response to the last request, cached in case it is retried. */
   #lastResponse: Result<undefined> = success(undefined);
 
-  /** `needsAcls` is set for a broker with an authorizer, which must not mistake an old controller's image for one without ACLs. */
-  constructor(brokerId: number, { needsAcls = false } = {}) {
-    this.#needsAcls = needsAcls;
+  constructor(brokerId: number) {
     this.#brokerId = brokerId;
   }
 
@@ -64,8 +61,7 @@ export class PushInbox {
 
   /**
    * Accepts a push request, and returns the change if the request completes one. Fails with STALE_CONTROLLER_EPOCH,
-   * STALE_BROKER_EPOCH, UNSUPPORTED_VERSION if ACLs are needed and not pushed,
-   * OUT_OF_ORDER_SEQUENCE_NUMBER if earlier requests are missing, or INVALID_RECORD if the change
+   * STALE_BROKER_EPOCH, OUT_OF_ORDER_SEQUENCE_NUMBER if earlier requests are missing, or INVALID_RECORD if the change
    * does not apply to the current image; the next request must then start a full image.
    */
   take(request: PushRequest): Result<PushedChange | undefined> {
@@ -96,11 +92,6 @@ export class PushInbox {
       const message = `stale epoch ${brokerEpoch} for broker ${brokerId}; the current epoch is ${this.#brokerEpoch}`;
       return reject('STALE_BROKER_EPOCH', message);
     }
-    if (this.#needsAcls && !request.hasClientRecords)
-      return reject(
-        'UNSUPPORTED_VERSION',
-        `broker ${brokerId} has an authorizer, and controller ${controllerId} is too old to send ACLs`,
-      );
     const isNew = controllerEpoch > this.#controllerEpoch || brokerEpoch > this.#brokerEpoch;
     const next = isNew ? 0 : this.#sequence;
     const isExpected = sequence === next ? isFull || (!isNew && this.#isCurrent) : sequence === next - 1;

@@ -34,8 +34,6 @@ export interface PushRoute {
   readonly brokerId: number;
   /** Epoch of the broker incarnation that the request is for. */
   readonly brokerEpoch: Offset;
-  /** Whether quotas, SCRAM credentials and ACLs are pushed. False if the controller or the broker is too old for them. */
-  readonly hasClientRecords: boolean;
 }
 
 /**

@@ -18,33 +18,33 @@ export interface SortedRecord {
 }
 
 /** Yields the records of a full image, for a broker that has no current metadata. */
-export function* fullImageRecords(
-  image: MetadataImage,
-  { brokerId, hasClientRecords }: PushRoute,
-): Iterable<SortedRecord> {
+export function* fullImageRecords(image: MetadataImage, { brokerId }: PushRoute): Iterable<SortedRecord> {
   for (const record of imageRecords(image)) {
     if (record.type === 'PartitionRecord') yield { type: partitionPush(brokerId, record), record };
-    else if (isForBrokers(record, hasClientRecords)) yield { type: 'UpdateMetadata', record };
+    else if (isForBrokers(record)) yield { type: 'UpdateMetadata', record };
   }
 }
 
-function isForBrokers(record: MetadataRecord, hasClientRecords: boolean): record is PushedRecord {
-  if (['ClientQuotaRecord', 'UserScramCredentialRecord', 'AccessControlEntryRecord'].includes(record.type))
-    return hasClientRecords;
-  return ['RegisterBrokerRecord', 'FeatureLevelRecord', 'TopicRecord', 'ConfigRecord'].includes(record.type);
+function isForBrokers(record: MetadataRecord): record is PushedRecord {
+  return [
+    'RegisterBrokerRecord',
+    'FeatureLevelRecord',
+    'TopicRecord',
+    'ConfigRecord',
+    'ClientQuotaRecord',
+    'UserScramCredentialRecord',
+    'AccessControlEntryRecord',
+  ].includes(record.type);
 }
 
 /**
  * Yields the records of a delta, for a broker that has its base image. There are never more of them than the controller
  * generated, so they fit into the offset range of the change.
  */
-export function* changedRecords(
-  change: ImageChange,
-  { brokerId, hasClientRecords }: PushRoute,
-): Iterable<SortedRecord> {
+export function* changedRecords(change: ImageChange, { brokerId }: PushRoute): Iterable<SortedRecord> {
   yield* topicChanges(change, brokerId);
   for (const record of clusterChanges(change)) yield { type: 'UpdateMetadata', record };
-  if (hasClientRecords) for (const record of change.delta.clientRecords) yield { type: 'UpdateMetadata', record };
+  for (const record of change.delta.clientRecords) yield { type: 'UpdateMetadata', record };
 }
 
 function* topicChanges({ delta, image }: ImageChange, brokerId: number): Iterable<SortedRecord> {

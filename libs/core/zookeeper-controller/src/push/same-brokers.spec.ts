@@ -58,7 +58,6 @@ class TestBroker {
       controllerEpoch,
       brokerId: this.#id,
       brokerEpoch: offset(10 + this.#id),
-      hasClientRecords: true,
     };
     return new BrokerPushes(route, { recordsMax: RECORDS_MAX });
   }
@@ -105,16 +104,6 @@ describe('brokers that receive pushed changes', () => {
       { seed: SEED, numRuns: 60 },
     );
   });
-
-  it('get no quota, credential or ACL if they are too old to decode them', () => {
-    const controller = new TestController(new ZnodeStore());
-    const route = { controllerId: 1, controllerEpoch: 1, brokerId: 1, brokerEpoch: offset(11) };
-    const pushes = new BrokerPushes({ ...route, hasClientRecords: false });
-    for (const kind of [9, 10]) {
-      const change = controller.write(recordsOf(controller.image, { kind, topic: 0, partition: 0, how: 2 }, 0));
-      expect([...pushes.requests(change)].flatMap(({ records }) => records)).toEqual([]);
-    }
-  });
 });
 
 describe('a broker in a cluster with one topic', () => {
@@ -137,7 +126,7 @@ describe('a broker in a cluster with one topic', () => {
 
   it('learns of a new leader together with the registration of that broker (KAFKA-14656)', () => {
     const { controller, topicId } = newCluster();
-    const route = { controllerId: 1, controllerEpoch: 1, brokerId: 1, brokerEpoch: offset(11), hasClientRecords: true };
+    const route = { controllerId: 1, controllerEpoch: 1, brokerId: 1, brokerEpoch: offset(11) };
     const pushes = new BrokerPushes(route, { recordsMax: 1 });
     const inbox = new PushInbox(1);
     const applied = (change: ImageChange) =>

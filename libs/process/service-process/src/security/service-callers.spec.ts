@@ -78,7 +78,7 @@ const CLAIMS: readonly Claim[] = [
   [
     'a ZooKeeper session and its identities',
     ['zookeeper'],
-    { ControllerService: 'AttachZookeeperSession RenewZookeeperSessions WriteZnodes StreamZnodeWrites' },
+    { ControllerService: 'AttachZookeeperSession RenewZookeeperSessions StreamZnodeWrites' },
   ],
   [
     'an administrator of a node that the caller has authorized',

@@ -75,7 +75,13 @@ const WRITE_MARKERS = '/milena.transaction.v1.TransactionService/WriteMarkers';
 
 /** A channel from `caller` to a listener of `callee` that echoes every request, and the requests that it received. */
 async function connect(caller: NodeSecurity, callee: NodeSecurity, listener: string) {
-  const server = createGrpcServer({ ...BARE_SERVER, host: HOST, port: 0, ...callee.serverOptions(listener) });
+  const server = createGrpcServer({
+    ...BARE_SERVER,
+    host: HOST,
+    port: 0,
+    framedMethod: RAFT_FETCH,
+    ...callee.serverOptions(listener),
+  });
   const received: Uint8Array[] = [];
   for (const method of [VOTE, READ_INDEX, ALTER_PARTITION, WRITE_MARKERS])
     server.unary(method, (request) => {

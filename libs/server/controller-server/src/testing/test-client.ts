@@ -1,4 +1,4 @@
-import { attachZookeeperSessionRpc, renewZookeeperSessionsRpc, writeZnodesRpc } from '@milena/cluster-protocol';
+import { attachZookeeperSessionRpc, renewZookeeperSessionsRpc } from '@milena/cluster-protocol';
 import { noZnodes } from '@milena/metadata';
 import type { CallOrigin } from '@milena/platform';
 import type { AttachedSession } from '@milena/zookeeper';
@@ -67,7 +67,7 @@ export class TestClient {
   /** Sends write requests without advancing the time. */
   send(nodeId: number, packets: readonly Buffer[], origin?: CallOrigin) {
     const clients = [{ session: this.session, identities: [], packets }];
-    return this.cluster.send(nodeId, writeZnodesRpc, { clients }, origin);
+    return this.cluster.writeZnodes(nodeId, { clients }, origin);
   }
 
   /** Sends write requests and returns their error codes, or the reason why there was no reply. */

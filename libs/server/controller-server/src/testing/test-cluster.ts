@@ -4,6 +4,8 @@ import {
   createTopicsRpc,
   deleteTopicsRpc,
   registerBrokerRpc,
+  streamZnodeWritesRpc,
+  writeZnodesRpc,
   type Rpc,
 } from '@milena/cluster-protocol';
 import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
@@ -21,6 +23,7 @@ import {
   type MemoryServer,
   type NetworkProcess,
 } from '@milena/platform/testing';
+import type { WriteZnodesRequest, WriteZnodesResponse } from '@milena/zookeeper';
 import { createControllerServer, type ControllerServer } from '../controller-server';
 import { FakeQuorum } from './fake-quorum';
 
@@ -135,6 +138,28 @@ export class TestCluster {
     const options = { ...origin, timeoutMs: CALL_TIMEOUT_MS };
     const outcome = await known(this.#channels, nodeId).unary(method, bytes, options);
     return outcome.ok ? { response: outcome.value } : { failed: nameOf(outcome.error) };
+  }
+
+  /** Sends znode writes on a stream of their own. */
+  writeZnodes(
+    nodeId: number,
+    writes: WriteZnodesRequest,
+    { callId = '', trace }: CallOrigin = {},
+  ): Promise<TestCallOutcome<WriteZnodesResponse>> {
+    return new Promise((resolve) => {
+      const stream = known(this.#channels, nodeId).openStream(streamZnodeWritesRpc.method, {
+        onMessage(message) {
+          const result = streamZnodeWritesRpc.decodeResponse(message);
+          resolve(
+            result.ok ? { response: writeZnodesRpc.decodeResponse(result.value) } : { failed: result.error.code },
+          );
+          stream.end();
+        },
+        onClosed: (error) => resolve({ failed: error === undefined ? 'ended' : nameOf(error) }),
+      });
+      const request = writeZnodesRpc.encodeRequest(writes);
+      stream.send(streamZnodeWritesRpc.encodeRequest({ request, callId, traceparent: trace?.traceparent ?? '' }));
+    });
   }
 
   /** Sends a request and advances the time until the response arrives. */

@@ -15,6 +15,7 @@ describe('znode changes', () => {
     cluster.quorum.autoCommit = false;
     const many = Array.from({ length: 1_000 }, (_, index) => create(`/${index}`));
     const first = client.send(101, many);
+    await cluster.time.advance(10);
     expect(await client.write(101, create('/more'))).toBe('THROTTLING_QUOTA_EXCEEDED');
     expect(await client.write(101, create('/more'))).toBe('THROTTLING_QUOTA_EXCEEDED');
     const topic = cluster.send(101, createTopicsRpc, topicRequest('orders'));

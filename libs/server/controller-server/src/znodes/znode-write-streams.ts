@@ -21,7 +21,7 @@ interface WriteStream {
 }
 
 /**
- * Serves StreamZnodeWrites by passing each message to the handler of WriteZnodes. A stream has at most one call in
+ * Serves StreamZnodeWrites by passing each message to `writeZnodes`. A stream has at most one call in
  * flight, which bounds its memory; a caller that sends more loses the stream with INVALID_REQUEST.
  */
 export class ZnodeWriteStreams {

@@ -5,7 +5,7 @@ import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixtur
 const METHOD = 'ClusterService/GetRestartCheck';
 
 /** A partition on brokers 1 and 2. Only broker 2 responds, with `response`. */
-async function clusterWith(response: { readonly minInsyncReplicas: number; readonly isReady?: boolean }) {
+async function clusterWith(response: { readonly minInsyncReplicas: number; readonly isReady: boolean }) {
   const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('t', 1, [1])]);
   const quorum = { type: 'describeQuorum', error: 'NONE', clusterId: 'cluster', leaderId: 101, epoch: 1 } as const;
   fixture.server(
@@ -14,7 +14,13 @@ async function clusterWith(response: { readonly minInsyncReplicas: number; reado
     served(describeQuorumRpc, () => success({ ...quorum, voters: [], observers: [] })),
   );
   const factors = { offsetsReplicationFactor: 3, transactionStateReplicationFactor: 3, shareStateReplicationFactor: 3 };
-  const disks = { offlineLogDirectoryCount: 0, strayDirectoryCount: 0, strayBytes: 0, corruptReplicas: [] };
+  const disks = {
+    hasFullLogDirectory: false,
+    offlineLogDirectoryCount: 0,
+    strayDirectoryCount: 0,
+    strayBytes: 0,
+    corruptReplicas: [],
+  };
   fixture.server(
     'broker2',
     9094,
@@ -24,8 +30,8 @@ async function clusterWith(response: { readonly minInsyncReplicas: number; reado
 }
 
 describe('GetRestartCheck', () => {
-  it("uses the brokers' min.insync.replicas, not the gateway's, also that of an older broker", async () => {
-    const fixture = await clusterWith({ minInsyncReplicas: 2 });
+  it("uses the brokers' min.insync.replicas, not the gateway's", async () => {
+    const fixture = await clusterWith({ minInsyncReplicas: 2, isReady: true });
     expect((await fixture.call(METHOD, { nodeId: 1 }))['restartCheck']).toMatchObject({
       safe: true,
       neverSafe: { partitionCount: 1, partitions: [{ partition: 'topics/t/partitions/0', minInsyncReplicas: 2 }] },
@@ -47,7 +53,7 @@ describe('GetRestartCheck', () => {
   });
 
   it('rejects a missing and an unknown node id', async () => {
-    const fixture = await clusterWith({ minInsyncReplicas: 1 });
+    const fixture = await clusterWith({ minInsyncReplicas: 1, isReady: true });
     expect((await fixture.call(METHOD)).failure?.code).toBe('INVALID_REQUEST');
     expect((await fixture.call(METHOD, { nodeId: 7 })).failure?.code).toBe('BROKER_ID_NOT_REGISTERED');
   });

@@ -1,7 +1,6 @@
 import { brokerAdminRpcs } from '@milena/cluster-protocol';
-import { inconclusiveRestartCheck, restartCheck, type PartitionsAtRisk, type RestartCheck } from '@milena/controller';
-import { observeQuorum } from '@milena/controller-client';
-import { readyBrokers } from '@milena/metadata-follower';
+import type { PartitionsAtRisk, RestartCheck } from '@milena/controller';
+import { runRestartCheck } from '@milena/controller-client';
 import { success, type Result } from '@milena/model';
 import type { ClusterService } from '@milena/proto/admin/cluster';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
@@ -37,16 +36,18 @@ export async function getRestartCheck(
 async function check(context: GatewayContext, nodeId: number, call: AdminCall): Promise<Result<RestartCheck>> {
   const known = context.metadata();
   if (!known.ok) return known;
-  const fetchTimeoutMs = context.server.number('controller.quorum.fetch.timeout.ms');
-  const [ready, members] = await Promise.all([
-    readyBrokers(known.value.image, (id) => context.callBroker(id, brokerAdminRpcs.getReplicationConfig, {}, call)),
-    observeQuorum({ platform: context.platform, quorum: context.quorum, nodeId, fetchTimeoutMs }),
-  ]);
-  if (!members.ok) return success(inconclusiveRestartCheck(nodeId, members.error.message));
-  // The image is read last, so that no ISR in it lists the previous incarnation of a broker that responded.
-  const current = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
-  if (!current.ok) return success(inconclusiveRestartCheck(nodeId, 'the gateway has not caught up with a quorum'));
-  return restartCheck(nodeId, { image: current.value.image, readyBrokers: ready, quorum: members.value });
+  return runRestartCheck({
+    nodeId,
+    platform: context.platform,
+    quorum: context.quorum,
+    fetchTimeoutMs: context.server.number('controller.quorum.fetch.timeout.ms'),
+    image: known.value.image,
+    queryBroker: (id) => context.callBroker(id, brokerAdminRpcs.getReplicationConfig, {}, call),
+    async currentImage() {
+      const current = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
+      return current.ok ? current.value.image : 'the gateway has not caught up with a quorum';
+    },
+  });
 }
 
 function listMessage({ count, partitions }: PartitionsAtRisk) {

@@ -29,7 +29,13 @@ describe('GroupService', () => {
     const fixture = await GatewayFixture.with(cluster);
     const at = (...ids: string[]) =>
       served(brokerAdminRpcs.listGroups, ({ after, limit }) => {
-        const groups = ids.map((groupId) => ({ groupId, type: 'classic', protocolType: 'consumer', state: 'Empty' }));
+        const groups = ids.map((groupId) => ({
+          groupId,
+          type: 'classic',
+          protocolType: 'consumer',
+          state: 'Empty',
+          memberCount: 0,
+        }));
         return success({ errorCode: 0, groups: groups.filter(({ groupId }) => groupId > after).slice(0, limit) });
       });
     fixture.server('broker1', 9094, at('a', 'd'));

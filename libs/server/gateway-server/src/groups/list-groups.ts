@@ -136,6 +136,6 @@ function groupMessage(
     protocolType,
     coordinatorId,
     ...(lag === undefined ? {} : { lag: BigInt(lag) }),
-    ...(memberCount !== undefined && call.access.may('DESCRIBE', 'GROUP', groupId) && { memberCount }),
+    ...(call.access.may('DESCRIBE', 'GROUP', groupId) && { memberCount }),
   };
 }

@@ -62,8 +62,7 @@ async function checkQuorum(
   const unreachable = await Promise.all(
     image.controllers().map(async ({ id }) => {
       const response = await context.nodes.call(id, nodeRpcs.getNode, {}, call);
-      // A controller that is too old for the node service has responded nevertheless.
-      return response.ok || response.error.code === 'UNSUPPORTED_VERSION' ? [] : [id];
+      return response.ok ? [] : [id];
     }),
   );
   return [noActiveController(unreachable.flat())];

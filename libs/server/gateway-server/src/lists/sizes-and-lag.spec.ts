@@ -49,7 +49,7 @@ describe('ListGroups and ListTopics with lag', () => {
   async function lags(fixture: GatewayFixture, offsets: Record<string, ReturnType<typeof at>[]>, request: object) {
     const groups = Object.keys(offsets)
       .sort()
-      .map((groupId) => ({ groupId, type: 'classic', protocolType: '', state: 'Empty' }));
+      .map((groupId) => ({ groupId, type: 'classic', protocolType: '', state: 'Empty', memberCount: 0 }));
     const log = {
       logStartOffset: offset(0),
       logEndOffset: offset(9000),

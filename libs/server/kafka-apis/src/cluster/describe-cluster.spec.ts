@@ -16,14 +16,6 @@ describe('DescribeCluster', () => {
     expect(all.clusterAuthorizedOperations).toBe(0b1111110100000);
   });
 
-  it('runs a restart check only for a caller that may describe the cluster', async () => {
-    const request = { includeClusterAuthorizedOperations: false, restartCheckNodeId: 2 };
-    const allowed = await new FakeBroker().call(describeCluster, 2, request);
-    expect(JSON.parse(String(allowed.restartCheck))).toMatchObject({ nodeId: 2, safe: true });
-    const denied = await new FakeBroker({ 'authorizer.class.name': 'any' }).call(describeCluster, 2, request);
-    expect(denied).toMatchObject({ errorCode: errorCode('CLUSTER_AUTHORIZATION_FAILED'), restartCheck: null });
-  });
-
   it.each([
     [2, 'MISMATCHED_ENDPOINT_TYPE'],
     [3, 'UNSUPPORTED_ENDPOINT_TYPE'],

@@ -1,6 +1,6 @@
 import { describeCluster, NO_AUTHORIZED_OPERATIONS, type ResponseInputOf } from '@milena/kafka-protocol';
-import { errorCode, failure, NO_NODE } from '@milena/model';
-import type { ApiHandler, NodeApiHandler, RequestContext } from '../api-handler';
+import { errorCode, NO_NODE } from '@milena/model';
+import type { ApiHandler, NodeApiHandler } from '../api-handler';
 import { clientEndpoint, controllerForClients, liveEndpoints } from './client-endpoints';
 
 const BROKERS = 1;
@@ -8,15 +8,14 @@ const CONTROLLERS = 2;
 
 /**
  * DescribeCluster: lists the brokers that a client may connect to, including fenced ones on request (KIP-700,
- * KIP-1073). A request with Milena's `restartCheckNodeId` gets that node's restart check instead.
+ * KIP-1073).
  */
 export const describeClusterApi: ApiHandler<typeof describeCluster> = {
   api: describeCluster,
   handle(request, context) {
-    const { endpointType, includeFencedBrokers, includeClusterAuthorizedOperations, restartCheckNodeId } = request;
+    const { endpointType, includeFencedBrokers, includeClusterAuthorizedOperations } = request;
     const { broker, connection, access } = context;
     if (endpointType !== BROKERS) return wrongEndpointType({ requested: endpointType, actual: BROKERS });
-    if (restartCheckNodeId !== NO_NODE) return restartCheckResponse(restartCheckNodeId, context);
     const image = broker.image();
     const shown = image.brokers().flatMap((registration) => {
       if (registration.fenced && !includeFencedBrokers) return [];
@@ -38,21 +37,6 @@ export const describeClusterApi: ApiHandler<typeof describeCluster> = {
     };
   },
 };
-
-/** Runs a restart check. It names partitions, so unlike the list of brokers it requires DESCRIBE on the cluster. */
-async function restartCheckResponse(
-  nodeId: number,
-  { broker, access }: RequestContext,
-): Promise<ResponseInputOf<typeof describeCluster>> {
-  const denial = access.denial('DESCRIBE', 'CLUSTER');
-  const check =
-    denial === undefined
-      ? await broker.checkRestart(nodeId)
-      : failure(denial, 'A restart check requires DESCRIBE on the cluster.');
-  const base = { throttleTimeMs: 0, clusterId: broker.clusterId, brokers: [] };
-  if (!check.ok) return { ...base, errorCode: errorCode(check.error.code), errorMessage: check.error.message };
-  return { ...base, errorCode: 0, restartCheck: Buffer.from(JSON.stringify(check.value)) };
-}
 
 /** DescribeCluster on the controller listener: the registered controllers, and which of them is active (KIP-919). */
 export function describeControllersApi(leaderId: () => number | undefined): NodeApiHandler<typeof describeCluster> {

@@ -331,7 +331,6 @@ export class FakeBroker {
         close() {},
       },
       image: () => this.image,
-      checkRestart: (nodeId) => Promise.resolve(success({ nodeId, safe: true, reasons: [], warnings: [] })),
       waitForMetadata: (awaited) => {
         this.awaited.push(awaited);
         return Promise.resolve(this.image.provenance.offset >= awaited);

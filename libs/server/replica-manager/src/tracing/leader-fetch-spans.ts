@@ -53,7 +53,7 @@ export class LeaderFetchSpans {
       this.#served.push({ traceId: traceIdOf(batch.traceparent), startMs, endMs });
       return { ...batch, startMs, parkedMs: startMs - this.#receivedMs };
     });
-    // A follower of an older version, or one that does not trace, never names its client spans.
+    // A follower that does not trace never names its client spans.
     this.#served = this.#served.slice(-TRACED_REQUESTS_MAX);
     return batches;
   }

@@ -4,7 +4,6 @@ import type { Failure, Result } from '@milena/model';
 import { sleep, type Channel, type Connector, type Platform, type TraceContext } from '@milena/platform';
 import { BrokerPushes, type ImageChange, type PushRequest } from '@milena/zookeeper-controller';
 import { pushedOffset } from '../metadata-offsets';
-import { CLIENT_RECORDS_FEATURE } from './client-records-feature';
 import { PushTraces } from './push-traces';
 
 /** A metadata change and the trace context of the request that caused it. */
@@ -46,8 +45,7 @@ export class BrokerPusher {
     private readonly options: BrokerPusherOptions,
   ) {
     const { connector, controllerId, controllerEpoch, listenerName, platform } = options;
-    const hasClientRecords = broker.features.some(({ name }) => name === CLIENT_RECORDS_FEATURE.name);
-    const route = { controllerId, controllerEpoch, brokerId: broker.id, brokerEpoch: broker.epoch, hasClientRecords };
+    const route = { controllerId, controllerEpoch, brokerId: broker.id, brokerEpoch: broker.epoch };
     this.#pushes = new BrokerPushes(route, { omitsFeatures: options.isKraftController === true });
     this.traces = new PushTraces(platform.tracer, broker);
     const listener = broker.listeners.find(({ name }) => name === listenerName);

@@ -28,10 +28,9 @@ export class PushedMetadataLog extends LogWithoutQuorum implements MetadataLog {
     nodeId: number,
     private readonly platform: Pick<Platform, 'clock' | 'timers'>,
     serviceHost: ServiceHost,
-    options: { readonly needsAcls: boolean },
   ) {
     super(nodeId);
-    this.#inbox = new PushInbox(nodeId, options);
+    this.#inbox = new PushInbox(nodeId);
     this.#isRegistered = new Promise((resolve) => (this.#onRegistered = resolve));
     for (const rpc of [leaderAndIsrRpc, updateMetadataRpc, stopReplicaRpc]) {
       serviceHost.unary(rpc.method, async (bytes, { trace }) => {

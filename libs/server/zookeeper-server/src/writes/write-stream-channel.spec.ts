@@ -6,30 +6,27 @@ import { streamingZnodeWrites } from './write-stream-channel';
 
 type Respond = (text: string, stream: ChannelStream) => Result<Uint8Array> | undefined;
 
-/** A shim's channel to a controller whose stream responds with `respond`. Without it, the controller has no stream. */
-function setUp(respond?: Respond) {
+/** A shim's channel to a controller whose stream responds with `respond`. */
+function setUp(respond: Respond) {
   const time = createVirtualTime();
   const { clock, timers } = time;
   const network = createMemoryNetwork({ clock, timers });
   const server = network.join('controller').server(9093);
   const streams: { callId: string; traceparent: string }[][] = [];
-  server.unary(writeZnodesRpc.method, (_, { callId }) => Promise.resolve(success(Buffer.from(`unary ${callId}`))));
-  if (respond !== undefined) {
-    server.stream(streamZnodeWritesRpc.method, (stream) => {
-      const calls: (typeof streams)[number] = [];
-      streams.push(calls);
-      const onMessage = (message: Uint8Array): void => {
-        const { request, ...origin } = streamZnodeWritesRpc.decodeRequest(message);
-        calls.push(origin);
-        const result = respond(Buffer.from(request).toString(), stream);
-        if (result !== undefined) stream.send(streamZnodeWritesRpc.encodeResponse(result));
-      };
-      return { onMessage, onClosed() {} };
-    });
-  }
+  server.stream(streamZnodeWritesRpc.method, (stream) => {
+    const calls: (typeof streams)[number] = [];
+    streams.push(calls);
+    const onMessage = (message: Uint8Array): void => {
+      const { request, ...origin } = streamZnodeWritesRpc.decodeRequest(message);
+      calls.push(origin);
+      const result = respond(Buffer.from(request).toString(), stream);
+      if (result !== undefined) stream.send(streamZnodeWritesRpc.encodeResponse(result));
+    };
+    return { onMessage, onClosed() {} };
+  });
   server.start();
   const tracer = createRecordingTracer();
-  const connector = streamingZnodeWrites(network.join('shim').connector, { clock, timers, tracer });
+  const connector = streamingZnodeWrites(network.join('shim').connector, { timers, tracer });
   const channel = connector.connect(server.endpoint, 'controller');
   async function call(text: string, more: Partial<CallOptions> = {}): Promise<string> {
     const options = { timeoutMs: 1_000, callId: text, ...more };
@@ -64,13 +61,4 @@ it('reports an unknown outcome if the controller ends the stream, and opens a ne
 it('cancels the call in flight when the channel is closed', async () => {
   const { call, channel } = setUp(() => void channel.close());
   expect(await call('a')).toBe('cancelled');
-});
-
-it('makes unary calls to an older controller, and tries the stream again after a minute', async () => {
-  const { call, time, tracer } = setUp();
-  const traced = { trace: { traceparent: `00-${'1'.repeat(32)}-${'1'.repeat(16)}-01` } };
-  expect([await call('a', traced), await call('b', traced)]).toEqual(['unary a', 'unary b']);
-  expect(tracer.spans.map(({ error }) => error)).toEqual(['UNIMPLEMENTED']);
-  await time.advance(60_000);
-  expect([await call('c', traced), tracer.spans.length]).toEqual(['unary c', 2]);
 });

@@ -1,6 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import { streamZnodeWritesRpc, writeZnodesRpc } from '@milena/cluster-protocol';
-import type { Endpoint } from '@milena/model';
+import { invariant, type Endpoint } from '@milena/model';
 import {
   startRpcSpan,
   statusOf,
@@ -14,16 +14,13 @@ import {
   type UnaryOutcome,
 } from '@milena/platform';
 
-/** How long calls stay unary after a controller lacked StreamZnodeWrites. It may have been upgraded by then. */
-const UNARY_FALLBACK_MS = 60_000;
-
 const ENDED: ChannelFailure = { reason: 'reset', message: 'the controller ended the stream' };
 
-type StreamPlatform = Pick<Platform, 'clock' | 'timers' | 'tracer'>;
+type StreamPlatform = Pick<Platform, 'timers' | 'tracer'>;
 
 /**
- * Returns a connector whose channels send WriteZnodes calls on a long-lived StreamZnodeWrites stream. The calls have the
- * same outcomes as unary ones, so the retries and the failover of an ActiveControllerChannel apply unchanged.
+ * Returns a connector whose channels send the calls of `writeZnodesRpc` on a long-lived StreamZnodeWrites stream, one at
+ * a time. They have the outcomes of unary calls, so the retries and the failover of an ActiveControllerChannel apply.
  */
 export function streamingZnodeWrites(connector: Connector, platform: StreamPlatform): Connector {
   return {
@@ -35,7 +32,6 @@ class WriteStreamChannel implements Channel {
   #stream: ChannelStream | undefined;
   /** Completes the call in flight on the stream; undefined if there is none. */
   #settle: ((outcome: UnaryOutcome) => void) | undefined;
-  #unaryUntilMs = -Infinity;
 
   constructor(
     private readonly channel: Channel,
@@ -48,8 +44,7 @@ class WriteStreamChannel implements Channel {
   }
 
   unary(method: string, request: Uint8Array, options: CallOptions): Promise<UnaryOutcome> {
-    const isFree = this.#settle === undefined && this.platform.clock.monotonicMs() >= this.#unaryUntilMs;
-    return method === writeZnodesRpc.method && isFree
+    return method === writeZnodesRpc.method
       ? this.#write(request, options)
       : this.channel.unary(method, request, options);
   }
@@ -63,8 +58,8 @@ class WriteStreamChannel implements Channel {
   }
 
   async #write(request: Uint8Array, options: CallOptions): Promise<UnaryOutcome> {
-    const { clock, tracer } = this.platform;
-    const deadlineMs = clock.monotonicMs() + options.timeoutMs;
+    invariant(this.#settle === undefined, 'a write stream must have at most one call in flight');
+    const { tracer } = this.platform;
     const { trace: parent } = options;
     const attributes = { 'server.address': this.endpoint.host, 'server.port': this.endpoint.port };
     const span = parent && startRpcSpan(tracer, streamZnodeWritesRpc.method, { kind: 'client', parent, attributes });
@@ -72,14 +67,7 @@ class WriteStreamChannel implements Channel {
     const outcome = await this.#exchange(streamZnodeWritesRpc.encodeRequest(call), options.timeoutMs);
     const error = outcome.ok ? undefined : outcome.error;
     span?.end(error?.failure?.code ?? error?.status ?? error?.reason);
-    // A status without a Kafka error comes from gRPC itself: an older controller does not know the method.
-    if (error?.status !== 'UNIMPLEMENTED' || error.failure !== undefined) return outcome;
-    const nowMs = clock.monotonicMs();
-    this.#unaryUntilMs = nowMs + UNARY_FALLBACK_MS;
-    return this.channel.unary(writeZnodesRpc.method, request, {
-      ...options,
-      timeoutMs: Math.max(1, deadlineMs - nowMs),
-    });
+    return outcome;
   }
 
   #exchange(message: Uint8Array, timeoutMs: number): Promise<UnaryOutcome> {

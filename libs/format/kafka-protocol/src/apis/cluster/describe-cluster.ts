@@ -1,13 +1,10 @@
 import { defineApi } from '../../api';
-import { array, bool, bytes, int16, int32, int8, string } from '../../field';
+import { array, bool, int16, int32, int8, string } from '../../field';
 import { NO_AUTHORIZED_OPERATIONS } from '../topics/metadata';
 
 /**
  * DescribeCluster (60): the brokers and the controller (KIP-700).
  * v1 endpoint type, brokers or controllers (KIP-919); v2 fenced brokers (KIP-1073).
- *
- * The fields with tag 10000 are Milena's own, for `milena broker restart-check`; Apache Kafka ignores unknown tags. A
- * request that names a node gets that node's restart check as JSON in UTF-8.
  */
 export const describeCluster = defineApi({
   key: 60,
@@ -18,7 +15,6 @@ export const describeCluster = defineApi({
     includeClusterAuthorizedOperations: bool('0+'),
     endpointType: int8('1+', { default: 1 }),
     includeFencedBrokers: bool('2+'),
-    restartCheckNodeId: int32('2+', { tag: 10_000, default: -1 }),
   },
   response: {
     throttleTimeMs: int32('0+'),
@@ -35,6 +31,5 @@ export const describeCluster = defineApi({
       isFenced: bool('2+'),
     }),
     clusterAuthorizedOperations: int32('0+', { default: NO_AUTHORIZED_OPERATIONS }),
-    restartCheck: bytes('2+', { tag: 10_000, nullable: '2+', default: null }),
   },
 });

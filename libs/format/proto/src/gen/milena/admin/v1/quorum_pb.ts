@@ -152,8 +152,7 @@ export type QuorumReplica = Message<"milena.admin.v1.QuorumReplica"> & {
   lastCaughtUpTime?: Timestamp | undefined;
 
   /**
-   * Milena version that the node ran at its last fetch, e.g. `0.1.0`. Empty before its first fetch from this leader, and when
-   * the node or the leader is too old to report versions.
+   * Milena version that the node ran at its last fetch, e.g. `0.1.0`. Empty before its first fetch from this leader.
    *
    * @generated from field: string version = 7;
    */

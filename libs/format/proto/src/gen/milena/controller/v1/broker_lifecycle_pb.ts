@@ -297,7 +297,7 @@ export type BrokerHeartbeatRequest = Message<"milena.controller.v1.BrokerHeartbe
   fastFencingControllerEpoch?: number | undefined;
 
   /**
-   * The `min.insync.replicas` that the broker applies to topics that do not set it; 0 from older versions. The
+   * The `min.insync.replicas` that the broker applies to topics that do not set it. The
    * controller cannot see the broker's static configuration.
    *
    * @generated from field: int32 min_insync_replicas = 11;

@@ -345,7 +345,7 @@ export const WriteZnodesResponseSchema: GenMessage<WriteZnodesResponse> = /*@__P
   messageDesc(file_milena_controller_v1_znodes, 9);
 
 /**
- * One WriteZnodes call on a StreamZnodeWrites stream, with the values that a unary call has in its gRPC metadata.
+ * One call on a StreamZnodeWrites stream, with the values that a unary call has in its gRPC metadata.
  *
  * @generated from message milena.controller.v1.StreamZnodeWritesRequest
  */
@@ -380,7 +380,7 @@ export const StreamZnodeWritesRequestSchema: GenMessage<StreamZnodeWritesRequest
   messageDesc(file_milena_controller_v1_znodes, 10);
 
 /**
- * The outcome of one WriteZnodes call on a StreamZnodeWrites stream. An error does not end the stream.
+ * The outcome of one call on a StreamZnodeWrites stream. An error does not end the stream.
  *
  * @generated from message milena.controller.v1.StreamZnodeWritesResponse
  */
