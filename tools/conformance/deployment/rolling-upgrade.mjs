@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { SERVICE_OF } from '../../build/services.mjs';
 import { startArchiveCluster } from '../harness/archive-cluster.mjs';
 import { buildArchives, buildArchivesOf, unpackArchives } from '../harness/archives.mjs';
-import { adminCallers } from '../harness/clients/admin-callers.mjs';
 import { readAll } from '../harness/clients/kcat.mjs';
 import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
@@ -22,15 +21,16 @@ const topic = 'upgrade';
 const partitions = 6;
 const WITHIN_MS = 120_000;
 
-const gatewayOf = (cluster) => adminCallers['JSON over HTTP']({ http: cluster.monitor('gateway', 201) });
-
 /** Waits until the next node may stop: all ISRs are complete, all voters have caught up, and records are acknowledged. */
 async function untilRecovered(cluster, load) {
   for (const id of cluster.ids('broker')) await cluster.inEveryIsr(topic, id, WITHIN_MS);
-  await until('three voters without lag', WITHIN_MS, async () => {
-    const response = await gatewayOf(cluster)('QuorumService/GetQuorum', {}).catch(() => undefined);
-    return response?.quorum.voters.filter(({ lag }) => lag !== undefined && Number(lag) < 50).length === 3;
-  });
+  // The monitoring endpoint, unlike the admin API, is the same in both versions.
+  for (const id of cluster.ids('controller')) {
+    await until(`controller ${id} to catch up`, WITHIN_MS, async () => {
+      const url = `http://${cluster.monitor('controller', id)}/readyz?isr=true`;
+      return (await fetch(url).catch(() => undefined))?.status === 200;
+    });
+  }
   const before = load.rows().length;
   await until('more acknowledgements', WITHIN_MS, () => load.rows().length > before + 100);
 }
