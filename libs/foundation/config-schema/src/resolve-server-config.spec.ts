@@ -1,3 +1,4 @@
+import { PROCESS_ROLES } from '@milena/model';
 import { withoutDynamicConfigs } from './typed-config';
 import { problemText, type ConfigEntry, type ConfigOrigin } from './config-value';
 import { resolveServerConfig } from './resolve-server-config';
@@ -52,7 +53,7 @@ describe('resolveServerConfig', () => {
 
   it('reports all errors at once, each with its location', () => {
     expect(problems({ 'process.roles': 'broker,king', 'node.id': '-2', 'log.segment.bytes': '10k' })).toEqual([
-      'server.properties:1: process.roles: must be a list of broker, controller, gateway, zookeeper (got "broker,king")',
+      `server.properties:1: process.roles: must be a list of ${PROCESS_ROLES.toSorted().join(', ')} (got "broker,king")`,
       'server.properties:2: node.id: must be an integer of 0 or more, or -1 (got "-2")',
       'controller.listener.names: is required but not set',
       'server.properties:3: log.segment.bytes: must be an integer from 1048576 to 2147483647, in bytes (got "10k")',

@@ -1,5 +1,5 @@
 import type { BrokerConfig } from '@milena/broker-lifecycle';
-import type { ServerConfig } from '@milena/config-schema';
+import { type EffectiveServerConfig } from '@milena/config-schema';
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { Connector, Platform, ServiceHost } from '@milena/platform';
 import type { NetworkProcess, ProcessTime, RecordingLogger } from '@milena/platform/testing';
@@ -20,7 +20,7 @@ export interface FixtureServerOptions {
   readonly unopenedDirectories: readonly string[];
   readonly stateDir: string;
   readonly staysWithoutLogs: boolean;
-  readonly onConfigured: (server: ServerConfig) => void;
+  readonly onConfigured: (server: EffectiveServerConfig) => void;
   readonly onFatal: (error: Error) => void;
 }
 

@@ -1,4 +1,5 @@
 import { BrokerLifecycle, BrokerRegistrar } from '@milena/broker-lifecycle';
+import { withoutDynamicConfigs } from '@milena/config-schema';
 import { SUPPORTED_FEATURES, type MetadataDelta, type MetadataImage } from '@milena/metadata';
 import { MetadataFollower } from '@milena/metadata-follower';
 import { randomUuid, type Offset, type Steps } from '@milena/model';
@@ -115,7 +116,7 @@ export class ReplicaServer {
       hasUnreplicatedWrites: () => this.#replicas.unreplicatedWrites.prune(),
       onWithdrawn: () => this.#replicas.unreplicatedWrites.acknowledge(),
       knowsRegistration: (brokerEpoch) => this.image().broker(nodeId)?.epoch === brokerEpoch,
-      minInsyncReplicas: () => server.number('min.insync.replicas'),
+      minInsyncReplicas: () => withoutDynamicConfigs(server).number('min.insync.replicas'),
       onRegistered: () => this.#checkReady(),
       onRejected: this.options.onFatal,
     });
