@@ -22,12 +22,12 @@ export interface BrokerModeRecord extends Omit<BrokerModeState, 'mode'> {
 }
 
 /** Replaces the state of the balance. A COMPLETED or CANCELLED state also removes all moves. */
-interface BalanceRecord extends Balance {
+export interface BalanceRecord extends Balance {
   readonly type: 'BalanceRecord';
 }
 
 /** Adds a move to the balance (PENDING), notes that its reassignment has begun (STARTED), or removes it (ENDED). */
-interface BalanceMoveRecord {
+export interface BalanceMoveRecord {
   readonly type: 'BalanceMoveRecord';
   readonly move: BalanceMove;
   readonly state: 'PENDING' | 'STARTED' | 'ENDED';

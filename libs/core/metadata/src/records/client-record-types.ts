@@ -24,20 +24,20 @@ export interface ClientQuotaRecord {
 }
 
 /** Sets a user's SCRAM credential, replacing any existing one for the same mechanism (KIP-554). */
-interface UserScramCredentialRecord extends ScramCredential {
+export interface UserScramCredentialRecord extends ScramCredential {
   readonly type: 'UserScramCredentialRecord';
 }
 
 /** Removes a user's SCRAM credential for one mechanism. */
-interface RemoveUserScramCredentialRecord extends Pick<ScramCredential, 'user' | 'mechanism'> {
+export interface RemoveUserScramCredentialRecord extends Pick<ScramCredential, 'user' | 'mechanism'> {
   readonly type: 'RemoveUserScramCredentialRecord';
 }
 
-interface AccessControlEntryRecord extends Acl {
+export interface AccessControlEntryRecord extends Acl {
   readonly type: 'AccessControlEntryRecord';
 }
 
-interface RemoveAccessControlEntryRecord extends Acl {
+export interface RemoveAccessControlEntryRecord extends Acl {
   readonly type: 'RemoveAccessControlEntryRecord';
 }
 

@@ -10,7 +10,7 @@ import { offsetFromWire } from '../codec/wire-values';
 import type { RecordTypes } from './record-type';
 
 /** Changes nothing; keeps the high watermark moving while nothing else is written. */
-interface NoOpRecord {
+export interface NoOpRecord {
   readonly type: 'NoOpRecord';
   /** The consent to fast fencing of the broker on the writer's node, for the next controller (decision 69). */
   readonly fastFencingConsent?: {
@@ -24,19 +24,19 @@ interface NoOpRecord {
 /**
  * Begins a metadata transaction, whose records take effect atomically at its end (KIP-868). First record of its batch.
  */
-interface BeginTransactionRecord {
+export interface BeginTransactionRecord {
   readonly type: 'BeginTransactionRecord';
   /** Human-readable purpose of the transaction. */
   readonly name: string;
 }
 
 /** Commits the open metadata transaction. Last record of its batch. */
-interface EndTransactionRecord {
+export interface EndTransactionRecord {
   readonly type: 'EndTransactionRecord';
 }
 
 /** Aborts the open metadata transaction, discarding its records. Last record of its batch. */
-interface AbortTransactionRecord {
+export interface AbortTransactionRecord {
   readonly type: 'AbortTransactionRecord';
   /** Human-readable reason for the abort. */
   readonly reason: string;

@@ -44,20 +44,20 @@ export interface UnregisterBrokerRecord {
   readonly brokerEpoch: Offset;
 }
 
-interface FenceBrokerRecord {
+export interface FenceBrokerRecord {
   readonly type: 'FenceBrokerRecord';
   readonly brokerId: number;
   readonly brokerEpoch: Offset;
 }
 
-interface UnfenceBrokerRecord {
+export interface UnfenceBrokerRecord {
   readonly type: 'UnfenceBrokerRecord';
   readonly brokerId: number;
   readonly brokerEpoch: Offset;
 }
 
 /** Changes a broker registration; absent fields stay unchanged. */
-interface BrokerRegistrationChangeRecord {
+export interface BrokerRegistrationChangeRecord {
   readonly type: 'BrokerRegistrationChangeRecord';
   readonly brokerId: number;
   readonly brokerEpoch: Offset;
@@ -80,7 +80,7 @@ export interface RegisterControllerRecord {
 }
 
 /** Removes a controller from the cluster permanently. */
-interface UnregisterControllerRecord {
+export interface UnregisterControllerRecord {
   readonly type: 'UnregisterControllerRecord';
   readonly controllerId: number;
 }
