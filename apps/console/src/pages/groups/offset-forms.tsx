@@ -70,6 +70,7 @@ export function ResetOffsetsForm({
     value: fields.topic,
     onChange: (topic: string) => set({ topic, partitions: '' }),
   };
+  const offered = offset ? [...topics, topicOf(offset.topic)] : topics;
   const hasMembers = group.members.length > 0;
   return (
     <ActionForm
@@ -84,13 +85,7 @@ export function ResetOffsetsForm({
         {topics.length === 0 ? (
           <TextField {...topicField} />
         ) : (
-          <Select
-            {...topicField}
-            options={{
-              '': 'All topics of the group',
-              ...optionsOf(offset ? [...topics, topicOf(offset.topic)] : topics),
-            }}
-          />
+          <Select {...topicField} options={{ '': 'All topics of the group', ...optionsOf(offered) }} />
         )}
         <PartitionsField
           value={fields.partitions}
