@@ -247,7 +247,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['tools/**/*.{mjs,cjs}', 'tools/bench/**/*.ts'],
+    files: ['tools/**/*.{mjs,cjs,ts}'],
     extends: [{ rules: recommendedCoreRules }, ...tseslint.configs.recommended, prettier],
     languageOptions: { parserOptions: { project: 'tools/tsconfig.json', tsconfigRootDir: import.meta.dirname } },
     rules: {
