@@ -247,7 +247,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['tools/**/*.{mjs,cjs,ts}'],
+    files: ['tools/**/*.{mjs,cjs}', 'tools/{bench,check}/**/*.ts'],
     extends: [{ rules: recommendedCoreRules }, ...tseslint.configs.recommended, prettier],
     languageOptions: { parserOptions: { project: 'tools/tsconfig.json', tsconfigRootDir: import.meta.dirname } },
     rules: {
