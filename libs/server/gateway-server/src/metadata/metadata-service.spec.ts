@@ -109,7 +109,7 @@ it('selects by offset, time, type and resource, also of a deleted topic', async 
   expect(await offsets({ types: ['NoOpRecord'] })).toEqual([4]);
   expect(await offsets({ resource: 'topics/orders/partitions/0' })).toEqual([1, 2, 7]);
   expect(await offsets({ resource: 'topics/gone', newestFirst: true })).toEqual([10, 9, 8]);
-  await expect(offsets(from(-1))).rejects.toThrow('start_offset: must not be negative');
+  await expect(offsets(from(-1))).rejects.toThrow('start_offset: must be greater than or equal to 0');
   await expect(offsets({ types: ['Topic'] })).rejects.toThrow('TopicRecord');
 });
 

@@ -90,7 +90,7 @@ describe('TopicService, reassignments and elections', () => {
     const { failure: failed } = await fixture.call('TopicService/CancelReassignments', { name, partitionIndexes });
     expect(failed).toMatchObject({
       code: 'INVALID_REQUEST',
-      message: 'partition_indexes: has 10001 elements; send at most 10000 in one request',
+      message: 'partition_indexes: must contain no more than 10000 item(s)',
     });
   });
 
