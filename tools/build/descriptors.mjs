@@ -35,8 +35,9 @@ export async function encodeDescriptorSet(modules) {
   for (const exported of loaded.modules.flatMap(Object.values)) if (exported.kind === 'file') add(exported);
 
   // Packages, such as the one of the well-known types, have the JSDoc in their declaration files. That of
-  // protovalidate is a whole manual, which grpcurl would download for every call.
-  const documented = Object.keys(metafile.inputs).filter((path) => /(?<!validate)_pb\.[jt]s$/.test(path));
+  // validate.proto and descriptor.proto is left out: both are in every reflection response about the admin API, and
+  // their long comments would fill the send queue of a reflection stream.
+  const documented = Object.keys(metafile.inputs).filter((path) => /(?<!validate|descriptor)_pb\.[jt]s$/.test(path));
   const comments = new Map(documented.flatMap((path) => readComments(join(root, path.replace(/\.js$/, '.d.ts')))));
   const file = [...files].map((each) => ({ ...each.proto, sourceCodeInfo: sourceCodeInfo(each, comments) }));
   return toBinary(FileDescriptorSetSchema, create(FileDescriptorSetSchema, { file }));
