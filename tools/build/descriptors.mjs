@@ -39,6 +39,9 @@ export async function encodeDescriptorSet(modules) {
   // their long comments would fill the send queue of a reflection stream.
   const documented = Object.keys(metafile.inputs).filter((path) => /(?<!validate|descriptor)_pb\.[jt]s$/.test(path));
   const comments = new Map(documented.flatMap((path) => readComments(join(root, path.replace(/\.js$/, '.d.ts')))));
+  // For the same reason, the CEL source of protovalidate's standard rules is left out. It is most of validate.proto.
+  const rules = [...files].filter(({ proto }) => proto.package === 'buf.validate').flatMap(({ messages }) => messages);
+  for (const { proto } of rules.flatMap(({ fields }) => fields)) proto.options = undefined;
   const file = [...files].map((each) => ({ ...each.proto, sourceCodeInfo: sourceCodeInfo(each, comments) }));
   return toBinary(FileDescriptorSetSchema, create(FileDescriptorSetSchema, { file }));
 }
