@@ -17,6 +17,8 @@ const CHANGE_TIMEOUT_MS = 15_000;
 /** Extra time that the client waits, so that the broker's own timeout error arrives first. */
 const GRACE_MS = 5_000;
 const CHANGE_BOUNDS = { timeoutMs: CHANGE_TIMEOUT_MS + GRACE_MS };
+/** A broker limits the elements of a request, so for more topics the CLI lists all reassignments. */
+const NAMED_TOPICS_MAX = 10_000;
 
 export interface CreateOptions extends ClusterOptions {
   readonly partitions?: number;
@@ -167,14 +169,16 @@ interface ListedTopic extends Pick<DescribedTopic, 'name' | 'topicId'> {
   readonly partitions: readonly Pick<DescribedPartition, 'partitionIndex' | 'replicaNodes'>[];
 }
 
+const isFirst = ({ partitionIndex }: { readonly partitionIndex: number }): boolean => partitionIndex === 0;
+
 async function topicRows(client: KafkaClient, topics: readonly ListedTopic[]): Promise<TopicRow[]> {
+  const named = topics.map(({ name }) => ({ name: name ?? '', partitionIndexes: [0] }));
+  const body = { topics: named.length > NAMED_TOPICS_MAX ? null : named };
   // Like Kafka's tool, ignore an error: only a user who may describe the cluster can list reassignments.
-  const reassigning = await client.request(listPartitionReassignments, {
-    topics: topics.map(({ name }) => ({ name: name ?? '', partitionIndexes: [0] })),
-  });
-  const reassignments = new Map(reassigning.topics.map(({ name, partitions }) => [name, partitions[0]]));
+  const reassigning = await client.request(listPartitionReassignments, body);
+  const reassignments = new Map(reassigning.topics.map(({ name, partitions }) => [name, partitions.find(isFirst)]));
   return topics.map(({ name, topicId, partitions }) => {
-    const replicas = partitions.find(({ partitionIndex }) => partitionIndex === 0)?.replicaNodes ?? [];
+    const replicas = partitions.find(isFirst)?.replicaNodes ?? [];
     const first = reassignments.get(name ?? '') ?? { replicas, addingReplicas: [] };
     const replicationFactor = reportedReplicationFactor(first);
     return { name: name ?? '', topicId, partitions: partitions.length, replicationFactor };
