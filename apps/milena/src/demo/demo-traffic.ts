@@ -96,6 +96,7 @@ function processRecords({ partitions, signal, advance }: Assignment, client: Kaf
     const read = await readRecords(fetcher, { ...partition, from: from.value, until: Infinity }, async (records) => {
       for (const { offset } of records) {
         await (work = work.then(() => pause(workMs, signal)));
+        if (signal.aborted) return;
         advance(partition, offset + 1);
       }
     });
