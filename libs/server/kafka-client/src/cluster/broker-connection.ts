@@ -139,7 +139,10 @@ export class BrokerConnection {
     const handshake = response.ok ? responseResult(response.value) : response;
     const outcome = handshake.ok ? await authenticate(sasl, platform.random, send) : handshake;
     if (outcome.ok) return success(undefined);
-    return this.#close(failure(outcome.error.code, outcome.error.message, { about: { user: sasl.username } }));
+    if (this.#closed !== undefined) return this.#closed;
+    const rejected = failure(outcome.error.code, outcome.error.message, { about: { user: sasl.username } });
+    this.#close(rejected);
+    return rejected;
   }
 
   #inTurn<T>(work: () => Promise<Result<T>>): Promise<Result<T>> {
@@ -183,14 +186,17 @@ export class BrokerConnection {
     this.#send(api, version, body);
     const frame = await this.#nextEvent(timeoutMs);
     if (!frame.ok) return frame;
+    let problem = 'sent a response with an unexpected correlation id';
     try {
       const response = api.decodeResponse(version, frame.value);
       if (response.correlationId === this.#correlationId) return success(response.body);
-      return this.#fail('UNKNOWN_SERVER_ERROR', 'sent a response with an unexpected correlation id');
     } catch (error) {
       if (!(error instanceof MalformedInput)) throw error;
-      return this.#fail('UNKNOWN_SERVER_ERROR', `sent a malformed ${api.name} response: ${error.message}`);
+      problem = `sent a malformed ${api.name} response: ${error.message}`;
     }
+    const failed = this.#failure('UNKNOWN_SERVER_ERROR', problem);
+    this.#close(failed);
+    return failed;
   }
 
   /** Waits until the socket opens, delivers a packet or closes. */
@@ -212,18 +218,21 @@ export class BrokerConnection {
     else this.#onEvent(success(packet));
   }
 
-  #fail(code: ErrorName, reason: string): Failed {
-    const broker = this.#broker;
-    const message = `${this.#isConnected ? '' : 'cannot connect to '}broker ${broker}: ${reason}`;
-    return this.#close(failure(code, message, { about: { broker } }));
+  #fail(code: ErrorName, reason: string): void {
+    this.#close(this.#failure(code, reason));
   }
 
-  /** Closes the connection, and returns the first failure, which is the cause of any later one. */
-  #close(failed: Failed): Failed {
-    if (this.#closed !== undefined) return this.#closed;
+  #failure(code: ErrorName, reason: string): Failed {
+    const broker = this.#broker;
+    const message = `${this.#isConnected ? '' : 'cannot connect to '}broker ${broker}: ${reason}`;
+    return failure(code, message, { about: { broker } });
+  }
+
+  /** Closes the connection, and retains the first failure, which is the cause of any later one. */
+  #close(failed: Failed): void {
+    if (this.#closed !== undefined) return;
     this.#closed = failed;
     this.#socket.close();
     this.#onEvent?.(failed);
-    return failed;
   }
 }
