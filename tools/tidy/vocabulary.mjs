@@ -10,7 +10,23 @@ const REJECTED_WORDS = [
   ['patience', '"timeout"'],
   ['reign(?:s|ed|ing)?', '"leadership" or "controller epoch"'],
   [`in${GAP}sync${GAP}sets?`, '"ISR"'],
-].map(([word, instead]) => ({ pattern: new RegExp(`(?<![a-z])${word}(?![a-z])`, 'gi'), instead }));
+  ['ask(?:s|ed|ing)?', '"request", "send" or "query"'],
+  ['(?:un)?answer(?:s|ed|ing)?', '"response" or "respond"'],
+  ['(?:sub)?folders?', '"directory"'],
+  ['scenes?|story|stories', '"scenario" or "fixture"'],
+  ['judg(?:es?|ed|ing)', '"check", "verify" or "oracle"'],
+  ['told', '"sent", "reported" or "notified"'],
+  ['damaged', '"corrupt"'],
+  ['somebody|whoever', 'the actual subject, such as "another member" or "the caller",'],
+].map(([word, instead]) => ({ pattern: new RegExp(`(?<![a-z])(?:${word})(?![a-z])`, 'gi'), instead }));
+
+/** Names that cannot change, or that must be quoted, with the files in which they may occur. */
+const FIXED_NAMES = [
+  { files: /./, names: /forgotten-folders|\/config\/damaged/g }, // on disk and in ZooKeeper
+  { files: /\.java$/, names: /stubbing\.Answer|Answer<|\.(?:answer|defaultAnswer)\(/g }, // Mockito
+  { files: /\/grafana\/provisioning\//, names: /folder:/g },
+  { files: /^CHANGELOG\.md$/, names: /`[^`\n]*`/g }, // former names
+];
 
 const OPENING = String.raw`(Of that|The same|Those|One of them)\b`;
 const DOCSTRING_OPENING = new RegExp(String.raw`/\*\*[\s*]*${OPENING}`, 'g');
@@ -29,6 +45,8 @@ const EXEMPT = [
 
 /** Puts a space between the words of camelCase and PascalCase names. Line numbers do not change. */
 const splitWords = (text) => text.replace(/(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, ' ');
+const withoutFixedNames = (path, text) =>
+  FIXED_NAMES.reduce((rest, { files, names }) => (files.test(path) ? rest.replace(names, '.') : rest), text);
 const lineAt = (text, index) => text.slice(0, index).split('\n').length;
 
 function rejectedWordsIn(text) {
@@ -56,7 +74,9 @@ function rejectedOpeningsIn(path, text) {
  */
 export function vocabularyFindings(path, text) {
   if (EXEMPT.some((pattern) => pattern.test(path))) return [];
-  const inText = text.includes('\0') ? [] : [...rejectedWordsIn(text), ...rejectedOpeningsIn(path, text)];
+  const inText = text.includes('\0')
+    ? []
+    : [...rejectedWordsIn(withoutFixedNames(path, text)), ...rejectedOpeningsIn(path, text)];
   return [
     ...rejectedWordsIn(path).map(({ message }) => ({ where: path, message: `in the file name, ${message}` })),
     ...inText.map(({ line, message }) => ({ where: `${path}:${line}`, message })),

@@ -9,11 +9,20 @@ describe('the vocabulary check', () => {
     'under\n * way',
     'begins anew.',
     "a stranger's request",
-    'ANSWER_PATIENCE_MS',
+    'REQUEST_PATIENCE_MS',
     'mended',
     'ZKReign',
     'InSyncSet',
     'in-sync sets',
+    'broker.ask()',
+    'isAnswered',
+    'logFolders',
+    'sceneOf',
+    'a story',
+    'judging',
+    'isTold',
+    'a damaged log',
+    'whoever commits',
   ])('rejects %j', (text) => {
     expect(places('a.md', `first line\n${text}`)).toEqual(['a.md:2']);
   });
@@ -24,6 +33,20 @@ describe('the vocabulary check', () => {
       expect(places('a.ts', text)).toEqual([]);
     },
   );
+
+  it.each(['task', 'BIT_MASK', 'scenario', 'history', 'storyline'])('accepts %j, which contains a word', (text) => {
+    expect(places('a.ts', text)).toEqual([]);
+  });
+
+  it.each([
+    ['Fakes.java', 'Answer<?> roll'],
+    ['docker/grafana/provisioning/a.yaml', 'folder: Milena'],
+    ['CHANGELOG.md', '`logFolder` is renamed'],
+  ])('accepts a fixed name only in %s', (path, text) => {
+    expect(places(path, text)).toEqual([]);
+    expect(places(path, `${text}\nthe answer`)).toEqual([`${path}:2`]);
+    expect(places('a.ts', text)).toEqual(['a.ts:1']);
+  });
 
   it('rejects a file name', () => {
     expect(places('src/in-sync-set.ts', '')).toEqual(['src/in-sync-set.ts']);

@@ -19,7 +19,7 @@ export interface FetchStreamOptions {
   readonly timers: Timers;
   onResponse(request: OutgoingRequest, response: FetchResponse): void;
   /** Called once when the stream closes. After `end`, it is called only if a request was in flight. */
-  onClosed(unanswered: OutgoingRequest | undefined, reason: ChannelFailureReason, message: string): void;
+  onClosed(inFlight: OutgoingRequest | undefined, reason: ChannelFailureReason, message: string): void;
 }
 
 /** Opens a Fetch stream. It stays open between requests; an idle long poll costs one message each way per wait. */
@@ -38,8 +38,8 @@ export function createFetchStream({ channel, timers, onResponse, onClosed }: Fet
     if (state === 'closed') return;
     const isReported = state === 'open' || awaited !== undefined;
     state = 'closed';
-    const unanswered = takeAwaited();
-    if (isReported) onClosed(unanswered, reason, message);
+    const inFlight = takeAwaited();
+    if (isReported) onClosed(inFlight, reason, message);
   }
 
   function abandon(reason: ChannelFailureReason, message: string): void {

@@ -141,11 +141,11 @@ export class PeerConnection {
       channel,
       timers,
       onResponse: handlers.onResponse,
-      onClosed: (unanswered, reason, message) => {
+      onClosed: (inFlight, reason, message) => {
         if (this.#stream === opened) this.#stream = undefined;
         if (this.#closed) return;
         if (breaksConnection(reason)) this.#disconnect(channel);
-        if (unanswered !== undefined) return this.#fail(unanswered, reason, message);
+        if (inFlight !== undefined) return this.#fail(inFlight, reason, message);
         const isDead = reason === 'reset' || reason === 'refused';
         if (isDead && this.nodeId !== NO_NODE) handlers.onPeerSuspected(this.nodeId);
       },
