@@ -103,7 +103,7 @@ const houseSyntax = [
   { selector: 'TSEnumDeclaration', message: 'Use a string union.' },
   {
     selector:
-      'NewExpression[callee.name="Promise"] > ArrowFunctionExpression > CallExpression[callee.property.name="after"][arguments.1.type="Identifier"]',
+      'NewExpression[callee.name="Promise"] > ArrowFunctionExpression > CallExpression[callee.property.type="Identifier"][callee.property.name="after"][arguments.1.type="Identifier"]',
     message: 'Use `sleep` of @milena/platform.',
   },
   {

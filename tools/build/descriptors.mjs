@@ -49,7 +49,10 @@ export async function encodeDescriptorSet(modules) {
 /** A JSDoc block of protoc-gen-es: the lines of the comment, the kind of the element, and its name or declaration. */
 const JSDOC = /\/\*\*\n((?: *\*(?: .*)?\n)*?) *\* @generated from (enum value|\w+):? (.*)/g;
 
-/** Returns pairs of the full name of an element and its comment. */
+/**
+ * Returns pairs of the full name of an element and its comment.
+ * @returns {[string, string][]}
+ */
 function readComments(path) {
   let type = '';
   return [...readFileSync(path, 'utf8').matchAll(JSDOC)].map(([, lines, kind, subject]) => {
@@ -70,6 +73,7 @@ function sourceCodeInfo(file, comments) {
   return create(SourceCodeInfoSchema, { location });
 }
 
+/** @param {any} type A service, an enum, a message or an extension. */
 const membersOf = ({ methods = [], values = [], fields = [], oneofs = [] }) => [
   ...methods,
   ...values,

@@ -22,6 +22,7 @@ const expectNone = (elements, isWrong) => expect(elements.filter(isWrong).map(na
 const named = (pattern, among = fields) => among.filter(({ name }) => pattern.test(name));
 const isInteger = ({ scalar }) => scalar === ScalarType.INT32 || scalar === ScalarType.INT64;
 const isWellKnown = ({ message }, type) => message?.typeName === `google.protobuf.${type}`;
+/** @returns {any} The rules of a field, whose shape depends on the field's type. */
 const rulesOf = (field) => getOption(field, fieldRules);
 const namesOf = (message) => message.fields.map(({ name }) => name);
 
@@ -93,8 +94,8 @@ describe('methods', () => {
       // A filter has no nested or repeated messages, so it names their fields directly.
       const nested = item.fields.flatMap(({ message }) => (message ? namesOf(message) : []));
       const known = [...namesOf(item), ...nested, ...nested.map((name) => `${name}s`)];
-      const listed = /Fields:([^.]+)/.exec(commentOf(input.field.filter))[1].match(/(?<=`)\w+(?=`)/g);
-      return !listed.every((name) => known.includes(name));
+      const listed = /Fields:([^.]+)/.exec(commentOf(input.field.filter))?.[1].match(/(?<=`)\w+(?=`)/g);
+      return !listed?.every((name) => known.includes(name));
     });
   });
 

@@ -21,8 +21,8 @@ const clusterId = 'MkU3OEVBNTcwNTJENDM2Qg';
  * Starts the nodes and resolves when they accept connections. `set` adds to their configuration, `javaOptions` are for
  * benchmarks. `saslPort` adds a SASL_PLAINTEXT listener to a single node. With the address `zookeeper`, the nodes are
  * brokers in ZooKeeper mode, which needs the `classPath` of an older version. `stop` also deletes their data.
- * @param {{ set?: Record<string, string>, nodes?: number, javaOptions?: string[], saslPort?: number, zookeeper?: string,
- *   classPath?: string }} [options]
+ * @param {{ set?: Record<string, string> | ((properties: Record<string, string>) => Record<string, string>),
+ *   nodes?: number, javaOptions?: string[], saslPort?: number, zookeeper?: string, classPath?: string }} [options]
  */
 export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions = briefly, ...more } = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'apache-kafka-'));

@@ -113,7 +113,7 @@ export type { AlterConfigsResponse } from './configs/decide-configs';
 export { alterAcls, type AlterAclsRequest, type AlterAclsResponse } from './security/alter-acls';
 export { isReassigning } from './partitions/reassignment';
 export { missingIsr } from './balancing/missing-isr';
-export type { PartitionAtRisk, PartitionsAtRisk } from './balancing/partitions-at-risk';
+export type { PartitionsAtRisk } from './balancing/partitions-at-risk';
 export {
   controllerRestartCheck,
   inconclusiveRestartCheck,

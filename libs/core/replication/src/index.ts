@@ -1,4 +1,4 @@
-export { describeProducer, type DescribedProducer } from './describe-producer';
+export { describeProducer } from './describe-producer';
 export type { IsrDecision, IsrProposal } from './isr-state';
 export { LeaderState } from './leader-state';
 export { followerHighWatermark, highWatermarkAfterTruncation } from './follower-high-watermark';

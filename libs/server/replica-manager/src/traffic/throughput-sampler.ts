@@ -65,7 +65,7 @@ export class ThroughputSampler {
   }
 
   read({ topics, allTopics }: Plain<GetThroughputRequest>): Plain<GetThroughputResponse> {
-    const active = [];
+    const active: Plain<GetThroughputResponse>['topics'][number][] = [];
     for (const topic of allTopics ? this.#topics.keys() : new Set(topics)) {
       const sample = this.#topics.get(topic)?.sample;
       if (sample !== undefined && sample.bytesInPerSecond + sample.bytesOutPerSecond > 0)
