@@ -16,6 +16,15 @@ function attached(znodes: ZnodesImage, sessionId: number, timeoutMs: number): Zn
 }
 
 describe('session leases', () => {
+  it('expire at the first step after the deadline, also after a late check just before the deadline', () => {
+    const leases = new SessionLeases();
+    const znodes = attached(noZnodes, 4, 613);
+    leases.extend({ id: 4, timeoutMs: 1 }, 0);
+    leases.extend({ id: 4, timeoutMs: 613 }, 0);
+    expect(leases.expired(znodes, 612, 10)).toEqual([]);
+    expect(leases.expired(znodes, 700, 10)).toEqual([{ sessionId: 4, attachment: 1 }]);
+  });
+
   it("expire one timeout after the current connection's last renewal, and at most one step later", () => {
     fc.assert(
       fc.property(fc.array(actions, { maxLength: 60 }), fc.nat(10_000), (script, startMs) => {

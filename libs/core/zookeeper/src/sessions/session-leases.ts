@@ -84,7 +84,7 @@ export class SessionLeases {
     if (lease?.step !== this.#nextStep) return undefined;
     const session = znodes.session(id);
     if (session === undefined) this.#leases.delete(id);
-    else this.#schedule(id, lease.deadlineMs, stepAt(nowMs) + 1);
+    else this.#schedule(id, lease.deadlineMs, Math.floor(nowMs / LEASE_STEP_MS) + 1);
     return lease.deadlineMs <= nowMs ? session : undefined;
   }
 
