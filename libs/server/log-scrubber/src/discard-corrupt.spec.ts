@@ -38,7 +38,9 @@ describe('discarding corrupt records', () => {
     await fixture.start(3);
     await fixture.time.advance(20_000);
     expect(fixture.partition.isr).not.toContain(3);
-    expect(await discard(fixture, 1)).toMatchObject({ value: [{ lost: [{ from: 0, upTo: 1 }] }] });
+    expect(await discard(fixture, 1)).toMatchObject({
+      value: { ranges: [{ lost: [{ startOffset: 0, endOffset: 1 }] }] },
+    });
     for (const id of [2, 3]) expect(await discard(fixture, id)).toMatchObject({ ok: true });
     await fixture.time.advance(20_000);
     expect([1, 2, 3].flatMap((id) => fixture.broker(id).server.scrubber.corruptRanges())).toEqual([]);
