@@ -6,7 +6,6 @@ import { brokerModuleProblems, sizeThreadPoolForBroker } from '@milena/platform-
 import { createLogger, createServiceTelemetry, logLevel, runService, type Service } from '@milena/telemetry';
 import { createMonitoredService, type ServiceParts } from './monitored-service';
 import { serviceHelp } from './service-help';
-import { startHeapTuning } from './start-heap-tuning';
 
 /** Shutdown timeout: one second less than the documented ten seconds. */
 const STOP_WITHIN_MS = 9_000;
@@ -65,7 +64,6 @@ function runIdentified(options: ConfiguredService): void {
   const telemetry = createServiceTelemetry({ service, nodeId: config.nodeId, pretty, tracesPerSecond, environment });
   const { logger } = telemetry.outputs;
   for (const warning of warnings) logger.warn('configuration warning; continuing', { warning });
-  startHeapTuning(logger);
   runService((onFatal) => createMonitoredService({ config, telemetry, create, onFatal }), {
     name: service,
     logger,
