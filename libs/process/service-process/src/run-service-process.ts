@@ -5,6 +5,7 @@ import type { Logger } from '@milena/platform';
 import { brokerModuleProblems, sizeThreadPoolForBroker } from '@milena/platform-node';
 import { createLogger, createServiceTelemetry, logLevel, runService, type Service } from '@milena/telemetry';
 import { createMonitoredService, type ServiceParts } from './monitored-service';
+import { releaseIdleMemory } from './release-idle-memory';
 import { serviceHelp } from './service-help';
 
 /** Shutdown timeout: one second less than the documented ten seconds. */
@@ -64,6 +65,7 @@ function runIdentified(options: ConfiguredService): void {
   const telemetry = createServiceTelemetry({ service, nodeId: config.nodeId, pretty, tracesPerSecond, environment });
   const { logger } = telemetry.outputs;
   for (const warning of warnings) logger.warn('configuration warning; continuing', { warning });
+  if (config.server.boolean('idle.memory.release.enable')) releaseIdleMemory(telemetry.outputs);
   runService((onFatal) => createMonitoredService({ config, telemetry, create, onFatal }), {
     name: service,
     logger,

@@ -120,6 +120,14 @@ export const SERVICE_KEYS = {
     doc: 'Listeners of the ZooKeeper shim, as NAME://host:port. ZOOKEEPER serves ZooKeeper clients (clientPort), the optional ZOOKEEPER_SECURE serves them with TLS (secureClientPort), and GRPC serves health checks.',
     differs: 'Not a Kafka config.',
   },
+  'idle.memory.release.enable': {
+    type: 'boolean',
+    default: 'true',
+    scope: 'all',
+    update: 'read-only',
+    doc: 'Whether an idle process forces a garbage collection to return the heap that a burst of load has left. The collection pauses the process for tens of milliseconds.',
+    differs: 'Not a Kafka config.',
+  },
   'monitor.listeners': {
     type: 'list',
     default: 'HTTP://localhost:9404',
