@@ -216,7 +216,7 @@ async function clusterChanges(call, cluster) {
   await expectRejection(call('BrokerService/UnregisterBroker', unknown), 'NOT_FOUND', 'BROKER_ID_NOT_REGISTERED');
   const nodeId = cluster.ids('controller')[0];
   const directoryId = 'AAAAAAAAAAAAAAAAAAAAew';
-  const newcomer = { nodeId, directoryId, host: '127.0.0.1', port: 9, timeoutMs: 1_000 };
+  const newcomer = { nodeId, directoryId, host: '127.0.0.1', port: 9, timeout: '1s' };
   await expectRejection(call('QuorumService/AddVoter', newcomer), 'ALREADY_EXISTS', 'DUPLICATE_VOTER');
   await expectRejection(call('QuorumService/RemoveVoter', { nodeId, directoryId }), 'NOT_FOUND', 'VOTER_NOT_FOUND');
 }
