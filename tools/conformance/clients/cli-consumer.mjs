@@ -121,6 +121,9 @@ async function checkHungBroker(cluster, consumers, note) {
   expect(chosen.stdout + chosen.stderr === 'healthy\n', `--partition 0 printed: ${chosen.stdout}${chosen.stderr}`);
   await printed(all, 'healthy', settleMs);
   await until('the report of the offline partition', settleMs, () => all.stderr.includes('single-1 has no leader'));
+  // Each chunk of the input goes to the next partition that has a leader.
+  const chunks = `${'x'.repeat(1_000)}\n`.repeat(300);
+  await runCommand(process.execPath, [milena, 'produce', 'single', '-b', address], { input: chunks });
   cluster.signal('broker', 3, 'SIGCONT');
   await printed(all, 'before', settleMs);
   await interrupt(running);

@@ -1,4 +1,7 @@
 // Checks of Milena's own Kafka client, through `milena produce` and `milena consume`, that any Kafka cluster must pass.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { milena } from '../cluster.mjs';
@@ -20,7 +23,13 @@ function expectSame(what, actual, expected) {
   expect(actual === expected, `${what}: got\n${actual.slice(0, 1_000)}\ninstead of\n${expected.slice(0, 1_000)}`);
 }
 
-const sorted = (text) => text.split('\n').sort().join('\n');
+const sorted = (lines) => lines.split('\n').sort().join('\n');
+
+function kafkajsClient(bootstrap) {
+  const retry = { retries: 30, maxRetryTime: 1_000 };
+  const logLevel = kafkajs.logLevel.NOTHING;
+  return new kafkajs.Kafka({ ...kafkajsSecurity(), brokers: bootstrap.split(','), logLevel, retry });
+}
 
 /** librdkafka reads what the CLI writes, and the CLI reads what librdkafka writes, with every codec and acks setting. */
 async function checkCodecs(bootstrap, cli) {
@@ -56,10 +65,7 @@ async function checkKeysAndGroup(bootstrap, cli) {
 async function checkTransactions(bootstrap, cli) {
   const topic = 'transactions';
   await cli(['topic', 'create', topic, '--partitions', '1']);
-  const retry = { retries: 30, maxRetryTime: 1_000 };
-  const logLevel = kafkajs.logLevel.NOTHING;
-  const kafka = new kafkajs.Kafka({ ...kafkajsSecurity(), brokers: bootstrap.split(','), logLevel, retry });
-  const producer = kafka.producer({ transactionalId: 'cli-records' });
+  const producer = kafkajsClient(bootstrap).producer({ transactionalId: 'cli-records' });
   const values = [1, 2, 3, 4].flatMap((number) => [`aborted-${number}`, `committed-${number}`]);
   await producer.connect();
   try {
@@ -83,11 +89,61 @@ async function checkTransactions(bootstrap, cli) {
   await expectOutput(['--exit', '--group', topic], []);
 }
 
+/** Short lines with a header are far larger as records than as input, and must be split into several batches. */
+async function checkBatchSize(_bootstrap, cli) {
+  await cli(['topic', 'create', 'small', '--partitions', '1', '--config', 'max.message.bytes=100000']);
+  const lines = `${'x'.repeat(99_000)}\n${Array.from({ length: 20_000 }, (_, at) => `${at}\n`).join('')}`;
+  await cli(['produce', 'small', '--header', `trace:${'0'.repeat(100)}`], lines);
+  expectSame('the records of split batches', (await cli(['consume', 'small', '--exit'])).stdout, lines);
+}
+
+/** A member that is interrupted while its output is blocked exits, and has committed what it printed. */
+async function checkBlockedOutput(bootstrap, cli) {
+  const topic = 'blocked';
+  await cli(['topic', 'create', topic, '--partitions', '1']);
+  const lines = Array.from({ length: 6_000 }, (_, at) => `${`${at}`.padStart(100, '0')}\n`).join('');
+  await produceLines(bootstrap, topic, lines);
+  const member = spawn(process.execPath, [milena, 'consume', topic, '-g', topic, '-b', bootstrap], {
+    timeout: 60_000,
+    killSignal: 'SIGKILL',
+  });
+  await once(member.stdout, 'readable');
+  // Lets the pipe fill up. The check also holds if it has not.
+  await delay(1_000);
+  member.kill('SIGINT');
+  const [code] = await once(member, 'exit');
+  expect(code === 0, `the interrupted member exited with ${code}`);
+  const printed = await text(member.stdout);
+  const rest = (await cli(['consume', topic, '-g', topic, '--exit'])).stdout;
+  expect(printed !== '' && rest !== '', `the members printed ${printed.length} and ${rest.length} bytes`);
+  expectSame('the records of both members', printed + rest, lines);
+}
+
+/** A committed offset beyond the log end, as after a truncation, is reset also with `--exit`. */
+async function checkOffsetBeyondEnd(bootstrap, cli) {
+  const topic = 'beyond';
+  await cli(['topic', 'create', topic, '--partitions', '1']);
+  await cli(['produce', topic], 'a\nb\n');
+  const admin = kafkajsClient(bootstrap).admin();
+  await admin.connect();
+  const partitions = [{ partition: 0, offset: '1000' }];
+  await admin.setOffsets({ groupId: topic, topic, partitions }).finally(() => admin.disconnect());
+  expectSame('the records after a reset', (await cli(['consume', topic, '-g', topic, '--exit'])).stdout, 'a\nb\n');
+}
+
 /** Runs the checks of records. kcat, kafkajs and the CLI take their credentials from the environment. */
 export async function checkRecords(bootstrap) {
   const cli = cliWith('-b', bootstrap);
   await until('a live broker', 60_000, async () => (await cli(['broker', 'list', '-o', 'ndjson'])).stdout !== '');
-  for (const check of [checkCodecs, checkKeysAndGroup, checkTransactions]) await check(bootstrap, cli);
+  const checks = [
+    checkCodecs,
+    checkKeysAndGroup,
+    checkTransactions,
+    checkBatchSize,
+    checkBlockedOutput,
+    checkOffsetBeyondEnd,
+  ];
+  for (const check of checks) await check(bootstrap, cli);
 }
 
 /** A consumer outlives its SASL session. Without re-authentication it would lose its connections, and report that. */

@@ -48,6 +48,8 @@ export async function consumeRecords(topics: readonly string[], options: Consume
     stop();
     clearTimeout(timer);
     process.off('SIGINT', stop).off('SIGTERM', stop);
+    // A write that a blocked reader has not taken is not committed, and must not keep the process alive.
+    if (process.stdout.writableLength > 0) setImmediate(() => process.exit());
   }
   if (isLate) throw new CommandFailure(124, `timed out after ${options.timeout} ms; increase --timeout`);
 }

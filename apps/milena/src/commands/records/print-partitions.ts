@@ -56,7 +56,7 @@ async function printPartition(
   const read = await readRecords(fetcher, { ...place, from, until }, (records, nextOffset) => {
     const wanted = records.slice(skip).map((record) => ({ ...record, ...place }));
     skip = Math.max(0, skip - records.length);
-    return sink.write(wanted, (leftOut) => advance(place, leftOut?.offset ?? nextOffset));
+    return sink.write(wanted, fetcher.options.signal, (next) => advance(place, next?.offset ?? nextOffset));
   });
   // Retention has passed the group's offset. As with `auto.offset.reset`, the start position applies.
   if (!read.ok && read.error.code === 'OFFSET_OUT_OF_RANGE' && options.isInGroup)

@@ -1,11 +1,17 @@
 import { CommandFailure, printRows, type Column } from '@milena/cli-runtime';
 import { valueOrThrow, withCluster, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import { Producer } from '@milena/kafka-client';
+import { success } from '@milena/model';
 import { partitionOfKey, type Compression, type NewRecord, type RecordHeader } from '@milena/record-batch';
 import { partitionCount } from './partition-count';
 import { readLines } from './read-lines';
+import { splitBySize } from './split-by-size';
 
 const ACKS = { '0': 0, '1': 1, all: -1 } as const;
+/** Well below the default `max.message.bytes`. A larger record is a batch of its own. */
+const BATCH_BYTES_MAX = 64 * 1024;
+/** An upper bound for the lengths, deltas and attributes of a record or a header. */
+const OVERHEAD_BYTES = 16;
 
 export interface ProduceOptions extends ClusterOptions {
   /** Separator between the key and the value in each line. */
@@ -49,10 +55,10 @@ export async function produceLines(
     await withCluster(options, async ({ client }) => {
       const count = await partitionCount(client, topic, options.partition === undefined ? [] : [options.partition]);
       const producer = new Producer(client, { acks: ACKS[options.acks], compression: options.compression });
-      let turn = 0;
+      let unkeyed = -1;
       for await (const lines of readLines(input)) {
         // Like Kafka's sticky partitioner: records without a key share a batch, and batches rotate over the partitions.
-        const unkeyed = turn++ % count;
+        unkeyed = nextAvailable(unkeyed, count, (partition) => client.metadata.hasLeader({ topic, partition }));
         const batches = new Map<number, NewRecord[]>();
         for (const line of lines) {
           const record = { ...keyAndValue(line, options.keySeparator), headers };
@@ -62,9 +68,12 @@ export async function produceLines(
           batches.get(partition)?.push(record);
         }
         const sending = [...batches].map(async ([partition, records]) => {
-          const sent = await producer.send({ topic, partition }, records);
-          if (sent.ok) note(produced, { topic, partition, records: records.length }, sent.value);
-          return sent;
+          for (const batch of splitBySize(records, BATCH_BYTES_MAX, recordBytes)) {
+            const sent = await producer.send({ topic, partition }, batch);
+            if (!sent.ok) return sent;
+            note(produced, { topic, partition, records: batch.length }, sent.value);
+          }
+          return success(undefined);
         });
         for (const sent of await Promise.all(sending)) valueOrThrow(`topic ${topic}`, sent);
       }
@@ -73,6 +82,19 @@ export async function produceLines(
     const rows = [...produced.values()].sort((left, right) => left.partition - right.partition);
     if (rows.length > 0) await printRows(options.output, rows, COLUMNS);
   }
+}
+
+/** Returns the next partition after `previous` that has a leader, or simply the next one if none has. */
+function nextAvailable(previous: number, count: number, hasLeader: (partition: number) => boolean): number {
+  for (let step = 1; step <= count; step += 1)
+    if (hasLeader((previous + step) % count)) return (previous + step) % count;
+  return (previous + 1) % count;
+}
+
+function recordBytes({ key, value, headers = [] }: NewRecord): number {
+  let bytes = OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
+  for (const header of headers) bytes += OVERHEAD_BYTES + Buffer.byteLength(header.key) + (header.value?.length ?? 0);
+  return bytes;
 }
 
 /** Adds an acknowledged batch to the row of its partition. `baseOffset` is -1 with acks=0. */

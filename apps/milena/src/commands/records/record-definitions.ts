@@ -47,7 +47,7 @@ export function addRecords(program: MilenaCommand): void {
     .argument('<topic...>', 'Topic names', resourceIds('topics'))
     .option(
       '-o, --offset <position>',
-      'Start position: start, end, N (offset N), -N (the last N records), +N (skip N records) or an ISO 8601 time',
+      'Start position: start, end, N (offset N), -N (the last N records), +N (N offsets after the start) or an ISO 8601 time',
       'start',
     )
     .option('-p, --partition <n>', 'Partition to read (default: all partitions); repeatable', repeatedIntegers, [])

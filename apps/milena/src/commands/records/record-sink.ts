@@ -1,5 +1,12 @@
 import type { Writable } from 'node:stream';
 import type { ConsumedRecord, RecordPrinter } from './record-format';
+import { splitBySize } from './split-by-size';
+
+/** A pipe takes a write of this size entirely or not at all (PIPE_BUF), so a stop leaves no record half printed. */
+const WRITE_BYTES_MAX = 4096;
+
+/** Receives the first record that is not printed yet, or undefined after the last one. */
+type OnWritten = (next: ConsumedRecord | undefined) => void;
 
 export interface RecordSinkOptions {
   readonly output: Writable;
@@ -12,6 +19,7 @@ export interface RecordSinkOptions {
 /** The destination of consumed records. */
 export class RecordSink {
   #remaining: number;
+  #lastWrite = Promise.resolve();
 
   constructor(private readonly options: RecordSinkOptions) {
     this.#remaining = options.countMax;
@@ -23,21 +31,30 @@ export class RecordSink {
   }
 
   /**
-   * Prints as many of the records as the limit allows. When the output has accepted them, calls `onWritten` with the first
-   * record that was left out, if any, and resolves. `onWritten` precedes `onFull`, so the last commit includes them.
+   * Prints the records in small writes, one at a time, until the limit is reached or the signal aborts. A slow reader
+   * therefore gets at most one write that is not committed. `onWritten` precedes `onFull`, so the last commit includes it.
    */
-  write(records: readonly ConsumedRecord[], onWritten: (leftOut: ConsumedRecord | undefined) => void): Promise<void> {
+  write(records: readonly ConsumedRecord[], signal: AbortSignal, onWritten: OnWritten): Promise<void> {
+    this.#lastWrite = this.#lastWrite.then(() => this.#write(records, signal, onWritten));
+    return this.#lastWrite;
+  }
+
+  async #write(records: readonly ConsumedRecord[], signal: AbortSignal, onWritten: OnWritten): Promise<void> {
     const { output, print, onFull } = this.options;
-    if (this.#remaining === 0) return Promise.resolve();
-    const accepted = records.slice(0, this.#remaining);
-    this.#remaining -= accepted.length;
-    const isLast = this.#remaining === 0;
-    return new Promise((resolve) => {
-      output.write(Buffer.concat(accepted.map(print)), (error) => {
-        if (!error) onWritten(records[accepted.length]);
-        if (error || isLast) onFull();
-        resolve();
-      });
-    });
+    if (records.length === 0) return onWritten(undefined);
+    let written = 0;
+    for (const lines of splitBySize(
+      records.slice(0, this.#remaining).map(print),
+      WRITE_BYTES_MAX,
+      ({ length }) => length,
+    )) {
+      if (signal.aborted) return;
+      const error = await new Promise((resolve) => output.write(Buffer.concat(lines), resolve));
+      if (error) return onFull();
+      written += lines.length;
+      this.#remaining -= lines.length;
+      onWritten(records[written]);
+    }
+    if (this.#remaining === 0) onFull();
   }
 }

@@ -21,7 +21,7 @@ export function parseStartOffset(text: string): StartOffset {
   if (match === null)
     throw new CommandFailure(
       2,
-      `--offset ${text}: must be start, end, an offset, -N for the last N, +N to skip N, or a time such as 2026-01-31T12:00:00Z`,
+      `--offset ${text}: must be start, end, an offset, -N for the last N, +N to skip N offsets, or a time such as 2026-01-31T12:00:00Z`,
     );
   const number = Number(match[2]);
   if (match[1] === '') return { from: 'offset', offset: number };

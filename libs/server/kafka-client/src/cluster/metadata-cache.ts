@@ -57,6 +57,12 @@ export class MetadataCache {
     return cached?.ok === true ? cached.value.partitions.size : 0;
   }
 
+  /** Whether the cache has a leader for a partition. Does not wait for a broker. */
+  hasLeader(partition: TopicPartition): boolean {
+    const cached = this.#topics.get(partition.topic);
+    return cached?.ok === true && this.#leaderIn(cached.value, partition).ok;
+  }
+
   /** Returns the leader of a partition. It waits for a refresh only if the cache has no usable leader. */
   async leader(partition: TopicPartition): Promise<Result<Leader>> {
     const isUsable = (topic: Topic) =>

@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { success, type Result, type TopicPartition } from '@milena/model';
+import { failure, success, topicPartitionName, type Result, type TopicPartition } from '@milena/model';
 import type { Compressor } from '@milena/platform';
 import {
   BATCH_HEADER_BYTES,
@@ -30,6 +30,8 @@ export async function readRecords(
   onRecords: (records: readonly LogRecord[], nextOffset: number) => void | Promise<void>,
 ): Promise<Result<void>> {
   const { compressor } = fetcher.client.options.platform;
+  // Only the leader can tell whether an offset beyond the range is also beyond the log.
+  if (range.from > range.until) return fetcher.fetch(range, range.from, () => Promise.resolve(success(undefined)));
   for (let next = range.from; next < range.until;) {
     const from = next;
     const read = await fetcher.fetch(range, from, async ({ batches, nextOffset }): Promise<Result<number>> => {
@@ -45,6 +47,11 @@ export async function readRecords(
       }
       return success(nextOffset);
     });
+    if (!read.ok && read.error.code === 'OFFSET_OUT_OF_RANGE')
+      return failure(
+        read.error.code,
+        `offset ${from} is not in the log of ${topicPartitionName(range)}; records may have been deleted`,
+      );
     if (!read.ok) return read;
     next = read.value;
   }
