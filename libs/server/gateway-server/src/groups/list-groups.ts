@@ -14,6 +14,7 @@ import { groupStateMessage, groupStateName, groupTypeMessage } from './group-sta
 const GROUPS_PER_REQUEST = 1_001;
 
 const FIELDS: ListFields<ListedGroup> = {
+  name: { type: 'string', of: ({ groupId }) => groupName(groupId) },
   group_id: { type: 'string', of: ({ groupId }) => groupId },
   type: enumField(GroupTypeSchema, ({ type }) => groupTypeMessage(type)),
   state: enumField(GroupStateSchema, ({ state }) => groupStateMessage(state)),

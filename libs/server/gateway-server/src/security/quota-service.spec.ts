@@ -15,6 +15,7 @@ it.each([
   [{}, 'entity: is required'],
   [{ entity: {} }, 'entity: must have user'],
   [{ entity: { user: 'alice', defaultUser: true } }, 'cannot be combined with default_user'],
+  [{ entity: { user: 'users/alice' } }, 'without the prefix users/'],
   [{ entity: { clientId: 'app' } }, 'has no quota'],
   [{ entity: { defaultUser: true, clientId: 'app' }, keys: ['rate'] }, "no limit 'rate'; it has producer_byte_rate"],
 ])('rejects DeleteQuota with %j', async (request, message) => {

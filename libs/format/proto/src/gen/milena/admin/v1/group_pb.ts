@@ -48,8 +48,8 @@ export type ListGroupsRequest = Message<"milena.admin.v1.ListGroupsRequest"> & {
   states: GroupState[];
 
   /**
-   * Returns only the items that match (AIP-160), e.g. `type = GROUP_TYPE_SHARE AND lag > 1000`. Fields: `group_id`,
-   * `type`, `state`, `protocol_type`, `coordinator_id`, `lag`.
+   * Returns only the items that match (AIP-160), e.g. `type = GROUP_TYPE_SHARE AND lag > 1000`. Fields: `name`,
+   * `group_id`, `type`, `state`, `protocol_type`, `coordinator_id`, `lag`.
    *
    * @generated from field: string filter = 4;
    */
