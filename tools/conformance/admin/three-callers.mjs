@@ -276,7 +276,7 @@ async function groups(call, cluster, topic, group) {
       return committed === records ? response.offsets : undefined;
     });
     for (const { lag, topic: of } of offsets)
-      expect(Number(lag) === 0 && of === topic, `offsets: ${JSON.stringify(offsets)}`);
+      expect(Number(lag) === 0 && of === `topics/${topic}`, `offsets: ${JSON.stringify(offsets)}`);
     const listed = await allPages(call, 'GroupService/ListGroups', {}, 'groups');
     expect(
       listed.some((each) => each.groupId === group),
