@@ -91,8 +91,7 @@ const noPacking = [
     message: 'Write the properties in place.',
   },
   {
-    selector:
-      'VariableDeclarator[id.type="ArrayPattern"][init.type="ArrayExpression"]:not(:has(> ArrayExpression > SpreadElement))',
+    selector: 'VariableDeclarator[id.type="ArrayPattern"] > ArrayExpression:not(:has(> SpreadElement))',
     message: 'Declare each variable on its own.',
   },
 ];

@@ -66,7 +66,7 @@ const planted = [
       export const [first, second] = [1, 2]; // rejected
       export const packed = { ...{ first, second } }; // rejected
       export const [head, tail] = pair;
-      export const [smallest] = [...pair].sort();
+      export const [leading] = [...pair, 3];
       export const conditional = { ...(first > 0 ? { first } : {}) };`,
   },
   {

@@ -107,7 +107,8 @@ async function checkBlockedOutput(bootstrap, cli) {
     timeout: 60_000,
     killSignal: 'SIGKILL',
   });
-  await once(member.stdout, 'readable');
+  // The listener stays, because Node.js discards the unread output of a process that exits without one.
+  await new Promise((resolve) => member.stdout.on('readable', resolve));
   // Lets the pipe fill up. The check also holds if it has not.
   await delay(1_000);
   member.kill('SIGINT');
