@@ -34,12 +34,13 @@ const rolesOf = {
 const everyProcess = 'Every process';
 /** The section that does not apply, because this cluster runs in KRaft mode. */
 const notHere = 'Broker in ZooKeeper mode';
-/** Metrics that need what this cluster lacks: a client that pushes its own metrics, TLS, tracing, or a migration. */
+/** Metrics that need what this cluster lacks: client metrics, TLS, tracing, a migration, or an absent replica. */
 const conditional = new Set([
   'kafka_controller_kafkacontroller_zkwritebehindlag',
   'kafka_controller_kafkacontroller_zkwritedeltatimems',
   'kafka_controller_kafkacontroller_zkwritesnapshottimems',
   'milena_client_metric',
+  'milena_log_cleaner_partitions_awaiting_replica',
   'milena_certificate_expiry_timestamp_seconds',
   'milena_tracing_skipped_requests_total',
 ]);
