@@ -1,5 +1,5 @@
 import { useMutation } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import { useCaller } from '../caller/caller';
 import { signOut } from '../session/session-requests';
@@ -13,34 +13,47 @@ interface SidebarProps {
   readonly currentPath: string | undefined;
 }
 
-/** The navigation, with the caller's name and the theme below it. */
+/** The navigation, with the caller's name and the theme below it. In a narrow window, a button opens them. */
 export function Sidebar({ sections, currentPath }: SidebarProps): ReactNode {
   const { principal, readOnly } = useCaller();
   const signingOut = useMutation({ mutationFn: signOut });
+  const [isOpen, setOpen] = useState(false);
   return (
     <header className="sidebar">
       <Link href="/" className="brand">
         Milena
       </Link>
-      <nav aria-label="Main">
-        {sections.map(({ path, label, icon }) => (
-          <Link key={path} href={path} aria-current={path === currentPath ? 'page' : undefined}>
-            <svg viewBox="0 0 24 24" aria-hidden="true">
-              <path d={icon} />
-            </svg>
-            {label}
-          </Link>
-        ))}
-      </nav>
-      {readOnly && <Badge tone="warning">Read-only gateway</Badge>}
-      {principal !== 'User:ANONYMOUS' && (
-        <>
-          <p className="principal">{principal}</p>
-          <Button onPress={() => signingOut.mutate()}>Sign out</Button>
-          <ErrorNotice error={signingOut.error} />
-        </>
-      )}
-      <ThemeSwitch />
+      <div className="menu-button">
+        <Button aria-expanded={isOpen} onPress={() => setOpen(!isOpen)}>
+          Menu
+        </Button>
+      </div>
+      <div className={isOpen ? 'sidebar-menu open' : 'sidebar-menu'}>
+        <nav aria-label="Main">
+          {sections.map(({ path, label, icon }) => (
+            <Link
+              key={path}
+              href={path}
+              aria-current={path === currentPath ? 'page' : undefined}
+              onClick={() => setOpen(false)}
+            >
+              <svg viewBox="0 0 24 24" aria-hidden="true">
+                <path d={icon} />
+              </svg>
+              {label}
+            </Link>
+          ))}
+        </nav>
+        {readOnly && <Badge tone="warning">Read-only gateway</Badge>}
+        {principal !== 'User:ANONYMOUS' && (
+          <>
+            <p className="principal">{principal}</p>
+            <Button onPress={() => signingOut.mutate()}>Sign out</Button>
+            <ErrorNotice error={signingOut.error} />
+          </>
+        )}
+        <ThemeSwitch />
+      </div>
     </header>
   );
 }

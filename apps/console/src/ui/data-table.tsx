@@ -38,7 +38,7 @@ export interface DataTableProps<T> {
   readonly orderBy?: readonly [string, (orderBy: string) => void];
 }
 
-/** A table for at most a few hundred rows. The arrow keys move between its cells. */
+/** A table for at most a few hundred rows. The arrow keys move between its cells. A narrow window shows each row as a card. */
 export function DataTable<T>({ label, columns, rows, rowKey, empty, paging, orderBy }: DataTableProps<T>): ReactNode {
   const [sortField, direction] = orderBy?.[0].split(' ') ?? [];
   const sortDescriptor: SortDescriptor = {
@@ -77,7 +77,7 @@ export function DataTable<T>({ label, columns, rows, rowKey, empty, paging, orde
             return (
               <Row key={key} id={key}>
                 {columns.map(({ title, kind = '', cell }) => (
-                  <Cell key={title} className={kind}>
+                  <Cell key={title} className={kind} data-title={title}>
                     {cell(row)}
                   </Cell>
                 ))}

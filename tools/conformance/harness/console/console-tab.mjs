@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { expect } from '../process.mjs';
 import { httpSecurity } from '../secured/client-security.mjs';
+import { overflowsOnPhone } from './phone-layout.mjs';
 
 /** How long a locator waits. It is for pages that hang, not for slow machines. */
 const TIMEOUT_MS = 30_000;
-/** The narrowest window that the console supports. */
 const VIEWPORT = { width: 1024, height: 768 };
 const FAILED_REQUEST = /^Failed to load resource/;
 
@@ -40,13 +40,17 @@ export async function openConsole(browser, baseUrl, options = {}) {
     problems.push(`console error: ${message.text()} (${message.location().url})`);
   });
 
-  /** Waits until the view has loaded. Fails on any problem so far, a serious axe finding, or a view wider than the window. */
+  /**
+   * Waits until the view has loaded. Fails on any problem so far, a serious axe finding, or a view that is wider than
+   * the window or than a phone.
+   */
   async function check() {
     await page.locator('h1').waitFor();
     await page.locator('.loading').first().waitFor({ state: 'detached' });
     problems.push(...(await axeFindings(page)));
     if (await page.evaluate('document.documentElement.scrollWidth > innerWidth'))
       problems.push('the page scrolls sideways');
+    problems.push(...(await overflowsOnPhone(page)));
     expect(problems.length === 0, `${page.url()}:\n${problems.join('\n')}`);
   }
 
@@ -65,6 +69,7 @@ export async function openConsole(browser, baseUrl, options = {}) {
     },
     /** Clicks the submit button of the open dialog, and waits until the dialog has closed. */
     async submitDialog() {
+      problems.push(...(await overflowsOnPhone(page)));
       await page.getByRole('dialog').locator('button[type=submit]').click();
       await page.getByRole('dialog').waitFor({ state: 'detached' });
     },
