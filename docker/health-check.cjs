@@ -5,8 +5,7 @@
 const variable = (name) => process.env[`KAFKA_CFG_${name}`] ?? process.env[`KAFKA_${name}`];
 
 function readinessAddress() {
-  const isGateway = process.env.MILENA_APP === 'admin-gateway' || variable('PROCESS_ROLES')?.includes('gateway');
-  const listeners = variable('MONITOR_LISTENERS') || (isGateway ? (variable('ADMIN_LISTENERS') ?? 'HTTP://:8080') : '');
+  const listeners = variable('MONITOR_LISTENERS') ?? '';
   const [, host = '', port = '9404'] = /HTTP:\/\/([^,]*):(\d+)/.exec(listeners) ?? [];
   return `${['', '0.0.0.0', '[::]'].includes(host) ? 'localhost' : host}:${port}`;
 }

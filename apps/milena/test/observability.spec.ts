@@ -167,7 +167,10 @@ describe('traces and metrics of separate processes', () => {
     expect(await produce('measured')).toBe(0);
     const controller = await scrape(nodes('controller')[0]?.listeners['monitor']);
     const brokers = await Promise.all(nodes('broker').map(({ listeners }) => scrape(listeners['monitor'])));
-    const others = await Promise.all([scrape(nodes('zookeeper')[0]?.listeners['monitor']), scrape(ready.http)]);
+    const others = await Promise.all([
+      scrape(nodes('zookeeper')[0]?.listeners['monitor']),
+      scrape(nodes('gateway')[0]?.listeners['monitor']),
+    ]);
     for (const scraped of [controller, ...brokers, ...others]) {
       for (const name of EVERYWHERE) expect([name, scraped.has(name)]).toEqual([name, true]);
     }

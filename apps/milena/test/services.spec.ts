@@ -184,6 +184,7 @@ describe('the bundled CLI and services', () => {
       `listeners=PLAINTEXT://${ready.bootstrap},INTERNAL://${broker!.listeners['INTERNAL']},CONTROLLER://${controller!.listeners['CONTROLLER']}`,
       `admin.listeners=GRPC://${ready.admin},HTTP://${ready.http}`,
       `zookeeper.listeners=ZOOKEEPER://${ready.zookeeper},GRPC://${ready.processes[3]!.listeners['GRPC']}`,
+      `monitor.listeners=HTTP://${broker!.listeners['monitor']}`,
       `log.dirs=${dir}/combined`,
     ];
     writeFileSync(file, lines.join('\n'));
@@ -197,6 +198,11 @@ describe('the bundled CLI and services', () => {
     const headers = { 'content-type': 'application/json' };
     const listed = await fetch(listTopics, { method: 'POST', headers, body: '{}' });
     expect(await listed.json()).toMatchObject({ topics: [{ name: 'topics/a' }] });
+    // These pages name the topic and need no authentication, so the admin port must not serve them.
+    for (const path of ['/metrics', '/restart-check']) {
+      expect((await fetch(`http://${ready.http}${path}`)).status).toBe(404);
+      expect((await fetch(`http://${broker!.listeners['monitor']}${path}`)).status).not.toBe(404);
+    }
     expect(await server.stop()).toBe(0);
   });
 });

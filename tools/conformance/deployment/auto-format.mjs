@@ -63,7 +63,7 @@ async function configure(secured) {
     writeProperties(config, { ...common, ...own, ...keys });
     const main = roles.length > 1 ? [milena, 'server'] : [join(root, 'dist', 'apps', SERVICE_OF[role], 'main.js')];
     const argv = [process.execPath, ...main, '--config', config];
-    processes.push({ role, id, listeners: { monitor, HTTP: monitor, ...listeners }, argv, cwd: root });
+    processes.push({ role, id, listeners: { monitor, ...listeners }, argv, cwd: root });
   }
   const stateful = (id, listeners) => ({
     'node.id': id,

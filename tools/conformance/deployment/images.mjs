@@ -70,7 +70,7 @@ async function planNodes() {
     KAFKA_NODE_ID: id,
     KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
     KAFKA_CONTROLLER_QUORUM_VOTERS: `101@${controller}`,
-    ...(role !== 'gateway' && { KAFKA_MONITOR_LISTENERS: `HTTP://${await address()}` }),
+    KAFKA_MONITOR_LISTENERS: `HTTP://${await address()}`,
     ...keys,
   });
   const broker = async (id, client) =>

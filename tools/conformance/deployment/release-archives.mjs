@@ -87,7 +87,7 @@ async function checkRecords(cluster, cli) {
 
 /** The gateway serves the page of the web console and the files that it names. */
 async function checkConsole(cluster) {
-  const root = `http://${cluster.monitor('gateway', 201)}/`;
+  const root = `http://${cluster.listener('gateway', 201, 'HTTP')}/`;
   const page = await (await fetch(root, { headers: { accept: 'text/html' } })).text();
   const assets = page.match(/assets\/[\w.-]+/g) ?? [];
   expect(assets.length > 0, `the gateway did not serve the web console: ${page.slice(0, 500)}`);
@@ -96,7 +96,7 @@ async function checkConsole(cluster) {
 
 /** The gateway and the shim each serve a request, and all four services export spans. */
 async function checkTraces(cluster, receiver) {
-  const call = adminCallers['JSON over HTTP']({ http: cluster.monitor('gateway', 201) });
+  const call = adminCallers['JSON over HTTP']({ http: cluster.listener('gateway', 201, 'HTTP') });
   await call('TopicService/ListTopics', {});
   await openZookeeperSession(cluster.listener('zookeeper', 301, 'ZOOKEEPER'));
   for (const service of Object.values(SERVICE_OF))

@@ -90,7 +90,7 @@ async function brokers(cluster) {
   await expectUnsafe(cluster, 'broker', 1, 'three partitions', losesMinIsr);
   const output = await expectExit(cluster, 124, '2', '--wait', '--timeout', '2');
   expect(/topics\/orders\/partitions\/0 +under min ISR/.test(output), `the CLI does not list the partition: ${output}`);
-  const call = adminCallers['JSON over HTTP']({ http: cluster.monitor('gateway', cluster.ids('gateway')[0]) });
+  const call = adminCallers['JSON over HTTP']({ http: cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP') });
   const { restartCheck } = await call('ClusterService/GetRestartCheck', { nodeId: 1 });
   expect(
     restartCheck.safe === false && restartCheck.underMinIsr.partitionCount === 3,

@@ -25,7 +25,10 @@ const responseWithinMs = 5_000;
 /** Describes the quorum through the admin gateway. */
 function quorumOf(cluster) {
   const [gateway] = cluster.ids('gateway');
-  return adminCallers['JSON over HTTP']({ http: cluster.monitor('gateway', gateway) })('QuorumService/GetQuorum', {});
+  return adminCallers['JSON over HTTP']({ http: cluster.listener('gateway', gateway, 'HTTP') })(
+    'QuorumService/GetQuorum',
+    {},
+  );
 }
 
 /** Waits until `accepts` returns true for the quorum description. */
@@ -106,7 +109,7 @@ export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 3, brokers: 3, gateways: 1 });
   const first = cluster.ids('controller');
   const [gateway] = cluster.ids('gateway');
-  const load = startWriters({ bootstrap: cluster.bootstrap, gateway: cluster.monitor('gateway', gateway) });
+  const load = startWriters({ bootstrap: cluster.bootstrap, gateway: cluster.listener('gateway', gateway, 'HTTP') });
   const timed = async (what, work) => {
     const started = performance.now();
     const before = load.acknowledged();

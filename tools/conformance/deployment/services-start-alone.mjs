@@ -41,14 +41,13 @@ async function services(directory) {
         'node.id': `${id}`,
         'log.dirs': join(directory, app, 'data'),
         ...(role === 'controller' ? quorum(voters) : quorum(absent)),
-        ...(role === 'gateway' ? {} : { 'monitor.listeners': `HTTP://${monitor}` }),
+        'monitor.listeners': `HTTP://${monitor}`,
         ...keys,
       },
     };
   }
   const internal = await address();
   const gatewayGrpc = await address();
-  const gatewayHttp = await address();
   const shimGrpc = await address();
   const brokerListeners = `PLAINTEXT://${await address()},INTERNAL://${internal}`;
   return [
@@ -67,8 +66,8 @@ async function services(directory) {
     }),
     service('admin-gateway', 201, 'gateway', {
       grpc: gatewayGrpc,
-      monitor: gatewayHttp,
-      'admin.listeners': `GRPC://${gatewayGrpc},HTTP://${gatewayHttp}`,
+      monitor: await address(),
+      'admin.listeners': `GRPC://${gatewayGrpc},HTTP://${await address()}`,
     }),
     service('zookeeper-shim', 301, 'zookeeper', {
       grpc: shimGrpc,

@@ -11,7 +11,7 @@ const FIRST_ID = { controller: 101, broker: 1, gateway: 201, zookeeper: 301 };
 const SAMPLE_PORTS = {
   controller: { CONTROLLER: 9093, monitor: 9405 },
   broker: { PLAINTEXT: 9092, INTERNAL: 9094, monitor: 9404 },
-  gateway: { GRPC: 9644, HTTP: 8080 },
+  gateway: { GRPC: 9644, HTTP: 8080, monitor: 9407 },
   zookeeper: { ZOOKEEPER: 2181, GRPC: 9095, monitor: 9406 },
 };
 const READY_WITHIN_MS = 120_000;

@@ -235,7 +235,7 @@ export class Cluster {
 
   /** Address of a process's `/metrics`, `/healthz` and `/readyz`. */
   monitor(role, id) {
-    return this.listener(role, id, role === 'gateway' ? 'HTTP' : 'monitor');
+    return this.listener(role, id, 'monitor');
   }
 
   /** Waits until a process's /readyz succeeds. */

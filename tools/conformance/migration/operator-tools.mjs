@@ -31,12 +31,13 @@ const text = async (...args) => (await runProcess(process.execPath, [milena, ...
 
 async function startGateway({ data, errors }, controllers) {
   const config = join(data, 'gateway.properties');
-  const listeners = { HTTP: await freeAddress() };
+  const listeners = { HTTP: await freeAddress(), monitor: await freeAddress() };
   writeProperties(config, {
     'process.roles': 'gateway',
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.bootstrap.servers': controllers.join(),
     'admin.listeners': `GRPC://${await freeAddress()},HTTP://${listeners.HTTP}`,
+    'monitor.listeners': `HTTP://${listeners.monitor}`,
   });
   const argv = [process.execPath, milena, 'server', '--config', config];
   const processes = [{ role: 'gateway', id: GATEWAY_ID, listeners, argv, cwd: root }];

@@ -78,7 +78,9 @@ async function checkFramedIsCounted(cluster, traffic, note) {
 export async function run(note) {
   await withProxiedCluster(set, async ({ cluster, traffic, directConnections }) => {
     await whileWritingZnodes(cluster, note, () => killsUnderLoad(cluster, rounds, note));
-    const gateway = adminCallers['JSON over HTTP']({ http: cluster.monitor('gateway', cluster.ids('gateway')[0]) });
+    const gateway = adminCallers['JSON over HTTP']({
+      http: cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP'),
+    });
     await gateway('TopicService/CreateTopic', {
       topic: { name: 'topics/by-gateway', partitionCount: 1, replicationFactor: 3 },
     });

@@ -237,7 +237,7 @@ async function startEveryLoad(cluster) {
   const configs = ['--config', 'flush.messages=1', '--config', 'min.insync.replicas=2'];
   await milenaJson('topic', 'create', topic, ...counts, ...configs, ...address);
   const [gateway] = cluster.ids('gateway');
-  const writers = startWriters({ bootstrap: cluster.bootstrap, gateway: cluster.monitor('gateway', gateway) });
+  const writers = startWriters({ bootstrap: cluster.bootstrap, gateway: cluster.listener('gateway', gateway, 'HTTP') });
   const records = await startLoad({
     bootstrap: cluster.bootstrap,
     topic,

@@ -12,11 +12,11 @@ const SERVICES = {
 /** Counters of changes that can be too brief for the observer to see. */
 const CHANGE_COUNTERS = /^(kafka_server_replicamanager_isrshrinks_total|milena_controller_broker_fencings_total)\b.*/gm;
 
-const monitorOf = ({ role, host }) => `https://${host.address}:${role === 'gateway' ? 8080 : 9404}`;
+const monitorOf = ({ host }) => `https://${host.address}:9404`;
 
 function listenersOf({ role, host: { address } }) {
-  if (role === 'gateway') return { 'admin.listeners': `GRPC://${address}:9644,HTTP://${address}:8080` };
   const monitor = { 'monitor.listeners': `HTTP://${address}:9404` };
+  if (role === 'gateway') return { ...monitor, 'admin.listeners': `GRPC://${address}:9644,HTTP://${address}:8080` };
   if (role !== 'shim') return monitor;
   return {
     ...monitor,

@@ -11,7 +11,7 @@ const PROCESSES = [
   processOf('controller', 101, { CONTROLLER: '127.0.0.1:9093', monitor: '127.0.0.1:9405' }),
   processOf('broker', 1, { PLAINTEXT: '127.0.0.1:9092', INTERNAL: '127.0.0.1:9094', monitor: '127.0.0.1:9404' }),
   processOf('broker', 2, { PLAINTEXT: '127.0.0.1:9192', INTERNAL: '127.0.0.1:9194', monitor: '127.0.0.1:9504' }),
-  processOf('gateway', 201, { GRPC: '127.0.0.1:9644', HTTP: '127.0.0.1:8080' }),
+  processOf('gateway', 201, { GRPC: '127.0.0.1:9644', HTTP: '127.0.0.1:8080', monitor: '127.0.0.1:9406' }),
   processOf('zookeeper', 301, { ZOOKEEPER: '127.0.0.1:2181', GRPC: '127.0.0.1:9095', monitor: '127.0.0.1:9407' }),
 ];
 const FACTS = { data: '/data', milena: 'milena', readyAfterMs: 499.6, demo: false };
@@ -26,7 +26,7 @@ describe('the ready line', () => {
       admin: '127.0.0.1:9644',
       http: '127.0.0.1:8080',
       zookeeper: '127.0.0.1:2181',
-      processes: [9405, 9404, 9504, 8080, 9407].map((port) => ({
+      processes: [9405, 9404, 9504, 9406, 9407].map((port) => ({
         pid: 42,
         listeners: { monitor: `127.0.0.1:${port}` },
       })),

@@ -1,6 +1,7 @@
 import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
 import { DEMO_GROUPS, DEMO_TOPICS } from '../demo/demo-plan';
-import { addressesOf, monitorOf, type DevAddresses, type DevProcess } from './ready-line';
+import { MONITOR } from './dev-kinds';
+import { addressesOf, type DevAddresses, type DevProcess } from './ready-line';
 
 /** Maximum number of metrics URLs in the banner. The `--json` ready line lists all of them. */
 const MONITORS_SHOWN = 3;
@@ -20,7 +21,7 @@ export interface BannerFacts {
 export function banner(processes: readonly DevProcess[], facts: BannerFacts): string {
   const addresses = addressesOf(processes);
   const scheme = facts.security === undefined ? 'http' : 'https';
-  const monitors = processes.flatMap((each) => monitorOf(each) ?? []);
+  const monitors = processes.flatMap(({ listeners }) => listeners[MONITOR] ?? []);
   const shown = monitors.slice(0, MONITORS_SHOWN).map((address) => `${scheme}://${address}/metrics`);
   const more = monitors.length > shown.length ? `and ${monitors.length - shown.length} more` : [];
   const defaults = Object.entries(DEVELOPMENT_DEFAULTS).map((setting) => setting.join('='));

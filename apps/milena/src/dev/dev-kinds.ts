@@ -8,8 +8,8 @@ interface DevSettings {
   readonly group: DevGroup;
   /** Node id of the first service. Ids are unique across kinds. */
   readonly firstId: number;
-  /** Port of the first service's `MONITOR` listener, if it has one. */
-  readonly monitorPort?: number;
+  /** Port of the first service's `MONITOR` listener. */
+  readonly monitorPort: number;
   /** Name of the gRPC listener, which also serves the health service. */
   readonly grpc: string;
   /** Time after which the service is killed if it has not stopped. Every service exits on its own within 10 s. */
@@ -26,15 +26,13 @@ export interface DevKind extends DevSettings {
   readonly ports: Readonly<Record<string, number>>;
 }
 
-/**
- * The listener that serves `/metrics`, `/healthz` and `/readyz`. A gateway serves them on its `HTTP` listener instead.
- */
+/** The listener that serves `/metrics`, `/healthz`, `/readyz` and `/restart-check`. */
 export const MONITOR = 'monitor';
 
 const SETTINGS: Readonly<Record<ProcessRole, DevSettings>> = {
   controller: { group: 'controllers', firstId: 101, monitorPort: 9405, grpc: 'CONTROLLER', stopWithinMs: 5_000 },
   broker: { group: 'brokers', firstId: 1, monitorPort: 9404, grpc: 'INTERNAL', stopWithinMs: 11_000 },
-  gateway: { group: 'gateways', firstId: 201, grpc: 'GRPC', stopWithinMs: 5_000 },
+  gateway: { group: 'gateways', firstId: 201, monitorPort: 9406, grpc: 'GRPC', stopWithinMs: 5_000 },
   zookeeper: { group: 'shims', firstId: 301, monitorPort: 9407, grpc: 'GRPC', stopWithinMs: 5_000 },
 };
 
@@ -47,8 +45,7 @@ export const STOP_ORDER: readonly (readonly ProcessRole[])[] = [STATELESS_ROLES,
 /** Returns the settings of a role. */
 export function devKind(role: ProcessRole): DevKind {
   const settings = SETTINGS[role];
-  const monitor = settings.monitorPort !== undefined && { [MONITOR]: settings.monitorPort };
-  return { role, ...settings, ports: { ...SERVICES[role].ports, ...monitor } };
+  return { role, ...settings, ports: { ...SERVICES[role].ports, [MONITOR]: settings.monitorPort } };
 }
 
 /** Returns one value for each kind of service. */

@@ -33,7 +33,7 @@ describe('layOutCluster', () => {
     const state = await layOutCluster(options({ controllers: 3, brokers: 3, gateways: 2, shims: 2 }));
     expect(all(state).map(({ id }) => id)).toEqual([101, 102, 103, 1, 2, 3, 201, 202, 301, 302]);
     const ports = all(state).flatMap(({ listeners }) => Object.values(listeners));
-    expect(new Set(ports).size).toBe(3 * 2 + 3 * 3 + 2 * 2 + 2 * 3);
+    expect(new Set(ports).size).toBe(3 * 2 + 3 * 3 + 2 * 3 + 2 * 3);
   });
 
   it('has different default ports for twelve services of each kind', () => {

@@ -1,4 +1,3 @@
-import { MONITOR } from './dev-kinds';
 import type { DevNode } from './dev-node';
 
 /** A process of a dev cluster. Running `argv` in `cwd` restarts it. */
@@ -38,17 +37,9 @@ export function addressesOf(nodes: readonly DevNode[]): DevAddresses {
   };
 }
 
-/** Returns the address at which a node serves `/metrics`, `/healthz` and `/readyz`. */
-export function monitorOf({ listeners }: DevNode): string | undefined {
-  return listeners[MONITOR] ?? listeners['HTTP'];
-}
-
 /** The one line `milena dev --json` writes to stdout. */
 export function readyLine(processes: readonly DevProcess[]): string {
   const { bootstrap, admin, http, zookeeper } = addressesOf(processes);
-  const shown = processes.map((each) => {
-    const { role, id, pid, argv, cwd } = each;
-    return { role, id, pid, argv, cwd, listeners: { ...each.listeners, [MONITOR]: monitorOf(each) } };
-  });
+  const shown = processes.map(({ role, id, pid, argv, cwd, listeners }) => ({ role, id, pid, argv, cwd, listeners }));
   return `${JSON.stringify({ ready: true, bootstrap, admin, http, zookeeper, processes: shown })}\n`;
 }

@@ -253,6 +253,7 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
     const gateway = configOf(GATEWAY);
     expect(gateway.endpoints).toEqual({
       admin: { grpc: { host: 'localhost', port: 9644 }, http: { host: 'localhost', port: 8080 } },
+      monitor: { host: 'localhost', port: 9404 },
     });
     expect(gateway.listeners).toEqual({ clients: [], peer: undefined, controller: undefined });
     const shim = configOf(GATEWAY.replace('gateway', 'zookeeper'));

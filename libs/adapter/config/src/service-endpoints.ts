@@ -15,10 +15,7 @@ export interface ServiceEndpoints {
     readonly secureClient: Endpoint | undefined;
     readonly grpc: Endpoint;
   };
-  /**
-   * The HTTP address for /metrics, /healthz and /readyz. Not set if monitoring is disabled, or if a gateway in this
-   * process serves these paths on its own HTTP listener.
-   */
+  /** The HTTP address for /metrics, /healthz, /readyz and /restart-check. Not set if monitoring is disabled. */
   readonly monitor?: Endpoint;
 }
 
@@ -30,12 +27,13 @@ type ListenersKey = 'admin.listeners' | 'zookeeper.listeners' | 'monitor.listene
  */
 export function serviceEndpoints(server: ServerConfig, problems: ConfigProblem[]): ServiceEndpoints {
   const roles = server.list('process.roles');
-  const isGateway = roles.includes('gateway');
-  const admin = isGateway ? endpoints(server, 'admin.listeners', ['GRPC', 'HTTP'], problems) : undefined;
+  const admin = roles.includes('gateway')
+    ? endpoints(server, 'admin.listeners', ['GRPC', 'HTTP'], problems)
+    : undefined;
   const zookeeper = roles.includes('zookeeper')
     ? endpoints(server, 'zookeeper.listeners', ['ZOOKEEPER', 'GRPC'], problems, 'ZOOKEEPER_SECURE')
     : undefined;
-  const isMonitored = server.isGiven('monitor.listeners') ? server.list('monitor.listeners').length > 0 : !isGateway;
+  const isMonitored = server.list('monitor.listeners').length > 0;
   const monitor = isMonitored ? endpoints(server, 'monitor.listeners', ['HTTP'], problems) : undefined;
   return {
     ...(admin && { admin: { grpc: admin.GRPC, http: admin.HTTP } }),

@@ -2,6 +2,6 @@ export { createLogger, logLevel } from './pino-logger';
 export { createTracing } from './tracing';
 export { createServiceTelemetry, type ServiceTelemetry } from './service-telemetry';
 export { runService, type Service } from './run-service';
-export type { MonitorHandler } from './monitor-handler';
+export { createPublicHealthHandler, type MonitorHandler } from './monitor-handler';
 export { createMonitorServer, type MonitorServer } from './monitor-server';
 export { limitPipelining } from './pipelining-limit';

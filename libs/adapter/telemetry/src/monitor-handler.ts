@@ -3,10 +3,7 @@ import type { RenderMetrics } from './metrics-page';
 import { createRestartCheckPage } from './restart-check-page';
 import type { Service } from './run-service';
 
-/**
- * Handles a request for `/metrics`, `/healthz`, `/readyz` or `/restart-check` and returns true. Ignores any other
- * request and returns false.
- */
+/** Handles a request for one of its monitoring paths and returns true. Ignores any other request and returns false. */
 export type MonitorHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
 
 /** The sources of the metrics and the readiness status. */
@@ -15,15 +12,16 @@ export interface MonitorHandlerOptions {
   readonly service: Omit<Service, 'start' | 'stop'>;
 }
 
+type Page = (request: IncomingMessage, response: ServerResponse, query: string) => void;
+
 const TEXT = 'text/plain; charset=utf-8';
 /** Maximum number of concurrent scrapes. A response is large and stays in memory while its client does not read it. */
 const SCRAPES_MAX = 32;
 const SCRAPE_WITHIN_MS = 10_000;
-const PATHS: readonly string[] = ['/metrics', '/healthz', '/readyz', '/restart-check'];
 const ALWAYS_SAFE = { safe: true, reasons: [], warnings: [] };
 
 /**
- * Creates the handler of the monitoring endpoints that every process serves:
+ * Creates the handler of the monitoring endpoints that every process serves on `monitor.listeners`:
  * - `/metrics`: Prometheus metrics; `?name[]=` selects individual metrics, as in other exporters.
  * - `/healthz`: 200 while the process is alive.
  * - `/readyz`: 200 if the service is ready, otherwise 503 with a one-line reason.
@@ -34,18 +32,6 @@ const ALWAYS_SAFE = { safe: true, reasons: [], warnings: [] };
 export function createMonitorHandler({ metricsPage, service }: MonitorHandlerOptions): MonitorHandler {
   let scrapes = 0;
   const restartCheck = createRestartCheckPage(() => service.checkRestart?.() ?? Promise.resolve(ALWAYS_SAFE));
-
-  function readiness(response: ServerResponse, query: string): void {
-    const isr = new URLSearchParams(query).get('isr') ?? 'false';
-    if (isr !== 'true' && isr !== 'false') return end(response, 400, 'isr must be true or false\n');
-    const reason = isr === 'true' && service.whyNotInSync !== undefined ? service.whyNotInSync() : whyNotReady();
-    if (reason === undefined) return end(response, 200, 'ready\n');
-    end(response, 503, `${reason.replaceAll('\n', ' ')}\n`);
-  }
-
-  function whyNotReady(): string | undefined {
-    return service.isReady() ? undefined : (service.whyNotReady() ?? 'not ready');
-  }
 
   async function metrics({ socket }: IncomingMessage, response: ServerResponse, query: string): Promise<void> {
     if (scrapes >= SCRAPES_MAX) return end(response, 503, 'too many concurrent scrapes\n');
@@ -68,17 +54,50 @@ export function createMonitorHandler({ metricsPage, service }: MonitorHandlerOpt
     }
   }
 
+  return servePages({
+    ...healthPages(service, (reason) => reason.replaceAll('\n', ' ')),
+    '/metrics': (request, response, query) => void metrics(request, response, query),
+    '/restart-check': (_request, response) =>
+      void restartCheck().then(({ status, json }) => end(response, status, json, 'application/json')),
+  });
+}
+
+/**
+ * Creates the handler of `/healthz` and `/readyz` for a port that untrusted clients reach. The status codes are those
+ * of `createMonitorHandler`. `/readyz` omits its reason, which may name a partition, a directory or a cluster id.
+ */
+export function createPublicHealthHandler(service: MonitorHandlerOptions['service']): MonitorHandler {
+  return servePages(healthPages(service, () => 'not ready; /readyz on monitor.listeners reports the reason'));
+}
+
+function healthPages(
+  service: MonitorHandlerOptions['service'],
+  reasonText: (reason: string) => string,
+): Record<string, Page> {
+  const whyNotReady = () => (service.isReady() ? undefined : (service.whyNotReady() ?? 'not ready'));
+  return {
+    '/healthz': (_request, response) => end(response, 200, 'alive\n'),
+    '/readyz': (_request, response, query) => {
+      const isr = new URLSearchParams(query).get('isr') ?? 'false';
+      if (isr !== 'true' && isr !== 'false') return end(response, 400, 'isr must be true or false\n');
+      const reason = isr === 'true' && service.whyNotInSync !== undefined ? service.whyNotInSync() : whyNotReady();
+      if (reason === undefined) return end(response, 200, 'ready\n');
+      end(response, 503, `${reasonText(reason)}\n`);
+    },
+  };
+}
+
+function servePages(pagesByPath: Record<string, Page>): MonitorHandler {
+  const pages = new Map(Object.entries(pagesByPath));
   return (request, response) => {
     const [path = '', query = ''] = (request.url ?? '').split('?', 2);
-    if (!PATHS.includes(path)) return false;
-    if (request.method !== 'GET' && request.method !== 'HEAD') {
+    const page = pages.get(path);
+    if (page === undefined) return false;
+    if (request.method === 'GET' || request.method === 'HEAD') page(request, response, query);
+    else {
       response.setHeader('allow', 'GET, HEAD');
       end(response, 405, 'only GET and HEAD are allowed\n');
-    } else if (path === '/metrics') void metrics(request, response, query);
-    else if (path === '/readyz') readiness(response, query);
-    else if (path === '/restart-check')
-      void restartCheck().then(({ status, json }) => end(response, status, json, 'application/json'));
-    else end(response, 200, 'alive\n');
+    }
     return true;
   };
 }

@@ -18,9 +18,9 @@ const CHECK_INTERVAL_MS = 1_000;
 export interface AdminHttpServerOptions extends Endpoint {
   /** Called first for every request. Returns true if it has rejected the request and sent the response. */
   readonly reject: (request: IncomingMessage, response: ServerResponse) => boolean;
-  /** Serves the metrics, health and readiness paths. Returns whether the request was for one of those paths. */
-  readonly monitor: (request: IncomingMessage, response: ServerResponse) => boolean;
-  /** Handles every request that `reject` and `monitor` did not. */
+  /** Serves `/healthz` and `/readyz`. Returns whether the request was for one of those paths. */
+  readonly healthChecks: (request: IncomingMessage, response: ServerResponse) => boolean;
+  /** Handles every request that `reject` and `healthChecks` did not. */
   readonly handle: ConnectHandler;
   /** The TLS handshake; undefined for plaintext. */
   readonly handshake: Handshake | undefined;
@@ -49,7 +49,7 @@ export function createAdminHttpServer(options: AdminHttpServerOptions): AdminHtt
   limitPipelining(server, PIPELINED_REQUESTS_MAX);
   const connectionOf = admitHttp(server, options.admission, options.handshake);
   server.on('request', (request, response) => {
-    if (options.reject(request, response) || options.monitor(request, response)) return;
+    if (options.reject(request, response) || options.healthChecks(request, response)) return;
     const { socket, headers } = request;
     const { remoteAddress: host, remotePort: port } = socket;
     const connection = connectionOf(socket);

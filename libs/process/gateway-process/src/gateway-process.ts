@@ -40,8 +40,8 @@ const DRAIN_MS = 300;
 const CONNECTIONS_MAX = { GRPC: 10_000, HTTP: 1_000 };
 
 export interface GatewayProcessOptions extends RoleOptions {
-  /** Serves the metrics, health and readiness paths on the HTTP listener. */
-  readonly monitor: ((request: IncomingMessage, response: ServerResponse) => boolean) | undefined;
+  /** Serves `/healthz` and `/readyz` on the HTTP listener. */
+  readonly healthChecks: ((request: IncomingMessage, response: ServerResponse) => boolean) | undefined;
   /** Directory of the built web console. Default: `console` next to the bundle. */
   readonly consoleDirectory?: string;
 }
@@ -72,7 +72,7 @@ export class GatewayProcess {
       config,
       outputs,
       onFatal,
-      monitor = () => false,
+      healthChecks = () => false,
       security = new NodeSecurity(config, outputs.logger),
     } = options;
     const { admin } = config.endpoints;
@@ -126,7 +126,7 @@ export class GatewayProcess {
     this.#http = createAdminHttpServer({
       ...admin.http,
       reject: (request, response) => hosts.http.reject(request, response),
-      monitor,
+      healthChecks,
       handle: this.#httpHandler(api, security),
       handshake: security.handshake('HTTP'),
       admission: admission('HTTP'),

@@ -114,7 +114,7 @@ export async function startGateway(keys: readonly string[] = []) {
     security,
     node: { ...node, platform },
     consoleDirectory,
-    monitor: undefined,
+    healthChecks: undefined,
   });
   await gateway.start();
   await until(() => gateway.isReady());

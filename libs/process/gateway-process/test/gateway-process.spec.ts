@@ -81,14 +81,17 @@ describe('a gateway process', () => {
       throw error;
     };
     const config = configOf(dir, ports, ['http.allowed.hosts=Gateway.example']);
-    const monitor: NonNullable<ConstructorParameters<typeof GatewayProcess>[0]['monitor']> = ({ url }, response) => {
+    const healthChecks: NonNullable<ConstructorParameters<typeof GatewayProcess>[0]['healthChecks']> = (
+      { url },
+      response,
+    ) => {
       if (url === '/readyz') pagesShown += 1;
       if (url === '/readyz') response.writeHead(gateway.isReady() ? 200 : 503).end();
       return url === '/readyz';
     };
     controller = leaderForReaders();
     const node = scriptedNode(quorum, await controller.start(), RECORDS);
-    gateway = new GatewayProcess({ config, outputs, onFatal, node, monitor });
+    gateway = new GatewayProcess({ config, outputs, onFatal, node, healthChecks });
     await gateway.start();
     grpc = { host: '127.0.0.1', port: ports.grpc };
     web = { host: '127.0.0.1', port: ports.http };
@@ -303,7 +306,7 @@ describe('a gateway process without a quorum', () => {
     const onFatal = (error: unknown) => {
       throw error;
     };
-    const gateway = new GatewayProcess({ config: configOf(dir, ports), outputs, onFatal, monitor: undefined });
+    const gateway = new GatewayProcess({ config: configOf(dir, ports), outputs, onFatal, healthChecks: undefined });
     await gateway.start();
     const channel = connector.connect({ host: '127.0.0.1', port: ports.grpc }, 'spec');
     const health = await createServiceClient(channel, Health).check({}, { timeoutMs: 5_000 });
@@ -323,7 +326,7 @@ describe('a gateway process without a quorum', () => {
       const dir = mkdtempSync(join(tmpdir(), 'milena-gateway-'));
       const ports = { grpc: await reservePort(), http: await reservePort() };
       const config = configOf(dir, ports, ['max.connections.per.ip=2']);
-      const gateway = new GatewayProcess({ config, outputs, onFatal: () => undefined, monitor: undefined });
+      const gateway = new GatewayProcess({ config, outputs, onFatal: () => undefined, healthChecks: undefined });
       await gateway.start();
       const at = { host: '127.0.0.1', port: ports[kind] };
       const clients: { close(): void }[] = [];
@@ -359,13 +362,13 @@ describe('a gateway process without a quorum', () => {
     const onFatal = (error: unknown) => {
       throw error;
     };
-    const first = new GatewayProcess({ config: configOf(dir, ports), outputs, onFatal, monitor: undefined });
+    const first = new GatewayProcess({ config: configOf(dir, ports), outputs, onFatal, healthChecks: undefined });
     await first.start();
     const second = new GatewayProcess({
       config: configOf(join(dir, '2'), ports),
       outputs,
       onFatal,
-      monitor: undefined,
+      healthChecks: undefined,
     });
     await expect(second.start()).rejects.toThrow(`127.0.0.1:${ports.grpc}: the port is already in use`);
     await second.stop();
@@ -408,7 +411,7 @@ describe('the callers of a gateway', () => {
       handle,
       admission,
       reject: () => false,
-      monitor: () => false,
+      healthChecks: () => false,
       logger: silentLogger,
     };
     const server = createAdminHttpServer({ handshake: undefined, host: '127.0.0.1', port: 0, ...served });

@@ -53,7 +53,7 @@ async function overConnect(serve: Stream['serve']): Promise<Call> {
       ipThrottleMs: () => 0,
     }),
     reject: () => false,
-    monitor: () => false,
+    healthChecks: () => false,
     logger: silentLogger,
   });
   const headers = { 'content-type': 'application/connect+json', 'connect-timeout-ms': '3600000' };

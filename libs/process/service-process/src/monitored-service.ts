@@ -8,6 +8,7 @@ import type { Logger } from '@milena/platform';
 import { nodeDisk } from '@milena/platform-node';
 import {
   createMonitorServer,
+  createPublicHealthHandler,
   type MonitorHandler,
   type MonitorServer,
   type Service,
@@ -26,8 +27,8 @@ export interface ServiceParts {
   readonly outputs: ServiceTelemetry['outputs'];
   /** Called when the process must exit immediately, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;
-  /** Serves the metrics, health and readiness paths, for a service that has its own HTTP listener. */
-  readonly monitor: MonitorHandler;
+  /** Serves `/healthz` and `/readyz` without details, for a service that has a public HTTP listener. */
+  readonly healthChecks: MonitorHandler;
 }
 
 export interface MonitoredServiceOptions {
@@ -48,8 +49,8 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
   outputs.meter.gauge('milena_build_info', 'Always 1; the label is the version that this process runs.', () => [
     { labels: { version: MILENA_VERSION }, value: 1 },
   ]);
-  // The service needs the handler and the handler needs the service, so the handler is looked up per request.
-  const monitor: MonitorHandler = (request, response) => handler(request, response);
+  // The service needs the handler and the handler needs the service, so the service is looked up per request.
+  const healthChecks: MonitorHandler = (request, response) => createPublicHealthHandler(service)(request, response);
   const security = new NodeSecurity(config, outputs.logger);
   outputs.meter.total(
     'milena_audit_budget_exceeded_total',
@@ -63,13 +64,13 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
   );
   const nodeService = createLocalNode(config, telemetry);
   nodeService.handle(nodeRpcs.getDiagnostics, async () => success(await nodeDiagnostics(config.server, telemetry)));
-  const createService = (): Service => create({ config, security, nodeService, outputs, onFatal, monitor });
+  const createService = (): Service => create({ config, security, nodeService, outputs, onFatal, healthChecks });
   // A broker or controller can be created only from formatted storage. Until then, the formatter takes its place.
   const formatter = createAutoFormatter(config, security, outputs.logger);
   let service = formatter ?? createService();
   let handler = telemetry.monitor(service);
   const hosts = new AllowedHosts(config, 'MONITOR');
-  const checked: MonitorHandler = (request, response) => hosts.reject(request, response) || monitor(request, response);
+  const checked: MonitorHandler = (request, response) => hosts.reject(request, response) || handler(request, response);
   const { monitor: endpoint } = config.endpoints;
   const server =
     endpoint === undefined

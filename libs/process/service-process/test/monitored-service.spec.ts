@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { get, type IncomingMessage } from 'node:http';
+import { createServer as createHttpServer, get, type IncomingMessage } from 'node:http';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { loadConfig, type NodeConfig } from '@milena/config';
 import { reservePort } from '@milena/platform-node';
@@ -75,6 +75,22 @@ describe('createMonitoredService', () => {
     ready = true;
     expect(await page('/readyz')).toBe('ready\n');
     expect(await page('/metrics')).toContain('\nmilena_test_total 1\n');
+  });
+
+  it('gives the public listener of a service only the health checks, without the reason', async () => {
+    const seen: ServiceParts[] = [];
+    create(configOf(await reservePort(), 'gateway'), [], seen);
+    const server = createHttpServer((request, response) => {
+      if (seen[0]?.healthChecks(request, response) !== true) response.writeHead(404).end();
+    });
+    const port = await reservePort();
+    await once(server.listen(port, '127.0.0.1'), 'listening');
+    const paths = ['/healthz', '/readyz', '/readyz?isr=true', '/metrics', '/restart-check'];
+    const responses = await Promise.all(paths.map((path) => fetch(`http://127.0.0.1:${port}${path}`)));
+    const texts = await Promise.all(responses.map((response) => response.text()));
+    server.close();
+    expect(responses.map(({ status }) => status)).toEqual([200, 503, 503, 404, 404]);
+    expect(texts.join()).not.toContain('it waits for the test');
   });
 
   it('rejects a request for metrics with a foreign Host', async () => {

@@ -8,7 +8,7 @@ export const SERVICE_KEYS = {
     default: defaultListeners('gateway').join(),
     scope: 'gateway',
     update: 'read-only',
-    doc: 'Listeners of the admin gateway, as NAME://host:port. GRPC serves the admin API. HTTP serves the same API as JSON, the web console, and /metrics, /healthz and /readyz.',
+    doc: 'Listeners of the admin gateway, as NAME://host:port. GRPC serves the admin API. HTTP serves the same API as JSON, the web console, and /healthz and /readyz without details.',
     differs: 'Not a Kafka config.',
   },
   'admin.max.record.reads': {
@@ -133,7 +133,7 @@ export const SERVICE_KEYS = {
     default: 'HTTP://localhost:9404',
     scope: 'all',
     update: 'read-only',
-    doc: 'Monitoring listener, as HTTP://host:port, which serves /metrics, /healthz, /readyz and /restart-check. Empty disables it. The default listener is skipped if its port is in use (with a warning), or if a gateway in the same process serves these paths.',
+    doc: 'Monitoring listener, as HTTP://host:port, which serves /metrics, /healthz, /readyz and /restart-check. The responses name topics and groups, so expose it only to monitoring systems and operators. Empty disables it. The default listener is skipped, with a warning, if its port is in use.',
     differs: 'Not a Kafka config. It replaces JMX.',
   },
 } as const satisfies KeyTable;
