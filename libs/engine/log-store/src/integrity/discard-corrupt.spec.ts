@@ -59,6 +59,14 @@ describe('discarding corrupt records', () => {
     }
   });
 
+  it('retains the batch after the gap in a recovery, when a truncation has made it the last one', async () => {
+    const replica = Replica.withCorrupt(1);
+    await replica.discard();
+    replica.log.truncateTo(at(4));
+    await replica.log.abandon();
+    expect(contents(open(replica.disk))).toEqual(['0..1@0', '3..3@0']);
+  });
+
   it('changes nothing in a dry run', async () => {
     const replica = Replica.withCorrupt(1);
     const files = replica.disk.list(DIR);

@@ -83,6 +83,8 @@ export async function replaceBatches(
   sources: readonly CopySource[],
 ): Promise<void> {
   reader.check();
+  // A compacted copy and a stand-in for lost batches have offset gaps, which recovery must not take for corruption.
+  reader.log.gapMarker.raiseTo(reader.end);
   await reader.log.staleState.lowerTo(reader.segment.baseOffset);
   await rewriteSegment(reader, replacements, sources);
 }
