@@ -12,10 +12,12 @@ import sys
 import threading
 import time
 import zlib
-from concurrent import futures
 from pathlib import Path
 
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+
+sys.path.append(str(Path(__file__).parents[2] / "conformance" / "harness" / "clients"))
+from send_offsets import blocked_producers, send_offsets
 
 workload = json.loads(Path(sys.argv[1]).read_text())
 stopped_writing = threading.Event()
@@ -60,8 +62,6 @@ class Client:
         self.password = password()
         self.producer = None
         self.consumer = None
-        # The producer of each call that is blocked. It keeps connecting, and so needs the password.
-        self.abandoned = {}
 
     def connection(self):
         return {
@@ -116,7 +116,7 @@ class Client:
         if password() == self.password:
             return
         self.password = password()
-        for handle in [self.producer, self.consumer, *self.abandoned.values()]:
+        for handle in [self.producer, self.consumer, *blocked_producers.values()]:
             if handle is not None:
                 handle.set_sasl_credentials(workload["user"], self.password)
 
@@ -231,24 +231,9 @@ class PipelineClient(Client):
             self.producer.flush(self.TIMEOUT_SECONDS)
             self.producer.abort_transaction(self.TIMEOUT_SECONDS)
         self.send(messages, lambda message: message.headers())
-        self.send_offsets(offsets)
+        send_offsets(self.producer, offsets, self.consumer.consumer_group_metadata(), self.TIMEOUT_SECONDS)
         self.producer.commit_transaction(self.TIMEOUT_SECONDS)
         self.committed(offsets)
-
-    def send_offsets(self, offsets):
-        """Calls librdkafka in another thread, because the call can ignore its timeout and block for good.
-
-        That happens if the group's coordinator has left the metadata (https://github.com/confluentinc/librdkafka/issues/5511).
-        """
-        group = self.consumer.consumer_group_metadata()
-        thread = futures.ThreadPoolExecutor(1)
-        call = thread.submit(self.producer.send_offsets_to_transaction, offsets, group, self.TIMEOUT_SECONDS)
-        thread.shutdown(wait=False)
-        if futures.wait([call], self.TIMEOUT_SECONDS).not_done:
-            self.abandoned[call] = self.producer
-            call.add_done_callback(self.abandoned.pop)
-            raise TimeoutError("send_offsets_to_transaction did not return")
-        call.result()
 
     def send(self, messages, headers_of):
         self.producer.begin_transaction()

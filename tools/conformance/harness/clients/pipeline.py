@@ -11,6 +11,9 @@ import sys
 
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
+from send_offsets import send_offsets
+
+TRANSACTION_TIMEOUT_SECONDS = 10
 QUICK = {
     "retry.backoff.ms": 20,
     "retry.backoff.max.ms": 100,
@@ -47,8 +50,8 @@ class Pipeline:
                 **QUICK,
                 "bootstrap.servers": self.args.bootstrap,
                 "transactional.id": self.args.id,
-                "transaction.timeout.ms": 10000,
-                "message.timeout.ms": 10000,
+                "transaction.timeout.ms": TRANSACTION_TIMEOUT_SECONDS * 1000,
+                "message.timeout.ms": TRANSACTION_TIMEOUT_SECONDS * 1000,
                 "linger.ms": 1,
                 **self.args.set,
             }
@@ -71,6 +74,9 @@ class Pipeline:
                 self.recover(exception.args[0])
             except BufferError:
                 self.abort()
+            except TimeoutError as error:
+                print(error, file=sys.stderr, flush=True)
+                self.restart()
         self.consumer.close()
         print(json.dumps(self.counts), flush=True)
 
@@ -85,7 +91,7 @@ class Pipeline:
             return
         assigned = self.consumer.assignment()
         positions = [each for each in self.consumer.position(assigned) if each.offset >= 0]
-        self.producer.send_offsets_to_transaction(positions, self.consumer.consumer_group_metadata(), 30)
+        send_offsets(self.producer, positions, self.consumer.consumer_group_metadata(), TRANSACTION_TIMEOUT_SECONDS)
         self.retry(lambda: self.producer.commit_transaction(30))
         self.counts["committed"] += 1
 
@@ -116,6 +122,9 @@ class Pipeline:
                 return self.abort()
             except KafkaException as exception:
                 print(f"abort: {exception.args[0].str()}", file=sys.stderr, flush=True)
+        self.restart()
+
+    def restart(self):
         self.counts["restarts"] += 1
         self.producer = self.new_producer()
         self.rewind()

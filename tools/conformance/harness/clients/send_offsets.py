@@ -1,0 +1,28 @@
+"""Works around a bug of librdkafka: send_offsets_to_transaction can ignore its timeout and block for good.
+
+That happens if the group's coordinator has left the metadata (https://github.com/confluentinc/librdkafka/issues/5511).
+"""
+import threading
+from concurrent import futures
+
+# The producer of each call that is blocked. It keeps connecting, and so needs a new password too.
+blocked_producers = {}
+
+
+def send_offsets(producer, offsets, group, timeout_seconds):
+    """Raises TimeoutError if the call does not return in time. The caller must then replace the producer."""
+    outcome = futures.Future()
+
+    def call():
+        try:
+            outcome.set_result(producer.send_offsets_to_transaction(offsets, group, timeout_seconds))
+        except Exception as exception:
+            outcome.set_exception(exception)
+
+    # A daemon thread does not delay the exit of the process.
+    threading.Thread(target=call, daemon=True).start()
+    if futures.wait([outcome], timeout_seconds).not_done:
+        blocked_producers[outcome] = producer
+        outcome.add_done_callback(blocked_producers.pop)
+        raise TimeoutError("send_offsets_to_transaction did not return")
+    outcome.result()
