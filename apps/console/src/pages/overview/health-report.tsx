@@ -30,6 +30,7 @@ const SUMMARIES = {
 /** The status of the cluster, and for each problem what is wrong and what to do. */
 export function HealthReport({ health: { status, findings } }: { readonly health: ClusterHealth }): ReactNode {
   const { tone, title, text } = SUMMARIES[status];
+  const causedBy = (code: string) => findings.filter(({ cause }) => cause === code);
   return (
     <section className="card overview-health" aria-label="Health">
       <div className="overview-status" role="status">
@@ -43,8 +44,8 @@ export function HealthReport({ health: { status, findings } }: { readonly health
       </div>
       {findings.length > 0 && (
         <ul>
-          {findings.map((finding, index) => (
-            <Finding key={index} finding={finding} />
+          {causedBy('').map((finding, index) => (
+            <Finding key={index} finding={finding} consequences={causedBy(finding.code)} />
           ))}
         </ul>
       )}
@@ -54,8 +55,10 @@ export function HealthReport({ health: { status, findings } }: { readonly health
 
 function Finding({
   finding: { code, severity, problem, action, resources },
+  consequences,
 }: {
   readonly finding: HealthFinding;
+  readonly consequences: readonly HealthFinding[];
 }): ReactNode {
   return (
     <li className={`overview-${SUMMARIES[severity].tone}`}>
@@ -74,6 +77,16 @@ function Finding({
         </p>
       )}
       {code === 'REPLICA_UNREPAIRABLE' && <DiscardCorruptButton partitions={resources} />}
+      {consequences.length > 0 && (
+        <div className="overview-consequences">
+          <p className="muted">As a result:</p>
+          <ul>
+            {consequences.map((finding, index) => (
+              <Finding key={index} finding={finding} consequences={[]} />
+            ))}
+          </ul>
+        </div>
+      )}
     </li>
   );
 }

@@ -49,10 +49,11 @@ function statusOf({ status }: ClusterHealth): keyof typeof EXIT_CODES {
 
 async function reportText(health: ClusterHealth, output: OutputFormat): Promise<string> {
   if (output !== 'table') return dataText(output, messageJson(ClusterHealthSchema, health));
-  // `reasons` has one sentence for each finding.
-  const paragraphs = health.reasons.map((problem, index) => {
-    const action = health.findings[index]?.action;
-    return `\n${index + 1}. ${problem}\n${action === undefined ? '' : `   ${action}\n`}`;
+  const causedBy = (code: string) => health.findings.filter(({ cause }) => cause === code);
+  const paragraphs = causedBy('').map(({ code, problem, action }, index) => {
+    const consequences = causedBy(code).map((each) => `   - ${each.problem}\n     ${each.action}\n`);
+    const results = consequences.length === 0 ? '' : `\n   As a result:\n${consequences.join('')}`;
+    return `\n${index + 1}. ${problem}\n   ${action}\n${results}`;
   });
   return `The cluster is ${statusOf(health)}.\n${paragraphs.join('')}`;
 }
