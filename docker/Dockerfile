@@ -10,6 +10,7 @@ ARG BUILDER=node:24-bookworm-slim
 FROM ${BUILDER} AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc tsconfig.base.json LICENSE ./
+COPY docker/systemd docker/systemd
 COPY libs libs
 COPY apps apps
 COPY tools tools

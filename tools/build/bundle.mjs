@@ -3,6 +3,7 @@
 //                                kept apart because both work only for what comes after
 //   dist/apps/<app>/program.js   everything of ours, as CommonJS, with a source map
 //   dist/apps/<app>/console/     the web console, in the apps that contain an admin gateway
+//   dist/apps/milena/systemd/    docker/systemd, which `milena cluster init` copies into the directory of each host
 //   dist/apps/<app>/LICENSE      and THIRD-PARTY-NOTICES.txt, for the packages in these bundles
 //   dist/apps/<app>/.packages    directories of the packages in these bundles, as JSON, for the SBOM
 //   dist/apps/<app>/.inputs      hash of what it was built from
@@ -69,6 +70,12 @@ async function writeConsole(directory) {
   return metafile;
 }
 
+function writeSystemdFiles(directory) {
+  const source = join(root, 'docker', 'systemd');
+  mkdirSync(directory, { recursive: true });
+  for (const name of readdirSync(source)) replaceFile(join(directory, name), readFileSync(join(source, name)));
+}
+
 async function bundle(projectRoot) {
   const name = basename(projectRoot);
   const directory = join('dist', 'apps', name);
@@ -96,6 +103,7 @@ async function bundle(projectRoot) {
   if (strays.length > 0) throw new Error(`${name}: does not belong into a bundle: ${strays.join(', ')}`);
   const metafiles = [metafile];
   if (APPS_WITH_CONSOLE.includes(name)) metafiles.push(await writeConsole(join(root, directory, 'console')));
+  if (name === 'milena') writeSystemdFiles(join(root, directory, 'systemd'));
   const packages = writeLicenseFiles(join(root, directory), metafiles);
   // `npm start` on a fresh clone builds without the devDependencies.
   const locked = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages;

@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const INPUTS = [
   '{libs/*,apps}/*/{src/**/*.{ts,tsx,css,html,svg},package.json}',
+  'docker/systemd/*',
   'tools/build/*.mjs',
   'package-lock.json',
   'LICENSE',

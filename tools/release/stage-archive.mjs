@@ -3,6 +3,7 @@
 //   config/<service>.properties     the sample configuration
 //   lib/<app>/, lib/node_modules/   the bundles, and the packages that they load at run time
 //   lib/<app>/console/              the web console, in the apps that contain an admin gateway
+//   lib/milena/systemd/             the units and the install script, for `milena cluster init`
 //   runtime/                        Node and its licence
 //   LICENSE, THIRD-PARTY-NOTICES.txt, sbom.cdx.json
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -54,7 +55,7 @@ export function stageArchive({ service, command, apps, unused }, directory) {
   for (const file of ['LICENSE', 'THIRD-PARTY-NOTICES.txt'])
     cpSync(join(bundleOf(apps[0]), file), join(directory, file));
   for (const app of apps) {
-    const files = readdirSync(bundleOf(app)).filter((file) => /\.(js|map|txt)$|^console$/.test(file));
+    const files = readdirSync(bundleOf(app)).filter((file) => /\.(js|map|txt)$|^(console|systemd)$/.test(file));
     for (const file of files) cpSync(join(bundleOf(app), file), join(directory, 'lib', app, file), { recursive: true });
   }
   // Without this file, a package.json with "type": "module" above the unpacked archive would apply to the bundles.

@@ -6,7 +6,7 @@ import type { HealthOptions } from './cluster-health';
 
 /** `milena cluster`. */
 export function addCluster(program: MilenaCommand): void {
-  const cluster = program.command('cluster').description('Describe, check and balance the cluster');
+  const cluster = program.command('cluster').description('Create, describe, check and balance the cluster');
   adminCommand(
     cluster,
     'health',
@@ -24,6 +24,17 @@ export function addCluster(program: MilenaCommand): void {
     .example('Describe a remote cluster', 'milena cluster describe --admin-server gateway-1:9644')
     .action(async (options: GatewayOptions) => (await import('./describe-cluster.js')).describeCluster(options));
   addBalance(cluster);
+  addInit(cluster);
+}
+
+function addInit(cluster: MilenaCommand): void {
+  cluster
+    .command('init')
+    .description('Write the certificates, configuration and install script of each host of a secured cluster')
+    .example('Create a cluster, or add the new hosts of the file to it', 'milena cluster init cluster.yaml')
+    .argument('<file>', 'YAML file that lists the hosts with their roles and racks')
+    .option('--directory <path>', 'Directory to write to (default: the path of the file without its extension)')
+    .action(async (file, options) => (await import('./init/cluster-init.js')).clusterInit(file, options));
 }
 
 function addBalance(cluster: MilenaCommand): void {

@@ -21,7 +21,7 @@ export function salted(
 }
 
 /** Encodes the bootstrap metadata record that creates a SCRAM user in a new cluster. */
-export function bootstrapScramRecord(
+function bootstrapScramRecord(
   user: string,
   mechanism: ScramMechanism,
   { saltedPassword, ...rest }: ReturnType<typeof salted>,

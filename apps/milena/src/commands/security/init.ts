@@ -9,7 +9,8 @@ import { LOOPBACK_HOSTS, SecurityDirectory } from './security-directory';
 
 const ROLES = PROCESS_ROLES.toSorted();
 
-const INTERNAL_TOPIC_KEYS = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic'];
+/** The prefixes of the config keys of the three internal topics. */
+export const INTERNAL_TOPIC_KEYS = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic'];
 
 export interface InitOptions {
   readonly host: readonly string[];
@@ -50,7 +51,7 @@ export async function initCommand(
   const dir = new SecurityDirectory(path);
   const [host = '127.0.0.1'] = hosts;
   const password = await dir.make(
-    server ? { 'admin.servers': endpointText({ host, port: SERVICES.gateway.ports.GRPC }) } : {},
+    server ? { admin: { 'admin.servers': endpointText({ host, port: SERVICES.gateway.ports.GRPC }) } } : {},
   );
   if (!server) return void output.write(`The password of admin is in ${dir.path('admin.properties')}.\n${CA_ADVICE}`);
   await dir.issue('node-1', { roles: ROLES, hosts: [...hosts, ...LOOPBACK_HOSTS] });

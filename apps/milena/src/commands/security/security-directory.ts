@@ -1,11 +1,12 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { CommandFailure } from '@milena/cli-runtime';
 import { clientSecurity } from '@milena/cli-runtime/kafka';
 import { propertiesText, STANDARD_AUTHORIZER } from '@milena/config';
 import { SCRAM_MECHANISMS } from '@milena/metadata';
 import { DEFAULT_SCRAM_MECHANISM, roleUri, type ServiceRole } from '@milena/security';
 import { issueCertificate, createCertificateAuthority } from '@milena/tls';
-import { bootstrapScramRecord, newPassword, salted } from './credentials';
+import { addScramRecord, newPassword, salted } from './credentials';
 
 const CA_VALIDITY_DAYS = 3_650;
 /**
@@ -16,6 +17,12 @@ const SASL_SESSION_LIFETIME_MS = 3_600_000;
 
 /** Loopback names that are added to every node certificate. */
 export const LOOPBACK_HOSTS = ['localhost', '127.0.0.1'];
+
+interface CertificateSubject {
+  readonly roles: readonly ServiceRole[];
+  readonly hosts?: readonly string[];
+  readonly days?: number;
+}
 
 /**
  * A directory with a cluster's CA, the certificates it has issued and the admin client configs. Only the owner can read
@@ -40,15 +47,16 @@ export class SecurityDirectory {
     writeFileSync(temporary, typeof content === 'string' ? content : propertiesText(content), {
       mode: 0o600,
       flag: 'wx',
+      flush: true,
     });
     renameSync(temporary, this.path(name));
   }
 
   /**
-   * Creates the CA, the operator certificate and the client configs. `addresses` are further keys of `admin.properties`.
-   * Resolves to the generated password of `admin`.
+   * Creates the CA, the operator certificate and the client configs. `addresses` are further keys of `admin.properties`
+   * and `operator.properties`. Resolves to the generated password of `admin`.
    */
-  async make(addresses: Readonly<Record<string, string>> = {}): Promise<string> {
+  async make(addresses: Partial<Record<'admin' | 'operator', Readonly<Record<string, string>>>> = {}): Promise<string> {
     mkdirSync(this.dir, { recursive: true });
     chmodSync(this.dir, 0o700);
     const { key, certificate } = await createCertificateAuthority({
@@ -58,7 +66,12 @@ export class SecurityDirectory {
     this.write('ca.key', key);
     this.write('ca.crt', certificate);
     await this.issue('operator', { roles: ['operator'] });
-    this.write('operator.properties', { 'security.protocol': 'SSL', ...this.#trust(), ...this.#own('operator') });
+    this.write('operator.properties', {
+      ...addresses.operator,
+      'security.protocol': 'SSL',
+      ...this.#trust(),
+      ...this.#own('operator'),
+    });
     const password = newPassword();
     const login = { 'security.protocol': 'SASL_SSL', 'sasl.mechanism': DEFAULT_SCRAM_MECHANISM };
     const jaas = `org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="${password}";`;
@@ -74,29 +87,39 @@ export class SecurityDirectory {
         .map((entry) => `${entry.join('=')}\n`)
         .join(''),
     );
-    this.write('admin.properties', { ...addresses, ...login, ...this.#trust(), 'sasl.jaas.config': jaas });
+    this.write('admin.properties', { ...addresses.admin, ...login, ...this.#trust(), 'sasl.jaas.config': jaas });
     return password;
   }
 
   /** Issues a certificate and writes it, with its private key, to `<name>.pem`. */
-  async issue(
-    name: string,
-    { roles, hosts = [], days = 365 }: { roles: readonly ServiceRole[]; hosts?: readonly string[]; days?: number },
-  ): Promise<void> {
+  async issue(name: string, subject: CertificateSubject): Promise<void> {
+    this.write(`${name}.pem`, await this.keystore(name, subject));
+  }
+
+  /** Issues a certificate with the common name `name`. Resolves to its private key and the certificate, in PEM. */
+  async keystore(name: string, { roles, hosts = [], days = 365 }: CertificateSubject): Promise<string> {
     const authority = {
       key: readFileSync(this.path('ca.key'), 'utf8'),
       certificate: readFileSync(this.path('ca.crt'), 'utf8'),
     };
     const { key, certificate } = await issueCertificate(authority, { name, days, hosts, uris: roles.map(roleUri) });
-    this.write(`${name}.pem`, `${key}${certificate}`);
+    return `${key}${certificate}`;
   }
 
   /** Returns the bootstrap metadata records that create the admin user in a new cluster. */
   adminRecords(): readonly Buffer[] {
-    const { sasl } = clientSecurity({ commandConfig: this.path('admin.properties') });
-    if (sasl === undefined) return [];
+    return [addScramRecord(this.adminScramOption())];
+  }
+
+  /** Returns the value of `storage format --add-scram` that creates the admin user. It has only the salted password. */
+  adminScramOption(): string {
+    const file = this.path('admin.properties');
+    const { sasl } = clientSecurity({ commandConfig: file });
+    if (sasl === undefined) throw new CommandFailure(2, `${file} has no SASL user and password`);
     const mechanism = SCRAM_MECHANISMS.find((each) => each === sasl.mechanism) ?? DEFAULT_SCRAM_MECHANISM;
-    return [bootstrapScramRecord(sasl.username, mechanism, salted(mechanism, sasl.password))];
+    const { salt, iterations, saltedPassword } = salted(mechanism, sasl.password);
+    const secret = `salt="${salt.toString('base64')}",saltedpassword="${saltedPassword.toString('base64')}"`;
+    return `${mechanism}=[name=${sasl.username},iterations=${iterations},${secret}]`;
   }
 
   /**

@@ -23,6 +23,7 @@ const LOCAL_COMMANDS: Readonly<Record<string, string>> = {
   'migrate znodes': 'connects only to ZooKeeper and a shim; use --from and --to',
   server: 'runs a node; set listeners and controller.quorum.bootstrap.servers in its configuration',
   init: 'only writes local files; use --host for the address of the new node',
+  'cluster init': 'only writes local files; list the hosts in the cluster file',
   certificate: 'only writes local files; run it where the directory of milena init is',
   audit: 'reads audit log files; run it on the host of the node, or on copies of the files',
   storage: 'works on local log directories; for a running cluster use milena broker describe or quorum describe',
