@@ -4,7 +4,9 @@ import { globSync, mkdtempSync, readFileSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { root } from '../harness/cluster.mjs';
+import { codeBlocks } from '../harness/page-commands.mjs';
 import { capture, expect, run as runCommand, until } from '../harness/process.mjs';
+import { PRODUCTION_PAGE, productionCommands, rehearse } from '../harness/rehearsal.mjs';
 
 export const title = 'the commands of the quickstart and of the production deployment page run as written';
 export const needs = ['kcat'];
@@ -13,6 +15,7 @@ export const timeoutMs = 300_000;
 export const covers = [
   'docs/get-started/quickstart.md',
   'docs/operate/production-deployment.md',
+  'docker/systemd/install.sh',
   'tools/start/',
   'apps/milena/',
   'libs/process/service-process/src/security/',
@@ -29,25 +32,6 @@ const PATH = `${dirname(process.execPath)}${delimiter}${process.env.PATH}`;
 function readSteps(page) {
   const blocks = readFileSync(join(root, page), 'utf8').matchAll(/^```sh\n(.*?)^```\n(?:\n```text\n(.*?)^```$)?/gms);
   return [...blocks].map(([, commands, expected]) => ({ commands, expected }));
-}
-
-/**
- * Runs the `sh` blocks of a page as one bash script in an empty directory, and returns both the directory and the output.
- * The runner removes the directory and any server that the script leaves behind.
- */
-async function runPage(page) {
-  const script = readSteps(page)
-    .map(({ commands }) => commands)
-    .join('');
-  const cwd = mkdtempSync(join(tmpdir(), 'milena-documented-'));
-  const env = { CHECKOUT: root, PATH };
-  const options = { cwd, env, timeoutMs: SCRIPT_TIMEOUT_MS, anyExit: true };
-  const { code, signal, stdout, stderr } = await runCommand('bash', ['-euo', 'pipefail', '-c', script], options);
-  const logs = globSync('**/server.log', { cwd }).map(
-    (log) => `${log}:\n${readFileSync(join(cwd, log), 'utf8').slice(-1500)}`,
-  );
-  expect(code === 0, [`${page}: exit ${code ?? signal}`, stdout.slice(-2000), stderr.slice(-2000), ...logs].join('\n'));
-  return { cwd, output: stdout };
 }
 
 /**
@@ -104,17 +88,31 @@ async function checkQuickstart() {
   expect(stdout.includes('"topics/quickstart-events"'), `the gateway did not list the topic:\n${stdout}`);
 }
 
+/** Gives each host of the production page a loopback address: `broker-2.example.com` becomes 127.0.22.2. */
+function onLoopback(text) {
+  const networks = { controller: '127.0.21.', broker: '127.0.22.', gateway: '127.0.23.' };
+  return text.replaceAll(/(controller|broker|gateway)-(\d|\$\(\(.*?\)\))\.example\.com/g, (_, role, number) => {
+    return `${networks[role]}${number}`;
+  });
+}
+
 async function checkProductionDeployment(note) {
-  const { cwd, output } = await runPage('docs/operate/production-deployment.md');
-  const failover = capture(/^(leader changed from [123] to [123])$/m, output);
-  const afterFailover = output.slice(output.indexOf(failover));
-  for (const record of ['first record', 'second record'])
-    expect(afterFailover.includes(record), `"${record}" was not read after the failover:\n${afterFailover}`);
-  expect(output.includes('topics/orders'), `the gateway did not list the topic:\n${output}`);
-  const files = globSync(join(cwd, 'cluster/node-*/data/**'));
+  const { cwd, output } = await rehearse({
+    clusterFile: onLoopback(codeBlocks(PRODUCTION_PAGE, 'yaml')[0]),
+    script: onLoopback(
+      [...productionCommands(), 'echo "killed $leader"', 'milena topic describe payments -o json'].join('\n'),
+    ),
+    timeoutMs: SCRIPT_TIMEOUT_MS,
+  });
+  const [killed, leader] = [/^killed (10[123])$/m, /^leaderId:? +(10[123])$/im].map((each) => capture(each, output));
+  expect(killed !== leader, `controller ${killed} still leads:\n${output}`);
+  expect(output.includes('first record'), `the record was not read after the failover:\n${output}`);
+  const replicas = [...output.matchAll(/"replicas": ?\[([^\]]*)\]/g)].map(([, ids]) => ids.split(',').length);
+  expect(replicas.length > 0 && replicas.every((count) => count === 3), `a new topic lacks replicas:\n${output}`);
+  const files = globSync(join(cwd, '{cluster,machines/*/etc/milena/*,machines/*/var/lib/milena/*}/**'));
   const exposed = files.filter((file) => (statSync(file).mode & 0o007) !== 0);
   expect(files.length > 0 && exposed.length === 0, `other users have access to: ${exposed.join(', ')}`);
-  note(failover);
+  note(`leader changed from ${killed} to ${leader}`);
 }
 
 export async function run(note) {
