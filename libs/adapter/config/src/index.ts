@@ -1,5 +1,5 @@
 export { loadConfig } from './load-config';
-export { withNodeId, type NodeConfig } from './node-config';
+export { reachableHost, withNodeId, type NodeConfig } from './node-config';
 export type { ListenerConfig } from './listener-config';
 export { metadataLogConfig } from './metadata-log-config';
 export { environmentEntries } from './environment-entries';

@@ -5,10 +5,11 @@ import {
   type ConfigProblem,
   type ServerConfig,
 } from '@milena/config-schema';
-import { NO_NODE, PROCESS_ROLES, type ProcessRole } from '@milena/model';
+import { isLoopbackHost, NO_NODE, PROCESS_ROLES, type ProcessRole } from '@milena/model';
 import { listenerConfig, type ListenerConfig } from './listener-config';
 import type { ListenerOverrides } from './listener-overrides';
 import { listenerSecurity, type ListenerSecurity } from './listener-security';
+import { isReachableHost } from './listeners';
 import { migrationProblems } from './migration-problems';
 import { resolveNodeId } from './node-id';
 import { quorumConfig, type QuorumConfig } from './quorum-config';
@@ -63,6 +64,14 @@ export interface NodeConfig {
 export function withNodeId(config: NodeConfig, nodeId: number): NodeConfig {
   const value = { text: `${nodeId}`, parsed: nodeId, origin: { source: 'file', place: 'meta.properties' } } as const;
   return { ...config, nodeId, server: config.server.with(new Map([['node.id', value]])) };
+}
+
+/** The host at which other machines reach the node; undefined if its listener has a wildcard or loopback address. */
+export function reachableHost({ listeners, endpoints }: NodeConfig): string | undefined {
+  const advertised = (listeners.peer ?? listeners.controller)?.advertised;
+  const endpoint = advertised ?? endpoints.admin?.grpc ?? endpoints.zookeeper?.client;
+  const host = endpoint?.host ?? '';
+  return isReachableHost(host) && !isLoopbackHost(host) ? host : undefined;
 }
 
 /** Returns a warning for each log directory config that a diskless node ignores. */

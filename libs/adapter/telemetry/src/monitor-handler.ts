@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { RenderMetrics } from './metrics-page';
+import { whyNotInSync, whyNotReady } from './readiness';
 import { createRestartCheckPage } from './restart-check-page';
 import type { Service } from './run-service';
 
@@ -74,13 +75,12 @@ function healthPages(
   service: MonitorHandlerOptions['service'],
   reasonText: (reason: string) => string,
 ): Record<string, Page> {
-  const whyNotReady = () => (service.isReady() ? undefined : (service.whyNotReady() ?? 'not ready'));
   return {
     '/healthz': (_request, response) => end(response, 200, 'alive\n'),
     '/readyz': (_request, response, query) => {
       const isr = new URLSearchParams(query).get('isr') ?? 'false';
       if (isr !== 'true' && isr !== 'false') return end(response, 400, 'isr must be true or false\n');
-      const reason = isr === 'true' && service.whyNotInSync !== undefined ? service.whyNotInSync() : whyNotReady();
+      const reason = isr === 'true' ? whyNotInSync(service) : whyNotReady(service);
       if (reason === undefined) return end(response, 200, 'ready\n');
       end(response, 503, `${reasonText(reason)}\n`);
     },

@@ -22,3 +22,8 @@ export function parseReachableEndpoint(text: string): Endpoint | undefined {
   const endpoint = parseEndpoint(text);
   return endpoint === undefined || endpoint.host === '' || endpoint.port === 0 ? undefined : endpoint;
 }
+
+/** Whether a host name or IP address means the local machine. */
+export function isLoopbackHost(host: string): boolean {
+  return /^(localhost|127(\.\d+){3}|::1)$/.test(host);
+}

@@ -34,7 +34,7 @@ export { compareLogEnds, type OffsetAndEpoch } from './offset-and-epoch';
 export { CLUSTER_ID_CHARACTERS_MAX, isClusterId } from './cluster-id';
 export { addressBytes } from './address-bytes';
 export { isInRange, isRange } from './address-range';
-export { endpointText, parseEndpoint, parseReachableEndpoint, type Endpoint } from './endpoint';
+export { endpointText, isLoopbackHost, parseEndpoint, parseReachableEndpoint, type Endpoint } from './endpoint';
 export { exponentialBackoffMs, type Backoff } from './exponential-backoff';
 export { TokenBucket, type TokenRate } from './token-bucket';
 export {

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { AllowedHosts } from '@milena/authentication';
 import { nodeRpcs } from '@milena/cluster-protocol';
-import type { NodeConfig } from '@milena/config';
+import { reachableHost, type NodeConfig } from '@milena/config';
 import { endpointText, MILENA_VERSION, PROCESS_ROLES, success, type Endpoint } from '@milena/model';
 import { LocalNode } from '@milena/node-service';
 import type { Logger } from '@milena/platform';
@@ -9,6 +9,7 @@ import { nodeDisk } from '@milena/platform-node';
 import {
   createMonitorServer,
   createPublicHealthHandler,
+  whyNotInSync,
   type MonitorHandler,
   type MonitorServer,
   type Service,
@@ -62,7 +63,7 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
     'Time at which the first certificate of a keystore or truststore expires.',
     () => security.certificateExpiries(),
   );
-  const nodeService = createLocalNode(config, telemetry);
+  const nodeService = createLocalNode(config, telemetry, () => whyNotInSync(service));
   nodeService.handle(nodeRpcs.getDiagnostics, async () => success(await nodeDiagnostics(config.server, telemetry)));
   const createService = (): Service => create({ config, security, nodeService, outputs, onFatal, healthChecks });
   // A broker or controller can be created only from formatted storage. Until then, the formatter takes its place.
@@ -105,15 +106,21 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
   };
 }
 
-function createLocalNode({ nodeId, roles }: NodeConfig, { logging, outputs }: ServiceTelemetry): LocalNode {
+function createLocalNode(
+  config: NodeConfig,
+  { logging, outputs }: ServiceTelemetry,
+  reason: () => string | undefined,
+): LocalNode {
+  const { nodeId, roles } = config;
   const identity = {
     nodeId,
     roles: PROCESS_ROLES.filter((role) => roles[role]).sort(),
     version: MILENA_VERSION,
     startTimeMs: Date.now(),
     hostname: hostname(),
+    host: reachableHost(config) ?? hostname(),
   };
-  return new LocalNode({ identity, logging, logger: outputs.logger });
+  return new LocalNode({ identity, whyNotInSync: reason, logging, logger: outputs.logger });
 }
 
 async function open(server: MonitorServer, endpoint: Endpoint, isDefault: boolean, logger: Logger): Promise<void> {

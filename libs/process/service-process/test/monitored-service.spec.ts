@@ -1,6 +1,8 @@
 import { once } from 'node:events';
 import { createServer as createHttpServer, get, type IncomingMessage } from 'node:http';
 import { createServer, type AddressInfo, type Server } from 'node:net';
+import { hostname } from 'node:os';
+import { nodeRpcs } from '@milena/cluster-protocol';
 import { loadConfig, type NodeConfig } from '@milena/config';
 import { reservePort } from '@milena/platform-node';
 import { createServiceTelemetry, type Service } from '@milena/telemetry';
@@ -91,6 +93,24 @@ describe('createMonitoredService', () => {
     server.close();
     expect(responses.map(({ status }) => status)).toEqual([200, 503, 503, 404, 404]);
     expect(texts.join()).not.toContain('it waits for the test');
+  });
+
+  it('reports through the node service whether it is in sync, and a host that other machines can reach', async () => {
+    const seen: ServiceParts[] = [];
+    await create(configOf(await reservePort(), 'zookeeper'), [], seen).start();
+    const getNode = async () => {
+      const call = { nodeId: 7, method: nodeRpcs.getNode.method, request: nodeRpcs.getNode.encodeRequest({}) };
+      const result = await seen[0]!.nodeService.call(call);
+      return result.ok && nodeRpcs.getNode.decodeResponse(result.value.response);
+    };
+    // The shim binds localhost.
+    expect(await getNode()).toMatchObject({
+      host: hostname(),
+      inSync: false,
+      notInSyncReason: 'it waits for the test',
+    });
+    ready = true;
+    expect(await getNode()).toMatchObject({ inSync: true, notInSyncReason: '' });
   });
 
   it('rejects a request for metrics with a foreign Host', async () => {

@@ -6,7 +6,9 @@ import type { CallNodeRequest, CallNodeResponse } from '@milena/proto/node/call_
 import type { GetNodeResponse } from '@milena/proto/node/node';
 
 export interface LocalNodeOptions {
-  readonly identity: Omit<Plain<GetNodeResponse>, 'logLevel'>;
+  readonly identity: Omit<Plain<GetNodeResponse>, 'logLevel' | 'inSync' | 'notInSyncReason'>;
+  /** Returns what the node is waiting for, or undefined if it is in sync. */
+  readonly whyNotInSync: () => string | undefined;
   /** The setting that the node's logger reads for every line. */
   readonly logging: { level: LogLevel };
   readonly logger: Logger;
@@ -19,7 +21,11 @@ export class LocalNode {
 
   constructor(private readonly options: LocalNodeOptions) {
     this.identity = options.identity;
-    this.handle(nodeRpcs.getNode, () => success({ ...this.identity, logLevel: this.logLevel }));
+    this.handle(nodeRpcs.getNode, () => {
+      const reason = options.whyNotInSync();
+      const inSync = reason === undefined;
+      return success({ ...this.identity, logLevel: this.logLevel, inSync, notInSyncReason: reason ?? '' });
+    });
     this.handle(nodeRpcs.setLogLevel, ({ logLevel, principal }) => {
       const previous = this.logLevel;
       this.setLogLevel(logLevel, principal);

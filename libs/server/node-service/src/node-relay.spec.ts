@@ -5,8 +5,9 @@ import { createMemoryNetwork, createVirtualTime } from '@milena/platform/testing
 import { LocalNode, NodeAttachment, NodeRelay } from './index';
 
 function localNode(nodeId: number, role: string): LocalNode {
-  const identity = { nodeId, roles: [role], version: '1', startTimeMs: 5, hostname: 'host' };
-  return new LocalNode({ identity, logging: { level: 'info' as LogLevel }, logger: silentLogger });
+  const identity = { nodeId, roles: [role], version: '1', startTimeMs: 5, hostname: 'host', host: 'host' };
+  const logging = { level: 'info' as LogLevel };
+  return new LocalNode({ identity, whyNotInSync: () => undefined, logging, logger: silentLogger });
 }
 
 /** Controllers 1 and 2, and shim 7, which attaches to controller 1 first. */
@@ -76,7 +77,9 @@ it('stays attached after an unknown method, a malformed request, an oversized re
   expect(await call(1, 7, nodeRpcs.setLogLevel, { logLevel: 'loud' as LogLevel, principal: '' })).toBe(
     'INVALID_REQUEST',
   );
-  shim.handle(other, () => success({ ...shim.identity, logLevel: 'x'.repeat(4 * 1024 * 1024) }));
+  shim.handle(other, () =>
+    success({ ...shim.identity, inSync: true, notInSyncReason: '', logLevel: 'x'.repeat(4 * 1024 * 1024) }),
+  );
   expect(await call(1, 7, other, {})).toBe('MESSAGE_TOO_LARGE');
   shim.handle(other, () => new Promise(() => undefined));
   expect(await call(1, 7, other, {})).toBe('REQUEST_TIMED_OUT');

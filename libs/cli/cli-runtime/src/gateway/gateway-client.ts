@@ -1,7 +1,7 @@
 import type { DescService } from '@bufbuild/protobuf';
 import { ConnectError, createClient, type Client, type Interceptor, type Transport } from '@connectrpc/connect';
 import { createGrpcTransport, Http2SessionManager } from '@connectrpc/connect-node';
-import { endpointText, type Endpoint } from '@milena/model';
+import { endpointText, isLoopbackHost, type Endpoint } from '@milena/model';
 import { CommandFailure } from '../command-failure';
 import type { GatewayOptions } from '../connection/connection-flags';
 import { bootstrapEndpoints } from '../kafka/bootstrap-endpoints';
@@ -61,8 +61,7 @@ export async function withGateway<Value>(
 
 /** SCRAM never sends the password, but HTTP's Basic scheme does. The same settings must not expose it to the network. */
 function checkPasswordIsProtected(endpoint: Endpoint, { tls, sasl }: ClientSecurity): void {
-  const isLoopback = /^(localhost|127(\.\d+){3}|::1)$/.test(endpoint.host);
-  if (tls !== undefined || sasl === undefined || sasl.mechanism === 'PLAIN' || isLoopback) return;
+  if (tls !== undefined || sasl === undefined || sasl.mechanism === 'PLAIN' || isLoopbackHost(endpoint.host)) return;
   throw new CommandFailure(
     2,
     `admin gateway ${endpointText(endpoint)}: the admin API would receive the SCRAM password unencrypted; ` +

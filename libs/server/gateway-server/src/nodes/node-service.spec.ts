@@ -27,6 +27,9 @@ const nodes =
         version: '1',
         startTimeMs: 0,
         hostname: '',
+        host: '',
+        inSync: true,
+        notInSyncReason: '',
         logLevel: 'info',
       }),
     });
