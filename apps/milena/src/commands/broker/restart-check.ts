@@ -44,13 +44,20 @@ export async function checkRestart(nodeId: number, options: RestartCheckOptions)
 }
 
 /** Runs one check. It connects each time, because the gateway may be on a node that is restarting. */
+export async function requestRestartCheck(
+  nodeId: number,
+  options: Omit<RestartCheckOptions, 'wait' | 'timeout'>,
+): Promise<RestartCheck> {
+  const { restartCheck: check = create(RestartCheckSchema) } = await withGateway(options, (gateway) =>
+    gateway.client(ClusterService).getRestartCheck({ nodeId }),
+  );
+  if (!options.strict || check.warnings.length === 0) return check;
+  return { ...check, safe: false, reasons: [...check.reasons, ...check.warnings], warnings: [] };
+}
+
 async function attempt(nodeId: number, options: RestartCheckOptions): Promise<RestartCheck> {
   try {
-    const { restartCheck: check = create(RestartCheckSchema) } = await withGateway(options, (gateway) =>
-      gateway.client(ClusterService).getRestartCheck({ nodeId }),
-    );
-    if (!options.strict || check.warnings.length === 0) return check;
-    return { ...check, safe: false, reasons: [...check.reasons, ...check.warnings], warnings: [] };
+    return await requestRestartCheck(nodeId, options);
   } catch (error) {
     if (!options.wait || !isTransient(error)) throw error;
     return create(RestartCheckSchema, { nodeId, safe: false, reasons: [error.message] });

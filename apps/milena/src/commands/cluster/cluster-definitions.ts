@@ -1,12 +1,14 @@
-import { adminCommand, type GatewayOptions, type MilenaCommand } from '@milena/cli-runtime';
+import { adminCommand, count, nodeId, type GatewayOptions, type MilenaCommand } from '@milena/cli-runtime';
+import { PROCESS_ROLES } from '@milena/model';
 import { Option } from 'commander';
 import { addLimitOptions } from '../balancing/limit-options';
 import type { BalanceOptions } from './balance';
 import type { HealthOptions } from './cluster-health';
+import type { RollingRestartOptions } from './rolling-restart/rolling-restart';
 
 /** `milena cluster`. */
 export function addCluster(program: MilenaCommand): void {
-  const cluster = program.command('cluster').description('Create, describe, check and balance the cluster');
+  const cluster = program.command('cluster').description('Create, describe, check, balance and restart the cluster');
   adminCommand(
     cluster,
     'health',
@@ -25,6 +27,7 @@ export function addCluster(program: MilenaCommand): void {
     .action(async (options: GatewayOptions) => (await import('./describe-cluster.js')).describeCluster(options));
   addBalance(cluster);
   addInit(cluster);
+  addRollingRestart(cluster);
 }
 
 function addInit(cluster: MilenaCommand): void {
@@ -56,4 +59,38 @@ function addBalance(cluster: MilenaCommand): void {
     .addOption(new Option('--cancel', 'Cancel the running balance').conflicts(['execute', 'status', 'allMoves']))
     .option('--wait', 'With --status or --cancel: wait until the balance has ended')
     .action(async (options: BalanceOptions) => (await import('./balance.js')).balance(options));
+}
+
+function addRollingRestart(cluster: MilenaCommand): void {
+  const exec = "--exec 'ssh {host} sudo systemctl restart milena-{service}'";
+  adminCommand(cluster, 'rolling-restart', 'Restart all nodes one at a time, each when it is safe, with your command')
+    .example('Show the order and the commands', `milena cluster rolling-restart ${exec} --dry-run`)
+    .example('Restart every node', `milena cluster rolling-restart ${exec}`)
+    .example('Continue after a failure or Ctrl-C', `milena cluster rolling-restart ${exec} --resume`)
+    .example(
+      'Restart only the brokers',
+      "milena cluster rolling-restart --exec './restart.sh {host} {role}' --role broker",
+    )
+    .requiredOption(
+      '--exec <command>',
+      'Shell command that restarts one node; may use {host}, {role}, {service} and {id}',
+    )
+    .addOption(
+      new Option('--role <role...>', 'Restart only the nodes that have one of these roles')
+        .choices(PROCESS_ROLES)
+        .default([], 'all'),
+    )
+    .addOption(
+      new Option('--exclude <node...>', 'Neither restart nor wait for these nodes, such as one that is down')
+        .argParser((text, before: readonly number[]) => [...before, nodeId(text)])
+        .default([], 'none'),
+    )
+    .option('--timeout <seconds>', 'Limit for the command and for each wait', count, 600)
+    .option('--strict', 'Do not restart a node while its restart check has warnings')
+    .option('--dry-run', 'Show the order and the commands, and restart nothing')
+    .addOption(new Option('--resume', 'Continue the run that the state file records').conflicts('dryRun'))
+    .option('--state-file <file>', 'Records the progress until the run is complete', 'milena-rolling-restart.json')
+    .action(async (options: RollingRestartOptions) =>
+      (await import('./rolling-restart/rolling-restart.js')).rollingRestart(options),
+    );
 }

@@ -1,0 +1,44 @@
+/** A node that responded to the admin gateway. */
+export interface RunningNode {
+  readonly nodeId: number;
+  /** The values of `process.roles`. */
+  readonly roles: readonly string[];
+  readonly host: string;
+  readonly version: string;
+  /** Identifies the process. It is from the node's clock, so it is compared only for equality. */
+  readonly startTimeMs: number;
+  /** What the node is waiting for; undefined once it has recovered from its start. */
+  readonly whyNotInSync: string | undefined;
+}
+
+/** The nodes of a cluster at one moment. */
+export interface ClusterView {
+  readonly clusterId: string;
+  readonly activeControllerId: number | undefined;
+  readonly nodes: readonly RunningNode[];
+  /** The nodes that should respond: voters, registered brokers, and observers that are fetching the metadata log. */
+  readonly memberIds: readonly number[];
+}
+
+/** A gateway or shim without `node.id` generates an id of at least this value at each start. */
+const GENERATED_ID_MIN = 1_000_000_000;
+
+/** A name that a node has both before and after a restart, such as `node 1` or `gateway on host-7`. */
+export function stableName({ nodeId, roles, host }: RunningNode): string {
+  return nodeId < GENERATED_ID_MIN ? nameOfId(nodeId) : `${roles.join()} on ${host}`;
+}
+
+/** The `stableName` of a node that has `node.id`. */
+export function nameOfId(nodeId: number): string {
+  return `node ${nodeId}`;
+}
+
+/** Names a node for people, such as `broker 1 on host-4`. */
+export function nodeLabel(node: RunningNode): string {
+  return node.nodeId < GENERATED_ID_MIN ? `${node.roles.join()} ${node.nodeId} on ${node.host}` : stableName(node);
+}
+
+/** The running processes that have this stable name. There are two while an old process overlaps its successor. */
+export function processesNamed({ nodes }: ClusterView, name: string): readonly RunningNode[] {
+  return nodes.filter((node) => stableName(node) === name);
+}
