@@ -66,6 +66,7 @@ function toReplicaProgress(context: RaftContext, progress: Progress): ReplicaPro
   const isAhead = context.nowMs - (progress.aheadOfRecoveryMs ?? -Infinity) < AHEAD_REPORTED_MS;
   return {
     replica: progress.key,
+    ...(progress.endpoint === undefined ? {} : { endpoint: progress.endpoint }),
     logEndOffset: progress.logEndOffset ?? NO_OFFSET,
     lastFetchTimestamp: wallTime(context, progress.lastFetchMs),
     lastCaughtUpTimestamp: wallTime(context, progress.lastCaughtUpMs),

@@ -90,6 +90,8 @@ export interface FetchRequest extends Fetcher {
   readonly readRound?: number;
   /** Milena version that the fetching replica runs; only reported by DescribeQuorum, never acted on. */
   readonly softwareVersion?: string;
+  /** The endpoint of a controller that is not a voter. DescribeQuorum reports it, for use in an AddVoter request. */
+  readonly endpoint?: Endpoint;
 }
 
 /**
@@ -156,7 +158,7 @@ export interface DescribeQuorumRequest {
 /** The replication progress of one replica, as tracked by the leader. */
 export interface ReplicaProgress {
   readonly replica: ReplicaKey;
-  /** The voter's endpoint for Raft RPCs; absent for observers. */
+  /** The replica's endpoint for Raft RPCs; absent for an observer that is not a controller. */
   readonly endpoint?: Endpoint;
   /** The replica's log end offset, or NO_OFFSET if it has not fetched in this epoch. */
   readonly logEndOffset: Offset;

@@ -5,6 +5,8 @@ import type { DivergingEpoch, FetchRequest, FetchResponse } from '@milena/raft';
 import { fetchTracesFromWire, fetchTracesToWire, type FetchTraces } from './fetch-trace';
 import { defineRaftRpc } from './define-raft-rpc';
 import {
+  endpointFromWire,
+  endpointToWire,
   responseHeaderFromWire,
   responseHeaderToWire,
   highWatermarkFromWire,
@@ -42,6 +44,7 @@ export const raftFetchRpc = defineRaftRpc(
       highWatermark: optionalOffsetToWire(request.highWatermark),
       readRound: BigInt(request.readRound ?? 0),
       softwareVersion: request.softwareVersion ?? '',
+      ...(request.endpoint && { endpoint: endpointToWire(request.replica.id, request.endpoint) }),
       traces: fetchTracesToWire(request),
     }),
     fromWire(message): FetchRequest & FetchTraces {
@@ -57,6 +60,7 @@ export const raftFetchRpc = defineRaftRpc(
         ...highWatermarkFromWire(message.highWatermark),
         ...readRoundFromWire(message.readRound),
         ...softwareVersionFromWire(message.softwareVersion),
+        ...(message.endpoint && { endpoint: endpointFromWire(message.endpoint) }),
         ...fetchTracesFromWire(message.traces),
       };
     },

@@ -108,6 +108,7 @@ const cases = [
         lastFetchedEpoch: epoch,
         maxWaitMs: fc.nat(60_000),
         softwareVersion,
+        endpoint,
         highWatermark: offset,
         readRound: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
       },

@@ -28,6 +28,7 @@ export function handleFetchRequest(context: RaftContext, requestId: number, requ
     recordContact(progress, context.nowMs, context.settings.fetchTimeoutMs / 2);
     confirmReads(progress, request);
     progress.softwareVersion = request.softwareVersion;
+    progress.endpoint = progress.isObserverOnly ? undefined : request.endpoint;
     progress.aheadOfRecoveryMs = undefined;
   }
   if (decideFetch(context.log, request).type !== 'records') {

@@ -23,7 +23,7 @@ export function pollFetch(context: RaftContext): number {
   if (readyAtMs > context.nowMs) return readyAtMs;
   const destination = chooseDestination(context);
   if (destination === undefined) return Infinity;
-  const { highWatermark, softwareVersion } = context;
+  const { highWatermark, softwareVersion, endpoint } = context;
   const piece = nextChunkRequest(context, destination);
   const request: FetchRequest | FetchSnapshotRequest = piece ?? {
     type: 'fetch',
@@ -36,6 +36,7 @@ export function pollFetch(context: RaftContext): number {
     ...(highWatermark === undefined ? {} : { highWatermark }),
     ...readRoundOf(quorum.role),
     ...(softwareVersion === undefined ? {} : { softwareVersion }),
+    ...(endpoint === undefined || quorum.isVoter ? {} : { endpoint }),
   };
   outbox.send(destination, request);
   return Infinity;

@@ -1,4 +1,4 @@
-import { NO_OFFSET, type Offset, type Uuid } from '@milena/model';
+import { NO_OFFSET, type Endpoint, type Offset, type Uuid } from '@milena/model';
 import type { DescribeReplicaRequest, Fetcher, FetchRequest, KraftVersions, VoterChangeRequest } from '../messages';
 import { matchesReplica, replicaKeyText, type ReplicaKey } from '../voters/replica-key';
 import type { VoterSet } from '../voters/voter-set';
@@ -20,6 +20,8 @@ export interface Progress {
   readRound: number;
   /** Milena version that the replica sent with its last fetch. */
   softwareVersion: string | undefined;
+  /** The endpoint that the replica sent with its last fetch, if it is authorized to become a voter. */
+  endpoint: Endpoint | undefined;
   /** Time of the replica's last fetch, if that was rejected because its log is ahead of a quorum recovery. */
   aheadOfRecoveryMs: number | undefined;
   /**
@@ -178,6 +180,7 @@ function newProgress(key: ReplicaKey, nowMs: number): Progress {
     beginEpochAtMs: nowMs,
     readRound: 0,
     softwareVersion: undefined,
+    endpoint: undefined,
     aheadOfRecoveryMs: undefined,
     isObserverOnly: false,
   };

@@ -175,6 +175,29 @@ describe('the voter set', () => {
   });
 });
 
+describe('the endpoints of observers', () => {
+  const endpoints = (cluster: TestCluster) => {
+    const response = cluster.send(3, { type: 'describeQuorum' });
+    const observers = response.type === 'describeQuorum' ? response.observers : [];
+    return observers.map(({ replica, endpoint }) => [replica.id, endpoint]);
+  };
+
+  test('the leader reports the endpoint of a controller, and none for a broker', () => {
+    expect(endpoints(quorum())).toEqual([
+      [4, testEndpoint(4)],
+      [101, undefined],
+    ]);
+  });
+
+  test('the leader ignores the endpoint of a sender that may not be a voter', () => {
+    const cluster = quorum();
+    const replica = { id: 5, directoryId: 'disk5' };
+    const sender = { replica, endpoint: testEndpoint(5), isObserverOnly: true };
+    cluster.send(3, { ...sampleRequests.fetch, ...sender, epoch: 1, maxWaitMs: 0 });
+    expect(endpoints(cluster)).toContainEqual([5, undefined]);
+  });
+});
+
 describe('a controller that wants to replace a voter with its own node id', () => {
   const replace = (cluster: TestCluster, id: number) => {
     const voter = { id, directoryId: testDirectory(id) };
