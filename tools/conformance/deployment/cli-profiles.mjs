@@ -1,7 +1,7 @@
 import { deepStrictEqual } from 'node:assert';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { configOf, describeQuorum } from '../harness/clients/controllers.mjs';
+import { describeQuorum } from '../harness/clients/controllers.mjs';
 import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
 
@@ -48,7 +48,7 @@ async function checkQuorumThroughBroker(cluster) {
     anyExit: true,
   });
   expect(again.code === 3, `removing an observer exited with ${again.code}: ${again.stderr}`);
-  await quorum('add-controller', '--config', configOf(cluster, id));
+  await quorum('add-controller', `${id}`, '--endpoint', cluster.listener('controller', id, 'CONTROLLER'));
   deepStrictEqual(membership(await quorum('describe')), membership(direct));
 }
 

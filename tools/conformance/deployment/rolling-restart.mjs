@@ -88,11 +88,11 @@ async function replace(cluster, { old, id, voters, note }) {
     return result;
   };
   const bootstrap = voters.map((each) => cluster.listener('controller', each, 'CONTROLLER'));
-  const config = await step('formatted', startJoiner(cluster, { id, model: old, bootstrap }));
+  await step('formatted', startJoiner(cluster, { id, model: old, bootstrap }));
   const follows = ({ observers }) => observers.some(({ nodeId }) => nodeId === id);
   await step('follows', untilQuorum(`${id} to follow`, cluster, follows));
   const at = ['--bootstrap-controller', bootstrap.join()];
-  await step('added', milenaJson('quorum', 'add-controller', '--config', config, ...at));
+  await step('added', milenaJson('quorum', 'add-controller', `${id}`, ...at));
   const wider = await step('level', untilLevel(cluster, [...voters, id]));
   const { directoryId } = wider.voters.find(({ nodeId }) => nodeId === old);
   const remove = ['remove-controller', '--controller-id', `${old}`, '--controller-directory-id', directoryId];

@@ -46,7 +46,7 @@ async function replace(cluster, { old, id, voters, way }) {
   if (way === 'kafka-metadata-quorum')
     await kafkaMetadataQuorum(cluster.bootstrap, { config, args: ['add-controller'] });
   if (way === 'milena quorum')
-    await milenaJson('quorum', 'add-controller', '--config', config, '--bootstrap-controller', bootstrap.join());
+    await milenaJson('quorum', 'add-controller', `${id}`, '--bootstrap-controller', bootstrap.join());
   const wider = await untilQuorum(`${id} to vote`, cluster, voters, level([...voters, id]));
   const directory = directoryOf(wider, old);
   const args = ['remove-controller', '--controller-id', `${old}`, '--controller-directory-id', directory];

@@ -41,7 +41,7 @@ function recovery() {
     for id in 1 2 3; do start $id; ready "\${HOST[$id]}:9404"; done
     ${step('quorum describe')}
     for id in 2 3; do
-      milena quorum add-controller --config "$BASE/node-$id/server.properties" \\
+      milena quorum add-controller "$id" \\
         --bootstrap-controller "$CONTROLLER" --command-config "$BASE/admin/operator.properties"
     done
     ready "\${HOST[4]}:8080"

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { configOf, untilQuorum } from '../harness/clients/controllers.mjs';
+import { untilQuorum } from '../harness/clients/controllers.mjs';
 import { milena, milenaJson } from '../harness/cluster.mjs';
 import { collectLogs, recover } from '../harness/lost-quorum.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
@@ -133,7 +133,7 @@ export async function run(note, { startCluster }) {
     );
     for (const id of lost) {
       const at = cluster.listener('controller', survivor, 'CONTROLLER');
-      await milenaJson('quorum', 'add-controller', '--config', configOf(cluster, id), '--bootstrap-controller', at);
+      await milenaJson('quorum', 'add-controller', `${id}`, '--bootstrap-controller', at);
     }
     await untilQuorum('three voters', cluster, [survivor], ({ voters }) => voters.length === 3);
     note('the former voters followed, and vote again once added');

@@ -70,6 +70,7 @@ const METHODS: Readonly<Record<string, readonly string[]>> = {
   'quorum add-controller': ['QuorumService/AddVoter'],
   'quorum describe': ['QuorumService/GetQuorum'],
   'quorum remove-controller': ['QuorumService/RemoveVoter'],
+  'quorum replace-controller': ['QuorumService/ReplaceVoter'],
   'quota delete': ['QuotaService/DeleteQuota'],
   'quota list': ['QuotaService/ListQuotas'],
   'quota set': ['QuotaService/SetQuota'],

@@ -8,6 +8,8 @@ export { callController } from './call-controller';
 export { callFailure, decodePeerResponse } from './call-failure';
 export { createChannelCache, type ChannelCache } from './channel-cache';
 export { observeQuorum } from './observe-quorum';
+export { promoteController } from './promote-controller';
+export { createQuorumAdmin, type QuorumAdmin, type QuorumState, type ReplicaState } from './quorum-admin';
 export { createQuorumLeaderChannel, type QuorumLeaderChannel } from './quorum-leader-channel';
 export type { LeaderInfo, QuorumLink, QuorumView } from './quorum-view';
 export { sendVoterChange } from './send-voter-change';

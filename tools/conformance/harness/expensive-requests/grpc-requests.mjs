@@ -377,6 +377,7 @@ export function grpcRequests(cluster, methods) {
     admin('QuorumService/GetQuorum', 'no parameters', {}),
     admin('QuorumService/AddVoter', 'host of 126 KiB', { ...voter, host: long, port: 9 }, { code: INVALID_ARGUMENT }),
     admin('QuorumService/RemoveVoter', 'unknown voter', voter, { code: NOT_FOUND }),
+    admin('QuorumService/ReplaceVoter', 'unknown voter', { nodeId: 998, newNodeId: 999 }, { code: NOT_FOUND }),
     admin('MigrationService/GetMigration', 'no migration', {}),
     ...['Check', 'Rollback', 'Finalize'].map((verb) =>
       admin(`MigrationService/${verb}Migration`, 'no migration', {}, { code: INVALID_ARGUMENT }),

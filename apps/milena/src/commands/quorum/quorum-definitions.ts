@@ -10,9 +10,11 @@ import {
 import { Option } from 'commander';
 import type { DescribeOptions } from './quorum-describe';
 import type { RecoverOptions } from './quorum-recover';
-import type { AddControllerOptions, RemoveControllerOptions } from './quorum-voters';
+import type { AddControllerOptions, RemoveControllerOptions, ReplaceControllerOptions } from './quorum-voters';
 
-const TIMEOUT_MS = 30_000;
+const REMOVE_TIMEOUT_MS = 30_000;
+/** A new controller may first have to start, and to fetch the metadata log. */
+const ADD_TIMEOUT_MS = 120_000;
 
 /** `milena quorum`. */
 export function addQuorum(program: MilenaCommand, { environment }: ProgramContext): void {
@@ -24,14 +26,21 @@ export function addQuorum(program: MilenaCommand, { environment }: ProgramContex
     .option('--status', 'Show only the quorum summary')
     .option('--replication', 'Show only the replication progress of each node')
     .action(async (options: DescribeOptions) => (await import('./quorum-describe.js')).describeQuorum(options));
-  quorumCommand(quorum, 'add-controller', "Add a running controller to the voters; run this on that controller's host")
-    .example(
-      'Add this controller',
-      'milena quorum add-controller --config server.properties --bootstrap-controller kafka-1:9093',
-    )
-    .option('--config <file>', 'server.properties of the new controller (default: only KAFKA_* variables)')
-    .addOption(timeoutOption())
-    .action(async (options: AddControllerOptions) => (await voters()).addController(options, environment));
+  quorumCommand(quorum, 'add-controller', 'Make a running controller a voter, once it has caught up')
+    .example('Add controller 104', 'milena quorum add-controller 104')
+    .example('Add it through a broker', 'milena quorum add-controller 104 -b kafka-1:9092 --endpoint controller-4:9093')
+    .argument('<id>', 'Node id of the new controller', nodeId)
+    .addOption(endpointOption())
+    .addOption(timeoutOption(ADD_TIMEOUT_MS))
+    .action(async (id: number, options: AddControllerOptions) => (await voters()).addController(id, options));
+  quorumCommand(quorum, 'replace-controller', 'Replace a voter by a running controller with a new disk or node id')
+    .example('Controller 103 runs on a new, formatted disk', 'milena quorum replace-controller 103')
+    .example('Controller 104 takes the place of 103', 'milena quorum replace-controller 103 --with 104')
+    .argument('<id>', 'Node id of the voter to replace', nodeId)
+    .option('--with <id>', 'Node id of the new controller (default: the same id)', nodeId)
+    .addOption(endpointOption())
+    .addOption(timeoutOption(ADD_TIMEOUT_MS))
+    .action(async (id: number, options: ReplaceControllerOptions) => (await voters()).replaceController(id, options));
   quorumCommand(quorum, 'remove-controller', 'Remove a controller from the voters, whether or not it is running')
     .example(
       'Remove controller 103',
@@ -39,7 +48,7 @@ export function addQuorum(program: MilenaCommand, { environment }: ProgramContex
     )
     .requiredOption('--controller-id <id>', 'Node id of the controller', nodeId)
     .requiredOption('--controller-directory-id <id>', 'Directory id of the controller, as shown by quorum describe')
-    .addOption(timeoutOption())
+    .addOption(timeoutOption(REMOVE_TIMEOUT_MS))
     .action(async (options: RemoveControllerOptions) => (await voters()).removeController(options));
   quorum
     .command('recover')
@@ -81,6 +90,10 @@ function quorumCommand(parent: MilenaCommand, name: string, description: string)
   return addConnectionOptions(command).addOption(outputOption());
 }
 
-function timeoutOption(): Option {
-  return new Option('--timeout <ms>', 'Timeout of the voter change').argParser(nonNegativeInteger).default(TIMEOUT_MS);
+function endpointOption(): Option {
+  return new Option('--endpoint <host:port>', 'Listener of the new controller; needed only through a broker');
+}
+
+function timeoutOption(defaultMs: number): Option {
+  return new Option('--timeout <ms>', 'Timeout of the voter change').argParser(nonNegativeInteger).default(defaultMs);
 }

@@ -1,7 +1,7 @@
 import { printObject, printRows, type Column } from '@milena/cli-runtime';
+import type { ReplicaState } from '@milena/controller-client';
 import { endpointText } from '@milena/model';
-import type { ReplicaState } from './quorum-admin';
-import { quorumClient, type QuorumOptions } from './quorum-client';
+import { withQuorum, type QuorumOptions } from './quorum-client';
 
 /** Options of `quorum describe`. Without `status` or `replication`, both are printed. */
 export type DescribeOptions = QuorumOptions & {
@@ -37,7 +37,7 @@ const COLUMNS: readonly Column<ReplicaRow>[] = [
 
 /** `milena quorum describe`: prints the state of the metadata quorum as reported by its leader. */
 export async function describeQuorum(options: DescribeOptions): Promise<void> {
-  const response = await quorumClient(options).describe();
+  const response = await withQuorum(options, (admin) => admin.describe());
   const { leaderId, epoch: leaderEpoch, highWatermark = -1, clusterId } = response;
   const end = response.voters.find(({ replica }) => replica.id === leaderId)?.logEndOffset ?? -1;
   const voters = response.voters.map((voter) => row(voter, voter.replica.id === leaderId ? 'leader' : 'voter', end));

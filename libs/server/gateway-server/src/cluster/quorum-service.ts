@@ -1,61 +1,56 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { describeQuorumRpc } from '@milena/cluster-protocol';
-import { sendVoterChange } from '@milena/controller-client';
-import { errorInfo, failure, success, type Result } from '@milena/model';
+import type { Duration } from '@bufbuild/protobuf/wkt';
+import { createQuorumAdmin, promoteController, type QuorumState, type ReplicaState } from '@milena/controller-client';
+import { endpointText, success } from '@milena/model';
 import { QuorumService, type QuorumReplicaSchema } from '@milena/proto/admin/quorum';
-import type { DescribeQuorumResponse, ReplicaProgress, VoterChangeResponse } from '@milena/raft';
-import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
+import { adminMethods, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { requestedMs } from '../requests/timestamp-field';
 import { timestampMessage } from '../timestamp';
 
-const DESCRIBE_TIMEOUT_MS = 5_000;
 const CHANGE_TIMEOUT_MS = { default: 30_000, max: 60_000 };
-/** Allowance for the network round trip, added to the request timeout that the leader enforces. */
-const GRACE_MS = 2_000;
 
-/** The handlers of QuorumService, which describes the quorum as its leader sees it and adds and removes voters. */
-export function quorumService(context: GatewayContext): readonly AdminMethod[] {
+/** The handlers of QuorumService, which describes the quorum as its leader sees it and changes its voters. */
+export function quorumService({ quorum, platform }: GatewayContext): readonly AdminMethod[] {
   return adminMethods(QuorumService, {
-    async getQuorum(_request, call) {
-      const described = await context.quorum.send(
-        describeQuorumRpc,
-        { type: 'describeQuorum' },
-        { kind: 'lookup', ...leaderCall(DESCRIBE_TIMEOUT_MS, call) },
-      );
+    async getQuorum(_request, { trace }) {
+      const described = await createQuorumAdmin(quorum, trace).describe();
       return described.ok ? success({ quorum: quorumMessage(described.value) }) : described;
     },
-    async addVoter({ nodeId = 0, directoryId, host, port, timeout }, call) {
-      const wanted = timeout === undefined ? 0 : requestedMs(timeout);
-      const timeoutMs = Math.min(wanted === 0 ? CHANGE_TIMEOUT_MS.default : wanted, CHANGE_TIMEOUT_MS.max);
-      const request = {
-        type: 'addVoter',
-        voter: { id: nodeId, directoryId },
-        endpoint: { host, port },
-        timeoutMs,
-        ackWhenCommitted: true,
-      } as const;
-      return changed(await sendVoterChange(context.quorum, request, leaderCall(timeoutMs + GRACE_MS, call)));
+    async addVoter({ nodeId = 0, directoryId, host, port, timeout }, { trace }) {
+      const timeoutMs = changeTimeoutMs(timeout);
+      const voter = { id: nodeId, directoryId };
+      const request = { type: 'addVoter', voter, endpoint: { host, port }, timeoutMs, ackWhenCommitted: true } as const;
+      const added = await createQuorumAdmin(quorum, trace).changeVoters(request, timeoutMs);
+      return added.ok ? success({}) : added;
     },
-    async removeVoter({ nodeId = 0, directoryId }, call) {
+    async removeVoter({ nodeId = 0, directoryId }, { trace }) {
       const request = { type: 'removeVoter', voter: { id: nodeId, directoryId } } as const;
-      const limits = leaderCall(CHANGE_TIMEOUT_MS.default, call);
-      return changed(await sendVoterChange(context.quorum, request, limits));
+      const removed = await createQuorumAdmin(quorum, trace).changeVoters(request, CHANGE_TIMEOUT_MS.default);
+      return removed.ok ? success({}) : removed;
+    },
+    async replaceVoter({ nodeId = 0, newNodeId = nodeId, timeout }, { trace }) {
+      const replaced = await promoteController({
+        platform,
+        admin: createQuorumAdmin(quorum, trace),
+        nodeId: newNodeId,
+        replacedId: nodeId,
+        endpoint: undefined,
+        timeoutMs: changeTimeoutMs(timeout),
+        onStep() {},
+      });
+      if (!replaced.ok) return replaced;
+      return success({ quorum: quorumMessage(replaced.value.quorum), changed: replaced.value.isChanged });
     },
   });
 }
 
-function leaderCall(timeoutMs: number, { trace }: AdminCall) {
-  return { timeoutMs, ...(trace === undefined ? {} : { trace }) };
+function changeTimeoutMs(timeout: Duration | undefined): number {
+  const wanted = timeout === undefined ? 0 : requestedMs(timeout);
+  return Math.min(wanted === 0 ? CHANGE_TIMEOUT_MS.default : wanted, CHANGE_TIMEOUT_MS.max);
 }
 
-function changed(response: Result<VoterChangeResponse>): Result<Record<string, never>> {
-  if (!response.ok) return response;
-  const { error, message } = response.value;
-  return error === 'NONE' ? success({}) : failure(error, message ?? errorInfo(error).text);
-}
-
-function quorumMessage({ leaderId, epoch, highWatermark, voters, observers }: DescribeQuorumResponse) {
+function quorumMessage({ leaderId, epoch, highWatermark, voters, observers }: QuorumState) {
   const logEnd = voters.find(({ replica }) => replica.id === leaderId)?.logEndOffset ?? -1;
   return {
     leaderId,
@@ -66,12 +61,13 @@ function quorumMessage({ leaderId, epoch, highWatermark, voters, observers }: De
   };
 }
 
-function replicaMessage(progress: ReplicaProgress, logEnd: number): MessageInitShape<typeof QuorumReplicaSchema> {
+function replicaMessage(progress: ReplicaState, logEnd: number): MessageInitShape<typeof QuorumReplicaSchema> {
   const { replica, logEndOffset, lastFetchTimestamp, lastCaughtUpTimestamp } = progress;
   return {
     nodeId: replica.id,
     directoryId: replica.directoryId ?? '',
     version: progress.softwareVersion ?? '',
+    endpoint: progress.endpoint === undefined ? '' : endpointText(progress.endpoint),
     ...(logEndOffset < 0 ? {} : { logEndOffset: BigInt(logEndOffset) }),
     ...(logEndOffset < 0 || logEnd < 0 ? {} : { lag: BigInt(Math.max(0, logEnd - logEndOffset)) }),
     ...(lastFetchTimestamp < 0 ? {} : { lastFetchTime: timestampMessage(lastFetchTimestamp) }),

@@ -53,7 +53,7 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('WatchClusterHealth GetThroughput', cluster('DESCRIBE')),
   // A page token reveals the last name of its page, so a caller who may see only some groups cannot list groups.
   ...all('ListGroups ListReplicaLogs ListReassignments ListAcls', cluster('DESCRIBE')),
-  ...all('UpdateFeature AddVoter RemoveVoter UnregisterBroker CreateAcl DeleteAcl', cluster('ALTER')),
+  ...all('UpdateFeature AddVoter RemoveVoter ReplaceVoter UnregisterBroker CreateAcl DeleteAcl', cluster('ALTER')),
   // The handlers also filter records by the ACLs of their resources, and znodes by their own ACLs.
   ...all('ListMetadataRecords WatchMetadataRecords GetExplanation ListMetadataState', cluster('DESCRIBE')),
   ...all('GetZnode ListZnodes ListSessions ListWatches', cluster('DESCRIBE')),

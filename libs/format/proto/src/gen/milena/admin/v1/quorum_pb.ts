@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/quorum.proto.
  */
 export const file_milena_admin_v1_quorum: GenFile = /*@__PURE__*/
-  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvcXVvcnVtLnByb3RvEg9taWxlbmEuYWRtaW4udjEiEgoQR2V0UXVvcnVtUmVxdWVzdCI8ChFHZXRRdW9ydW1SZXNwb25zZRInCgZxdW9ydW0YASABKAsyFy5taWxlbmEuYWRtaW4udjEuUXVvcnVtIu0BCgZRdW9ydW0SFgoJbGVhZGVyX2lkGAEgASgFSACIAQESGQoMbGVhZGVyX2Vwb2NoGAIgASgFSAGIAQESGwoOaGlnaF93YXRlcm1hcmsYAyABKANIAogBARIuCgZ2b3RlcnMYBCADKAsyHi5taWxlbmEuYWRtaW4udjEuUXVvcnVtUmVwbGljYRIxCglvYnNlcnZlcnMYBSADKAsyHi5taWxlbmEuYWRtaW4udjEuUXVvcnVtUmVwbGljYUIMCgpfbGVhZGVyX2lkQg8KDV9sZWFkZXJfZXBvY2hCEQoPX2hpZ2hfd2F0ZXJtYXJrIpACCg1RdW9ydW1SZXBsaWNhEhQKB25vZGVfaWQYASABKAVIAIgBARIUCgxkaXJlY3RvcnlfaWQYAiABKAkSGwoObG9nX2VuZF9vZmZzZXQYAyABKANIAYgBARIQCgNsYWcYBCABKANIAogBARIzCg9sYXN0X2ZldGNoX3RpbWUYBSABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEjcKE2xhc3RfY2F1Z2h0X3VwX3RpbWUYBiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEg8KB3ZlcnNpb24YByABKAlCCgoIX25vZGVfaWRCEQoPX2xvZ19lbmRfb2Zmc2V0QgYKBF9sYWciwgEKD0FkZFZvdGVyUmVxdWVzdBIcCgdub2RlX2lkGAEgASgFQga6SAPIAQFIAIgBARIeCgxkaXJlY3RvcnlfaWQYAiABKAlCCLpIBXIDoD8BEhQKBGhvc3QYAyABKAlCBrpIA8gBARIZCgRwb3J0GAQgASgFQgu6SAgaBhj//wMoARI0Cgd0aW1lb3V0GAUgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uQgi6SAWqAQIyAEIKCghfbm9kZV9pZCISChBBZGRWb3RlclJlc3BvbnNlIl4KElJlbW92ZVZvdGVyUmVxdWVzdBIcCgdub2RlX2lkGAEgASgFQga6SAPIAQFIAIgBARIeCgxkaXJlY3RvcnlfaWQYAiABKAlCCLpIBXIDoD8BQgoKCF9ub2RlX2lkIhUKE1JlbW92ZVZvdGVyUmVzcG9uc2UykwIKDVF1b3J1bVNlcnZpY2USVwoJR2V0UXVvcnVtEiEubWlsZW5hLmFkbWluLnYxLkdldFF1b3J1bVJlcXVlc3QaIi5taWxlbmEuYWRtaW4udjEuR2V0UXVvcnVtUmVzcG9uc2UiA5ACARJPCghBZGRWb3RlchIgLm1pbGVuYS5hZG1pbi52MS5BZGRWb3RlclJlcXVlc3QaIS5taWxlbmEuYWRtaW4udjEuQWRkVm90ZXJSZXNwb25zZRJYCgtSZW1vdmVWb3RlchIjLm1pbGVuYS5hZG1pbi52MS5SZW1vdmVWb3RlclJlcXVlc3QaJC5taWxlbmEuYWRtaW4udjEuUmVtb3ZlVm90ZXJSZXNwb25zZWIGcHJvdG8z", [file_buf_validate_validate, file_google_protobuf_duration, file_google_protobuf_timestamp, file_milena_admin_v1_validation]);
+  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvcXVvcnVtLnByb3RvEg9taWxlbmEuYWRtaW4udjEiEgoQR2V0UXVvcnVtUmVxdWVzdCI8ChFHZXRRdW9ydW1SZXNwb25zZRInCgZxdW9ydW0YASABKAsyFy5taWxlbmEuYWRtaW4udjEuUXVvcnVtIu0BCgZRdW9ydW0SFgoJbGVhZGVyX2lkGAEgASgFSACIAQESGQoMbGVhZGVyX2Vwb2NoGAIgASgFSAGIAQESGwoOaGlnaF93YXRlcm1hcmsYAyABKANIAogBARIuCgZ2b3RlcnMYBCADKAsyHi5taWxlbmEuYWRtaW4udjEuUXVvcnVtUmVwbGljYRIxCglvYnNlcnZlcnMYBSADKAsyHi5taWxlbmEuYWRtaW4udjEuUXVvcnVtUmVwbGljYUIMCgpfbGVhZGVyX2lkQg8KDV9sZWFkZXJfZXBvY2hCEQoPX2hpZ2hfd2F0ZXJtYXJrIqICCg1RdW9ydW1SZXBsaWNhEhQKB25vZGVfaWQYASABKAVIAIgBARIUCgxkaXJlY3RvcnlfaWQYAiABKAkSGwoObG9nX2VuZF9vZmZzZXQYAyABKANIAYgBARIQCgNsYWcYBCABKANIAogBARIzCg9sYXN0X2ZldGNoX3RpbWUYBSABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEjcKE2xhc3RfY2F1Z2h0X3VwX3RpbWUYBiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEg8KB3ZlcnNpb24YByABKAkSEAoIZW5kcG9pbnQYCCABKAlCCgoIX25vZGVfaWRCEQoPX2xvZ19lbmRfb2Zmc2V0QgYKBF9sYWciwgEKD0FkZFZvdGVyUmVxdWVzdBIcCgdub2RlX2lkGAEgASgFQga6SAPIAQFIAIgBARIeCgxkaXJlY3RvcnlfaWQYAiABKAlCCLpIBXIDoD8BEhQKBGhvc3QYAyABKAlCBrpIA8gBARIZCgRwb3J0GAQgASgFQgu6SAgaBhj//wMoARI0Cgd0aW1lb3V0GAUgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uQgi6SAWqAQIyAEIKCghfbm9kZV9pZCISChBBZGRWb3RlclJlc3BvbnNlIl4KElJlbW92ZVZvdGVyUmVxdWVzdBIcCgdub2RlX2lkGAEgASgFQga6SAPIAQFIAIgBARIeCgxkaXJlY3RvcnlfaWQYAiABKAlCCLpIBXIDoD8BQgoKCF9ub2RlX2lkIhUKE1JlbW92ZVZvdGVyUmVzcG9uc2UinwEKE1JlcGxhY2VWb3RlclJlcXVlc3QSHAoHbm9kZV9pZBgBIAEoBUIGukgDyAEBSACIAQESGAoLbmV3X25vZGVfaWQYAiABKAVIAYgBARI0Cgd0aW1lb3V0GAMgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uQgi6SAWqAQIyAEIKCghfbm9kZV9pZEIOCgxfbmV3X25vZGVfaWQiUAoUUmVwbGFjZVZvdGVyUmVzcG9uc2USJwoGcXVvcnVtGAEgASgLMhcubWlsZW5hLmFkbWluLnYxLlF1b3J1bRIPCgdjaGFuZ2VkGAIgASgIMvACCg1RdW9ydW1TZXJ2aWNlElcKCUdldFF1b3J1bRIhLm1pbGVuYS5hZG1pbi52MS5HZXRRdW9ydW1SZXF1ZXN0GiIubWlsZW5hLmFkbWluLnYxLkdldFF1b3J1bVJlc3BvbnNlIgOQAgESTwoIQWRkVm90ZXISIC5taWxlbmEuYWRtaW4udjEuQWRkVm90ZXJSZXF1ZXN0GiEubWlsZW5hLmFkbWluLnYxLkFkZFZvdGVyUmVzcG9uc2USWAoLUmVtb3ZlVm90ZXISIy5taWxlbmEuYWRtaW4udjEuUmVtb3ZlVm90ZXJSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLlJlbW92ZVZvdGVyUmVzcG9uc2USWwoMUmVwbGFjZVZvdGVyEiQubWlsZW5hLmFkbWluLnYxLlJlcGxhY2VWb3RlclJlcXVlc3QaJS5taWxlbmEuYWRtaW4udjEuUmVwbGFjZVZvdGVyUmVzcG9uc2ViBnByb3RvMw", [file_buf_validate_validate, file_google_protobuf_duration, file_google_protobuf_timestamp, file_milena_admin_v1_validation]);
 
 /**
  * Request to describe the quorum.
@@ -157,6 +157,13 @@ export type QuorumReplica = Message<"milena.admin.v1.QuorumReplica"> & {
    * @generated from field: string version = 7;
    */
   version: string;
+
+  /**
+   * Controller listener of a voter, or of an observer that is a controller, as `host:port`. Empty for other observers.
+   *
+   * @generated from field: string endpoint = 8;
+   */
+  endpoint: string;
 };
 
 /**
@@ -180,7 +187,7 @@ export type AddVoterRequest = Message<"milena.admin.v1.AddVoterRequest"> & {
   nodeId?: number | undefined;
 
   /**
-   * Directory id of the controller's metadata log directory, as shown by `milena storage info`.
+   * Directory id of the controller's metadata log directory, as returned by GetQuorum.
    *
    * @generated from field: string directory_id = 2;
    */
@@ -274,6 +281,69 @@ export const RemoveVoterResponseSchema: GenMessage<RemoveVoterResponse> = /*@__P
   messageDesc(file_milena_admin_v1_quorum, 7);
 
 /**
+ * Request to replace a voter of the quorum.
+ *
+ * @generated from message milena.admin.v1.ReplaceVoterRequest
+ */
+export type ReplaceVoterRequest = Message<"milena.admin.v1.ReplaceVoterRequest"> & {
+  /**
+   * Node id of the voter to replace.
+   *
+   * @generated from field: optional int32 node_id = 1;
+   */
+  nodeId?: number | undefined;
+
+  /**
+   * Node id of the new controller. Default: `node_id`, as after a disk replacement.
+   *
+   * @generated from field: optional int32 new_node_id = 2;
+   */
+  newNodeId?: number | undefined;
+
+  /**
+   * Timeout for replacing the voter, such as `10s`. Default 30 s, at most 60 s.
+   *
+   * @generated from field: google.protobuf.Duration timeout = 3;
+   */
+  timeout?: Duration | undefined;
+};
+
+/**
+ * Describes the message milena.admin.v1.ReplaceVoterRequest.
+ * Use `create(ReplaceVoterRequestSchema)` to create a new message.
+ */
+export const ReplaceVoterRequestSchema: GenMessage<ReplaceVoterRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_quorum, 8);
+
+/**
+ * Confirms that the new controller is a voter, and that the old one is not.
+ *
+ * @generated from message milena.admin.v1.ReplaceVoterResponse
+ */
+export type ReplaceVoterResponse = Message<"milena.admin.v1.ReplaceVoterResponse"> & {
+  /**
+   * The quorum after the replacement.
+   *
+   * @generated from field: milena.admin.v1.Quorum quorum = 1;
+   */
+  quorum?: Quorum | undefined;
+
+  /**
+   * Whether the voter set has changed. False if the replacement was already complete.
+   *
+   * @generated from field: bool changed = 2;
+   */
+  changed: boolean;
+};
+
+/**
+ * Describes the message milena.admin.v1.ReplaceVoterResponse.
+ * Use `create(ReplaceVoterResponseSchema)` to create a new message.
+ */
+export const ReplaceVoterResponseSchema: GenMessage<ReplaceVoterResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_quorum, 9);
+
+/**
  * Describes and changes the KRaft controller quorum, which replicates the metadata log.
  *
  * @generated from service milena.admin.v1.QuorumService
@@ -312,6 +382,19 @@ export const QuorumService: GenService<{
     methodKind: "unary";
     input: typeof RemoveVoterRequestSchema;
     output: typeof RemoveVoterResponseSchema;
+  },
+  /**
+   * Replaces a voter by a controller that is running as an observer: one with the same node id and a new disk, or one
+   * with a new node id. Waits until that controller has caught up, and returns once the new voter set is committed.
+   * Fails with DUPLICATE_VOTER if the voter and an observer with its node id are both running, and with
+   * REQUEST_TIMED_OUT and the obstacle after the timeout. A repeated call continues an interrupted one.
+   *
+   * @generated from rpc milena.admin.v1.QuorumService.ReplaceVoter
+   */
+  replaceVoter: {
+    methodKind: "unary";
+    input: typeof ReplaceVoterRequestSchema;
+    output: typeof ReplaceVoterResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_milena_admin_v1_quorum, 0);
