@@ -9,7 +9,7 @@ const ROOT = join(__dirname, '..', '..');
 
 /** Code that no server runs, or that names configs without applying them. */
 const NOT_A_READER =
-  /\.spec\.ts$|\/(testing|gen|keys)\/|^libs\/(cli|harness)\/|\/(topic-synonyms|describe-config-entries|development-defaults)\.ts$/;
+  /\.spec\.ts$|\/(testing|gen|keys)\/|^libs\/(cli|harness)\/|\/(topic-synonyms|describe-config-entries|development-defaults|replication-settings)\.ts$/;
 
 /** The configs whose names the code computes, with the text that computes them. */
 const COMPUTED: readonly (readonly [keys: RegExp, code: string])[] = [

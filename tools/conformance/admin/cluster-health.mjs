@@ -41,7 +41,7 @@ async function checkMinIsr(cluster, gateway) {
   deepStrictEqual((await awaitFindings(gateway, [])).code, 0);
 
   await cluster.kill9('broker', 2);
-  const wanted = ['PARTITIONS_UNDER_MIN_ISR', 'BROKER_FENCED', 'PARTITIONS_UNDER_REPLICATED'];
+  const wanted = ['BROKER_FENCED', 'PARTITIONS_UNDER_MIN_ISR', 'PARTITIONS_UNDER_REPLICATED'];
   const { code, health } = await awaitFindings(gateway, wanted);
   deepStrictEqual([code, health.underMinIsrPartitionCount], [4, 1]);
   const produce = ['-b', cluster.bootstrap, '-P', '-t', 'orders', '-X', 'acks=all', '-X', 'retries=0'];

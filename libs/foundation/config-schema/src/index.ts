@@ -24,6 +24,7 @@ export {
 } from './describe-config-entries';
 export { DEVELOPMENT_DEFAULTS } from './development-defaults';
 export { replicationConfig } from './replication-config';
+export { replicationSettings } from './replication-settings';
 export { unsupportedSecurity } from './security/unsupported-security';
 export { isStatelessRoleSet } from './stateless-roles';
 export { REASSIGNMENT_THROTTLE_KEY } from './keys/topic-throttle-keys';

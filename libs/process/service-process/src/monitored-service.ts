@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { AllowedHosts } from '@milena/authentication';
 import { nodeRpcs } from '@milena/cluster-protocol';
 import { reachableHost, type NodeConfig } from '@milena/config';
+import { replicationSettings } from '@milena/config-schema';
 import { endpointText, MILENA_VERSION, PROCESS_ROLES, success, type Endpoint } from '@milena/model';
 import { LocalNode } from '@milena/node-service';
 import type { Logger } from '@milena/platform';
@@ -61,9 +62,9 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
   outputs.meter.gauge(
     'milena_certificate_expiry_timestamp_seconds',
     'Time at which the first certificate of a keystore or truststore expires.',
-    () => security.certificateExpiries(),
+    () => security.certificateExpiries().map(({ expiresMs, ...labels }) => ({ labels, value: expiresMs / 1000 })),
   );
-  const nodeService = createLocalNode(config, telemetry, () => whyNotInSync(service));
+  const nodeService = createLocalNode(security, telemetry, () => whyNotInSync(service));
   nodeService.handle(nodeRpcs.getDiagnostics, async () => success(await nodeDiagnostics(config.server, telemetry)));
   const createService = (): Service => create({ config, security, nodeService, outputs, onFatal, healthChecks });
   // A broker or controller can be created only from formatted storage. Until then, the formatter takes its place.
@@ -107,11 +108,12 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
 }
 
 function createLocalNode(
-  config: NodeConfig,
+  security: NodeSecurity,
   { logging, outputs }: ServiceTelemetry,
   reason: () => string | undefined,
 ): LocalNode {
-  const { nodeId, roles } = config;
+  const { config } = security;
+  const { nodeId, roles, server } = config;
   const identity = {
     nodeId,
     roles: PROCESS_ROLES.filter((role) => roles[role]).sort(),
@@ -120,7 +122,11 @@ function createLocalNode(
     hostname: hostname(),
     host: reachableHost(config) ?? hostname(),
   };
-  return new LocalNode({ identity, whyNotInSync: reason, logging, logger: outputs.logger });
+  const checkedSettings = () => ({
+    replicationSettings: replicationSettings(server, roles),
+    certificateExpiries: security.certificateExpiries(),
+  });
+  return new LocalNode({ identity, whyNotInSync: reason, checkedSettings, logging, logger: outputs.logger });
 }
 
 async function open(server: MonitorServer, endpoint: Endpoint, isDefault: boolean, logger: Logger): Promise<void> {

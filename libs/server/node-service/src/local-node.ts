@@ -5,10 +5,15 @@ import type { Logger, ServiceHost } from '@milena/platform';
 import type { CallNodeRequest, CallNodeResponse } from '@milena/proto/node/call_node';
 import type { GetNodeResponse } from '@milena/proto/node/node';
 
+/** The settings of a node that cluster health checks. */
+type CheckedSettings = Pick<Plain<GetNodeResponse>, 'replicationSettings' | 'certificateExpiries'>;
+
 export interface LocalNodeOptions {
-  readonly identity: Omit<Plain<GetNodeResponse>, 'logLevel' | 'inSync' | 'notInSyncReason'>;
+  readonly identity: Omit<Plain<GetNodeResponse>, 'logLevel' | 'inSync' | 'notInSyncReason' | keyof CheckedSettings>;
   /** Returns what the node is waiting for, or undefined if it is in sync. */
   readonly whyNotInSync: () => string | undefined;
+  /** Called for every GetNode request, because certificates are reloaded while the node runs. */
+  readonly checkedSettings: () => CheckedSettings;
   /** The setting that the node's logger reads for every line. */
   readonly logging: { level: LogLevel };
   readonly logger: Logger;
@@ -24,7 +29,13 @@ export class LocalNode {
     this.handle(nodeRpcs.getNode, () => {
       const reason = options.whyNotInSync();
       const inSync = reason === undefined;
-      return success({ ...this.identity, logLevel: this.logLevel, inSync, notInSyncReason: reason ?? '' });
+      return success({
+        ...this.identity,
+        ...options.checkedSettings(),
+        logLevel: this.logLevel,
+        inSync,
+        notInSyncReason: reason ?? '',
+      });
     });
     this.handle(nodeRpcs.setLogLevel, ({ logLevel, principal }) => {
       const previous = this.logLevel;

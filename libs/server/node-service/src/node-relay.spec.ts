@@ -7,7 +7,8 @@ import { LocalNode, NodeAttachment, NodeRelay } from './index';
 function localNode(nodeId: number, role: string): LocalNode {
   const identity = { nodeId, roles: [role], version: '1', startTimeMs: 5, hostname: 'host', host: 'host' };
   const logging = { level: 'info' as LogLevel };
-  return new LocalNode({ identity, whyNotInSync: () => undefined, logging, logger: silentLogger });
+  const checkedSettings = () => ({ replicationSettings: [], certificateExpiries: [] });
+  return new LocalNode({ identity, checkedSettings, whyNotInSync: () => undefined, logging, logger: silentLogger });
 }
 
 /** Controllers 1 and 2, and shim 7, which attaches to controller 1 first. */

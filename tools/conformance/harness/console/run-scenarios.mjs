@@ -11,8 +11,11 @@ import { openConsole } from './console-tab.mjs';
  *   admin: ReturnType<typeof adminCalls>, cluster: import('../cluster.mjs').Cluster }} Scenario
  */
 
-/** Three brokers allow a decommission only while no topic has three replicas, so this scenario runs before the others. */
-const FIRST = 'brokers';
+/**
+ * The scenarios that run before the others. Three brokers allow a decommission only while no topic has three replicas, and
+ * the cluster is healthy only while no topic has a single replica.
+ */
+const FIRST = ['brokers', 'overview'];
 
 /** The variable CONSOLE_SCENARIOS selects scenarios, e.g. `topics,groups`. */
 export async function runScenarios(cluster, note) {
@@ -20,7 +23,7 @@ export async function runScenarios(cluster, note) {
   const names = process.env.CONSOLE_SCENARIOS?.split(',') ?? all;
   const url = consoleUrl(cluster);
   await withBrowser(async (browser) => {
-    for (const name of names.toSorted((left, right) => Number(right === FIRST) - Number(left === FIRST))) {
+    for (const name of names.toSorted((left, right) => Number(FIRST.includes(right)) - Number(FIRST.includes(left)))) {
       const startedMs = performance.now();
       const { run } = await import(`./scenarios/${name}.mjs`);
       const tab = await openConsole(browser, url);

@@ -68,6 +68,7 @@ export const FIELD_READERS = {
   'milena.broker.v1.TopicAccess': { topicId: uuidFromWire },
   'milena.controller.v1.AttachedNode': { roles },
   'milena.node.v1.CallNodeRequest': { nodeId: anyNumber },
+  'milena.node.v1.CertificateExpiry': { expiresMs: anyNumber },
   'milena.node.v1.GetNodeResponse': { nodeId: anyNumber },
   'milena.node.v1.SetLogLevelRequest': { logLevel },
 };

@@ -56,6 +56,16 @@ export const SERVICE_KEYS = {
     doc: 'Maximum number of open server streams that one principal may have on one gateway. Without authentication, all callers are the same principal.',
     differs: 'Not a Kafka config.',
   },
+  'admin.health.certificate.warning.ms': {
+    type: 'long',
+    default: '1209600000',
+    min: 0,
+    unit: 'milliseconds',
+    scope: 'gateway',
+    update: 'read-only',
+    doc: 'Time in milliseconds before the expiry of a TLS certificate or CA of any node from which cluster health reports it. Lower it if short-lived certificates are renewed automatically.',
+    differs: 'Not a Kafka config.',
+  },
   'admin.read.only': {
     type: 'boolean',
     default: 'false',

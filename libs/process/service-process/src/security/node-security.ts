@@ -5,7 +5,7 @@ import { SaslAuthenticator, PasswordVerifier } from '@milena/authentication';
 import { servicesUseTls, type NodeConfig } from '@milena/config';
 import type { SharedPort } from '@milena/connection-admission';
 import { endpointText, type Endpoint } from '@milena/model';
-import type { CallContext, Logger, MetricSample } from '@milena/platform';
+import type { CallContext, Logger } from '@milena/platform';
 import type { GrpcConnectorOptions, GrpcServerOptions } from '@milena/rpc';
 import { mayCall, principalMapper, roleUri, serverRole, type Audit } from '@milena/security';
 import { clientOptions, createHandshake, KeyStores, type Handshake, type SslKeys } from '@milena/tls';
@@ -59,10 +59,10 @@ export class NodeSecurity {
     });
   }
 
-  /** When the first certificate of each store expires, in seconds since the epoch, labelled `listener` and `store`. */
-  certificateExpiries(): readonly MetricSample[] {
+  /** When the first certificate of each store of each TLS listener expires. */
+  certificateExpiries(): readonly { readonly listener: string; readonly store: string; readonly expiresMs: number }[] {
     return [...this.#storesByListener].flatMap(([listener, stores]) =>
-      stores.expiries().map(({ store, expiresMs }) => ({ labels: { listener, store }, value: expiresMs / 1000 })),
+      stores.expiries().map((expiry) => ({ listener, ...expiry })),
     );
   }
 

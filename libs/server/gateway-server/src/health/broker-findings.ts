@@ -16,7 +16,9 @@ const CHECKS: readonly BrokerCheck[] = [
     code: 'DISK_FULL',
     applies: ({ id }, reports) => reports.get(id)?.hasFullLogDirectory === true,
     problem: ['has a full disk and rejects writes to it.', 'have full disks and reject writes to them.'],
-    action: 'Lower the retention of the largest topics, move replicas to other brokers, or add disk space.',
+    action:
+      'Add disk space, or move replicas to other brokers. To give up old records instead, find the largest topics with ' +
+      '`milena topic sizes`, and run `milena config set topic TOPIC retention.ms=MILLISECONDS`.',
   },
   {
     code: 'LOG_DIRECTORY_OFFLINE',
@@ -69,15 +71,18 @@ export function brokerFindings(image: MetadataImage, reports: BrokerReports): re
     const sentence = `${named('Broker', ids)} ${agreeing(ids.length, ...problem)}`;
     return [{ code, problem: sentence, action, resources: ids.map(brokerName) }];
   });
-  return [...(image.brokers().some(isActiveBroker) ? [] : [NO_ACTIVE_BROKER]), ...found, ...stalledMoves(image)];
+  return [...(image.brokers().some(isActiveBroker) ? [] : [noActiveBroker(image)]), ...found, ...stalledMoves(image)];
 }
 
-const NO_ACTIVE_BROKER: Finding = {
-  code: 'NO_ACTIVE_BROKER',
-  problem: 'No broker is active, so clients cannot connect.',
-  action: 'Start the brokers.',
-  resources: [],
-};
+function noActiveBroker(image: MetadataImage): Finding {
+  return {
+    code: 'NO_ACTIVE_BROKER',
+    problem: 'No broker is active, so clients cannot connect.',
+    action: 'Start the brokers.',
+    resources: [],
+    ...(image.brokers().some(({ fenced }) => fenced) && { cause: 'BROKER_FENCED' }),
+  };
+}
 
 function stalledMoves(image: MetadataImage): readonly Finding[] {
   const stalled = (subject: string, reason: string, resources: readonly string[]): Finding => ({

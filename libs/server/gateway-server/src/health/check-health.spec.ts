@@ -1,69 +1,6 @@
-import { brokerAdminRpcs, describeQuorumRpc, type Plain } from '@milena/cluster-protocol';
 import type { MetadataRecord } from '@milena/metadata';
-import { success } from '@milena/model';
-import type { GetReplicationConfigResponse } from '@milena/proto/broker/broker_admin';
-import { broker, GatewayFixture, served, testUuid, topic, topicConfig } from '../testing/gateway-fixture';
-
-interface Health {
-  readonly status: string;
-  readonly findings?: readonly { readonly code: string; readonly problem: string; readonly action: string }[];
-}
-
-interface Scenario {
-  readonly records?: readonly MetadataRecord[];
-  /** The brokers that respond, with what differs from the defaults. */
-  readonly brokers?: Readonly<Record<number, Partial<Plain<GetReplicationConfigResponse>>>>;
-  /** How long ago each voter was caught up. The first is the leader, 101. */
-  readonly voterLagsMs?: readonly number[];
-}
-
-const DEFAULTS = {
-  minInsyncReplicas: 1,
-  offsetsReplicationFactor: 3,
-  transactionStateReplicationFactor: 3,
-  shareStateReplicationFactor: 3,
-  offlineLogDirectoryCount: 0,
-  strayDirectoryCount: 0,
-  strayBytes: 0,
-  corruptReplicas: [],
-};
-
-/** Brokers 1 and 2 with the topic `orders`, led by broker 1. The gateway's own file disagrees with every broker. */
-async function cluster({ records = [], brokers = { 1: {}, 2: {} }, voterLagsMs = [0] }: Scenario = {}) {
-  const fixture = new GatewayFixture({ 'min.insync.replicas': '3', 'offsets.topic.replication.factor': '9' });
-  fixture.log.commit([broker(1), broker(2), ...topic('orders', 1, [1]), ...records]);
-  await fixture.pollReadiness(2);
-  const voters = voterLagsMs.map((lagMs, index) => ({
-    replica: { id: 101 + index, directoryId: testUuid(index) },
-    logEndOffset: 1,
-    lastFetchTimestamp: 100_000 - lagMs,
-    lastCaughtUpTimestamp: 100_000 - lagMs,
-  }));
-  const quorum = { type: 'describeQuorum', error: 'NONE', clusterId: 'cluster', leaderId: 101, epoch: 1 } as const;
-  fixture.server(
-    'controller',
-    9093,
-    served(describeQuorumRpc, () => success({ ...quorum, voters, observers: [] } as never)),
-  );
-  for (const [id, own] of Object.entries(brokers))
-    fixture.server(
-      `broker${id}`,
-      9094,
-      served(brokerAdminRpcs.getReplicationConfig, () => success({ ...DEFAULTS, ...own })),
-    );
-  return fixture;
-}
-
-const change = (fields: object): MetadataRecord => ({
-  type: 'PartitionChangeRecord',
-  topicId: testUuid(1),
-  partitionId: 0,
-  ...fields,
-});
-const healthOf = async (fixture: GatewayFixture) =>
-  (await fixture.call('ClusterService/GetClusterHealth'))['health'] as Health;
-const health = async (scenario?: Scenario) => healthOf(await cluster(scenario));
-const codes = ({ findings = [] }: Health) => findings.map(({ code }) => code);
+import { broker, GatewayFixture, testUuid, topic, topicConfig } from '../testing/gateway-fixture';
+import { change, cluster, codes, health, healthOf, type Scenario } from '../testing/health-scenario';
 
 describe('GetClusterHealth', () => {
   it('is healthy if all replicas are in sync', async () => {
@@ -121,7 +58,7 @@ describe('GetClusterHealth', () => {
     expect(await actionWith('delete')).not.toContain('Tombstones');
   });
 
-  it('reports rejected writes first, then their cause', async () => {
+  it('reports a fenced broker first, then its consequences', async () => {
     const records = [
       broker(2, { fenced: true }),
       topicConfig('orders', 'min.insync.replicas', '2'),
@@ -130,8 +67,8 @@ describe('GetClusterHealth', () => {
     expect(await health({ records })).toMatchObject({
       status: 'STATUS_DEGRADED',
       reasons: [
-        '1 partition of topic orders has fewer in-sync replicas than min.insync.replicas, so producers with acks=all are rejected.',
         'Broker 2 is fenced: it is down, starting, or cut off from the controllers.',
+        '1 partition of topic orders has fewer in-sync replicas than min.insync.replicas, so producers with acks=all are rejected.',
         '1 partition of topic orders has replicas that are not in sync, on broker 2.',
       ],
       inactiveBrokerIds: [2],
@@ -182,8 +119,9 @@ describe('GetClusterHealth', () => {
   });
 
   it('stays healthy while a reassignment copies a replica', async () => {
-    const records = [change({ isr: [1], addingReplicas: [2] })];
-    expect(await health({ records })).toEqual({ status: 'STATUS_HEALTHY' });
+    const directories = [201, 202, 203].map(testUuid);
+    const records = [broker(3), change({ replicas: [1, 2, 3], directories, addingReplicas: [3] })];
+    expect(await health({ records, brokers: { 1: {}, 2: {}, 3: {} } })).toEqual({ status: 'STATUS_HEALTHY' });
   });
 
   it('reports full and failed disks', async () => {
@@ -213,7 +151,7 @@ describe('GetClusterHealth', () => {
   ])('names the broker that an offline partition is waiting for, and the override: %s', async (_name, sets) => {
     const found = await health({ records: [broker(2, { fenced: true }), change({ leader: -1, ...sets })] });
     expect(found).toMatchObject({ status: 'STATUS_UNAVAILABLE', offlinePartitionCount: 1 });
-    expect(found.findings?.[0]?.action).toMatch(/^Start broker 2 .*milena topic elect-leader --unclean/);
+    expect(found.findings?.[1]?.action).toMatch(/^Start broker 2 .*milena topic elect-leader --unclean/);
   });
 
   it('does not advise to start a broker that runs with a replaced disk', async () => {

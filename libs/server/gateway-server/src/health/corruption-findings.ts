@@ -11,7 +11,7 @@ const KINDS = [
     action:
       'Start any broker that is down; the repair is retried. Run `milena topic verify TOPIC` for the offsets. ' +
       'If all replicas are corrupt there, restore the segment from a backup, or give up the records: ' +
-      '`milena topic discard-corrupt TOPIC --partition N --dry-run` shows what would be lost. ' +
+      '`milena topic discard-corrupt TOPIC --partition N --dry-run` shows what would be lost, and discards it without `--dry-run`. ' +
       'Otherwise search the broker log for `failed to repair corrupt range`.',
   },
   {

@@ -1,5 +1,6 @@
 import type { Plain } from '@milena/cluster-protocol';
 import type { GetReplicationConfigResponse } from '@milena/proto/broker/broker_admin';
+import type { GetNodeResponse } from '@milena/proto/node/node';
 
 /** The number of nodes or topics that a sentence names. */
 const NAMED_MAX = 5;
@@ -21,10 +22,18 @@ export const FINDING_CODES = [
   'MIGRATION_BLOCKED',
   'REPLICA_CORRUPT',
   'PARTITIONS_UNDER_REPLICATED',
+  'CERTIFICATE_EXPIRING',
+  'CA_EXPIRING',
+  'QUORUM_TOO_SMALL',
+  'CONTROLLER_NOT_VOTER',
   'BROKER_SHUTTING_DOWN',
   'BROKER_IN_MAINTENANCE',
   'MOVES_STALLED',
   'INTERNAL_TOPIC_REPLICATION',
+  'SINGLE_REPLICA_TOPICS',
+  'REPLICAS_SHARE_RACK',
+  'REPLICATION_CONFIG_MISMATCH',
+  'MIXED_VERSIONS',
   'STRAY_DIRECTORIES',
 ] as const;
 
@@ -37,10 +46,23 @@ export interface Finding {
   readonly action: string;
   /** Resource names of the affected topics, brokers or nodes. */
   readonly resources: readonly string[];
+  /** The code of the finding that explains this one. That finding is in the same report, and has no cause itself. */
+  readonly cause?: Finding['code'];
 }
 
 /** What the unfenced brokers have just reported about themselves, by broker id. A broker that did not respond is absent. */
 export type BrokerReports = ReadonlyMap<number, Plain<GetReplicationConfigResponse>>;
+
+/** What a running node of any role has just reported about itself. */
+export type NodeReport = Plain<GetNodeResponse>;
+
+/** Names a few nodes. The id of a gateway or shim may be random, so its role and host follow: `node 7 (gateway on a)`. */
+export function namedNodes(noun: 'node' | 'Node', nodes: readonly NodeReport[]): string {
+  const labels = nodes.map(({ nodeId, roles, hostname }) =>
+    roles.includes('broker') || roles.includes('controller') ? nodeId : `${nodeId} (${roles.join()} on ${hostname})`,
+  );
+  return named(noun, labels);
+}
 
 /** Names a few items: `broker 1`, `brokers 1 and 2`, `brokers 1, 2, 3, 4, 5 and 7 more`. */
 export function named(noun: string, items: readonly (string | number)[]): string {
@@ -52,4 +74,9 @@ export function named(noun: string, items: readonly (string | number)[]): string
 /** Chooses the form of a word that agrees with a count. */
 export function agreeing(count: number, singular: string, plural: string): string {
   return count === 1 ? singular : plural;
+}
+
+/** Names the partitions of a few topics: `3 partitions of topics a and b`. */
+export function partitionsOf(count: number, topics: readonly string[]): string {
+  return `${count} ${agreeing(count, 'partition', 'partitions')} of ${named('topic', topics)}`;
 }

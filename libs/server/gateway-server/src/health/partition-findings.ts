@@ -1,46 +1,68 @@
 import {
+  awaitedBrokers,
   isActiveBroker,
-  offlinePartitionsByAwaitedBroker,
   UNCLEAN_ELECTION_HINT,
   type MetadataImage,
   type PartitionState,
 } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
 import { partitionName, topicName } from '../requests/resource-name';
-import { agreeing, named, type BrokerReports, type Finding } from './finding';
+import { agreeing, named, partitionsOf, type BrokerReports, type Finding } from './finding';
+import { replicaCause } from './replica-cause';
 
 /** Maximum number of partitions that a health report names. */
 export const AFFECTED_MAX = 100;
 const MIN_ISR = 'min.insync.replicas';
 
+/** A replica that a partition lacks. */
+interface MissingReplica {
+  readonly brokerId: number;
+  readonly cause: Finding['cause'];
+}
+
+/** The partitions that have the same problem for the same cause. */
+interface Group {
+  readonly cause: Finding['cause'];
+  count: number;
+  isAnyOnline: boolean;
+  readonly topics: Set<string>;
+  readonly brokerIds: Set<number>;
+}
+
 /** The partitions that have one kind of problem. */
 class Affected {
   count = 0;
-  isAnyOnline = false;
   readonly names: string[] = [];
-  readonly topics = new Set<string>();
-  readonly #outOfSync = new Set<number>();
+  readonly #groups = new Map<Finding['cause'], Group>();
 
-  add(topic: string, partition: number, { leader, replicas, isr, addingReplicas }: PartitionState): void {
+  /** Adds a partition to the group of each cause among `missing`, or to the group without a cause if there is none. */
+  add(topic: string, partition: number, { leader }: PartitionState, missing: readonly MissingReplica[]): void {
     this.count += 1;
-    this.isAnyOnline ||= leader !== NO_NODE;
     if (this.names.length < AFFECTED_MAX) this.names.push(partitionName({ topic, partition }));
-    this.topics.add(topic);
-    for (const id of replicas) if (!isr.includes(id) && !addingReplicas.includes(id)) this.#outOfSync.add(id);
+    for (const cause of missing.length === 0 ? [undefined] : new Set(missing.map((replica) => replica.cause))) {
+      const group = this.#groups.get(cause) ?? {
+        cause,
+        count: 0,
+        isAnyOnline: false,
+        topics: new Set(),
+        brokerIds: new Set(),
+      };
+      this.#groups.set(cause, group);
+      group.count += 1;
+      group.isAnyOnline ||= leader !== NO_NODE;
+      group.topics.add(topic);
+      for (const replica of missing) if (replica.cause === cause) group.brokerIds.add(replica.brokerId);
+    }
   }
 
-  /** The brokers whose replicas are missing from the ISRs, as `brokers 1 and 2`. */
-  get brokers(): string {
-    const ids = [...this.#outOfSync].sort((left, right) => left - right);
-    return ids.length === 0 ? 'the target brokers of the reassignment' : named('broker', ids);
-  }
-
-  finding(code: Finding['code'], what: string, action: string): readonly Finding[] {
-    if (this.count === 0) return [];
-    const topics = [...this.topics].sort();
-    const partitions = `${this.count} ${agreeing(this.count, 'partition', 'partitions')} of ${named('topic', topics)}`;
-    const problem = `${partitions} ${agreeing(this.count, 'has', 'have')} ${what}`;
-    return [{ code, problem, action, resources: topics.map(topicName) }];
+  /** Returns one finding for each cause. `describe` gives the words after `3 partitions of topic a have`, and the action. */
+  findings(code: Finding['code'], describe: (group: Group) => readonly [what: string, action: string]): Finding[] {
+    return [...this.#groups].map(([cause, group]) => {
+      const [what, action] = describe(group);
+      const topics = [...group.topics].sort();
+      const problem = `${partitionsOf(group.count, topics)} ${agreeing(group.count, 'has', 'have')} ${what}`;
+      return { code, problem, action, resources: topics.map(topicName), ...(cause && { cause }) };
+    });
   }
 }
 
@@ -53,18 +75,40 @@ export function affectedPartitions(image: MetadataImage, reports: BrokerReports)
   const minIsrOfLeader = brokerMinIsr(image, reports);
   for (const topic of image.topics()) {
     const ofTopic = image.configValue({ type: 'TOPIC', name: topic.name }, MIN_ISR);
-    let partition = 0;
+    let partition = -1;
     for (const state of topic.partitions()) {
-      const { leader, isr, replicas, addingReplicas } = state;
-      const minIsr = ofTopic === undefined ? minIsrOfLeader(leader) : Number(ofTopic);
-      if (leader === NO_NODE) found.offline.add(topic.name, partition, state);
-      if (isr.length < Math.min(minIsr, replicas.length)) found.underMinIsr.add(topic.name, partition, state);
-      // As in Kafka, a replica that a reassignment is still copying does not make a partition under-replicated.
-      if (isr.length < replicas.length - addingReplicas.length) found.underReplicated.add(topic.name, partition, state);
       partition += 1;
+      const { leader, isr, replicas, addingReplicas } = state;
+      if (leader !== NO_NODE && isr.length === replicas.length) continue;
+      const causeOf = (brokerId: number) => replicaCause(image, reports, state, brokerId);
+      const awaitedIds = leader === NO_NODE ? awaitedBrokers(image, state) : [];
+      const awaited = blamed(
+        awaitedIds.map((brokerId) => ({ brokerId, cause: causeOf(brokerId) })),
+        1,
+      );
+      // No replica can catch up without a leader, so the cause of an offline partition also explains its other replicas.
+      const outOfSync = replicas
+        .filter((id) => !isr.includes(id) && !addingReplicas.includes(id))
+        .map((brokerId) => ({ brokerId, cause: causeOf(brokerId) ?? awaited[0]?.cause }));
+      const minIsr = Math.min(ofTopic === undefined ? minIsrOfLeader(leader) : Number(ofTopic), replicas.length);
+      if (leader === NO_NODE) found.offline.add(topic.name, partition, state, awaited);
+      if (isr.length < minIsr)
+        found.underMinIsr.add(topic.name, partition, state, blamed(outOfSync, minIsr - isr.length));
+      // As in Kafka, a replica that a reassignment is still copying does not make a partition under-replicated.
+      if (isr.length < replicas.length - addingReplicas.length)
+        found.underReplicated.add(topic.name, partition, state, outOfSync);
     }
   }
   return found;
+}
+
+/**
+ * Attributes a problem that ends when `needed` of the missing replicas are back. Known causes explain it only if fixing them
+ * brings back that many.
+ */
+function blamed(missing: readonly MissingReplica[], needed: number): readonly MissingReplica[] {
+  const explained = missing.filter(({ cause }) => cause !== undefined);
+  return explained.length >= needed ? explained : missing.map(({ brokerId }) => ({ brokerId, cause: undefined }));
 }
 
 /**
@@ -87,9 +131,15 @@ function isCompacted(image: MetadataImage, topic: string): boolean {
   return policy?.includes('compact') === true;
 }
 
+const sortedIds = ({ brokerIds }: Group): readonly number[] => [...brokerIds].sort((left, right) => left - right);
+
+/** The brokers whose replicas are missing from the ISRs, as `brokers 1 and 2`. */
+function outOfSyncBrokers(group: Group): string {
+  return group.brokerIds.size === 0 ? 'the target brokers of the reassignment' : named('broker', sortedIds(group));
+}
+
 /** What to do about offline partitions. An awaited broker that is active lacks the log directory of its replica. */
-function offlineAction(image: MetadataImage): string {
-  const awaited = [...offlinePartitionsByAwaitedBroker(image).keys()];
+function offlineAction(image: MetadataImage, awaited: readonly number[]): string {
   const stopped = awaited.filter((id) => !isActiveBroker(image.broker(id)));
   const running = awaited.filter((id) => isActiveBroker(image.broker(id)));
   const start = stopped.length === 0 ? '' : `Start ${named('broker', stopped)} with the same log directories. `;
@@ -98,34 +148,42 @@ function offlineAction(image: MetadataImage): string {
   return `${start}${restore}As a last resort, if the disks are lost for good: ${UNCLEAN_ELECTION_HINT}.`;
 }
 
-/** Describes the affected partitions. */
-export function partitionFindings(image: MetadataImage, found: AffectedPartitions): readonly Finding[] {
-  const { offline, underMinIsr, underReplicated } = found;
+function underMinIsrAction(group: Group): string {
   // A partition without a leader accepts no writes, whatever its min.insync.replicas.
-  const workaround = underMinIsr.isAnyOnline
-    ? ` To accept writes with fewer copies meanwhile, run \`milena config set topic TOPIC ${MIN_ISR}=1\`.`
+  const lastResort = group.isAnyOnline
+    ? ' As a last resort, if writes cannot wait and you accept that one more failure loses acknowledged records, run ' +
+      `\`milena config set topic TOPIC ${MIN_ISR}=1\`, and undo it afterwards.`
     : '';
-  const compacted = [...underReplicated.topics].filter((topic) => isCompacted(image, topic)).sort();
+  return `Bring the replicas on ${outOfSyncBrokers(group)} back in sync.${lastResort}`;
+}
+
+function underReplicatedAction(image: MetadataImage, { topics, cause }: Group): string {
+  const compacted = [...topics].filter((topic) => isCompacted(image, topic)).sort();
+  const search =
+    cause === undefined
+      ? ' If a running broker does not catch up, check its log, its disk and its connection to the leaders.'
+      : '';
   const retained =
     compacted.length === 0
       ? ''
       : ` Tombstones and transaction markers pile up in ${named('topic', compacted)} until these replicas are back or reassigned.`;
+  return `Restart no other broker until the replicas have caught up.${search}${retained}`;
+}
+
+/** Describes the affected partitions, with one finding for each problem and cause. */
+export function partitionFindings(image: MetadataImage, found: AffectedPartitions): readonly Finding[] {
   return [
-    ...offline.finding(
-      'PARTITIONS_OFFLINE',
+    ...found.offline.findings('PARTITIONS_OFFLINE', (group) => [
       'no leader, so clients can neither produce nor consume.',
-      offlineAction(image),
-    ),
-    ...underMinIsr.finding(
-      'PARTITIONS_UNDER_MIN_ISR',
+      offlineAction(image, sortedIds(group)),
+    ]),
+    ...found.underMinIsr.findings('PARTITIONS_UNDER_MIN_ISR', (group) => [
       `fewer in-sync replicas than ${MIN_ISR}, so producers with acks=all are rejected.`,
-      `Bring the replicas on ${underMinIsr.brokers} back in sync.${workaround}`,
-    ),
-    ...underReplicated.finding(
-      'PARTITIONS_UNDER_REPLICATED',
-      `replicas that are not in sync, on ${underReplicated.brokers}.`,
-      'Restart no other broker until the replicas have caught up. ' +
-        `If a running broker does not catch up, check its log, its disk and its connection to the leaders.${retained}`,
-    ),
+      underMinIsrAction(group),
+    ]),
+    ...found.underReplicated.findings('PARTITIONS_UNDER_REPLICATED', (group) => [
+      `replicas that are not in sync, on ${outOfSyncBrokers(group)}.`,
+      underReplicatedAction(image, group),
+    ]),
   ];
 }

@@ -1,9 +1,7 @@
+import type { MetadataImage } from '@milena/metadata';
 import type { DescribeQuorumResponse } from '@milena/raft';
 import { nodeName } from '../requests/resource-name';
-import { agreeing, named, type Finding } from './finding';
-
-/** A voter fetches at least twice per second. One that has not caught up for this long is down or stuck. */
-const BEHIND_MS = 10_000;
+import { agreeing, named, type Finding, type NodeReport } from './finding';
 
 const RESTORE_QUORUM =
   'Start the controllers until a majority runs, or repair the network between them and to the gateway. ' +
@@ -29,8 +27,17 @@ export const GATEWAY_NOT_CAUGHT_UP: Finding = {
   resources: [],
 };
 
-/** Describes a quorum without a leader. `unreachable` are the ids of the controllers that did not respond. */
-export function noActiveController(unreachable: readonly number[]): Finding {
+/**
+ * Describes a quorum without a leader. `foreignQuorum` is set if the controllers do not have this cluster's metadata; see
+ * `LeaderInfo`.
+ */
+export function noActiveController(
+  image: MetadataImage,
+  nodes: readonly NodeReport[],
+  foreignQuorum: string | undefined,
+): Finding {
+  const silent = image.controllers().filter(({ id }) => !nodes.some(({ nodeId }) => nodeId === id));
+  const unreachable = foreignQuorum === undefined ? silent.map(({ id }) => id) : [];
   const verb = agreeing(unreachable.length, 'does', 'do');
   const down = unreachable.length === 0 ? '' : `, and ${named('controller', unreachable)} ${verb} not respond`;
   return {
@@ -38,15 +45,12 @@ export function noActiveController(unreachable: readonly number[]): Finding {
     problem:
       `No active controller is reachable${down}. Brokers keep serving the partitions that they lead, but no leader can ` +
       'be elected and no topic can change. The rest of this report uses the last known metadata.',
-    action: RESTORE_QUORUM,
+    action:
+      foreignQuorum === undefined
+        ? RESTORE_QUORUM
+        : `Do not erase or restart the brokers, which still have the metadata: ${foreignQuorum}.`,
     resources: unreachable.map(nodeName),
   };
-}
-
-/** Describes controllers that do not have this cluster's metadata. `reason` is `LeaderInfo.foreignQuorum`. */
-export function foreignControllers(reason: string): Finding {
-  const finding = noActiveController([]);
-  return { ...finding, action: `Do not erase or restart the brokers, which still have the metadata: ${reason}.` };
 }
 
 /** Describes the nodes whose metadata logs have records that a quorum recovery left out. */
@@ -62,31 +66,6 @@ export function aheadFindings({ voters, observers }: DescribeQuorumResponse): re
       problem: `${subject} newer metadata than the recovered quorum, and ${agreeing(ids.length, 'gets', 'get')} no metadata updates.`,
       action: RESOLVE_AHEAD,
       resources: ids.map(nodeName),
-    },
-  ];
-}
-
-/** Describes the voters that have not caught up with the quorum leader recently. */
-export function voterFindings({ leaderId, voters }: DescribeQuorumResponse): readonly Finding[] {
-  // The leader reports its current time as its own last fetch, so that only its clock is compared.
-  const nowMs = voters.find(({ replica }) => replica.id === leaderId)?.lastFetchTimestamp ?? 0;
-  const behind = voters
-    .filter(
-      ({ replica, lastCaughtUpTimestamp }) => replica.id !== leaderId && nowMs - lastCaughtUpTimestamp > BEHIND_MS,
-    )
-    .map(({ replica }) => replica.id)
-    .sort((left, right) => left - right);
-  if (behind.length === 0) return [];
-  const spare = voters.length - behind.length - (Math.floor(voters.length / 2) + 1);
-  const margin = spare > 0 ? `can lose ${spare} more` : 'cannot lose another one';
-  const subject = `${named('Controller', behind)} ${agreeing(behind.length, 'is', 'are')}`;
-  return [
-    {
-      code: 'CONTROLLER_BEHIND',
-      problem: `${subject} down or behind the metadata log. The quorum of ${voters.length} controllers ${margin}.`,
-      action:
-        'Start each controller that is down, and restart no other one until `milena quorum describe` shows no lag.',
-      resources: behind.map(nodeName),
     },
   ];
 }

@@ -40,30 +40,35 @@ export class NodeCalls {
     this.#channels = createChannelCache({ connector: options.connector, purpose: 'node' });
   }
 
-  /** Queries all registered and attached nodes in parallel. */
-  async list(call: AdminCall): Promise<NodeListing> {
+  /** Queries all registered and attached nodes in parallel. A fenced broker is often down, and then costs the full timeout. */
+  async list(call: AdminCall, { skipsFencedBrokers = false } = {}): Promise<NodeListing> {
     const { localNode } = this.options;
     const image = this.options.image();
-    const attached = await Promise.all(
-      image.controllers().map((controller) => this.#send(controller, nodeRelayRpcs.listAttachedNodes, {}, call)),
+    const known = new Map<number, { roles: readonly string[]; info: Promise<Result<Plain<GetNodeResponse>>> }>();
+    const query = ({ nodeId, roles }: Plain<AttachedNode>): void => {
+      const before = known.get(nodeId) ?? { roles: [], info: this.call(nodeId, nodeRpcs.getNode, {}, call) };
+      known.set(nodeId, { ...before, roles: [...new Set([...before.roles, ...roles])] });
+    };
+    for (const { id, fenced } of image.brokers())
+      if (!fenced || !skipsFencedBrokers) query({ nodeId: id, roles: ['broker'] });
+    for (const { id } of image.controllers()) query({ nodeId: id, roles: ['controller'] });
+    if (localNode !== undefined) query(localNode.identity);
+    // No call waits for another controller's list, so that a hung controller costs one timeout and not two.
+    await Promise.all(
+      image.controllers().map(async (controller) => {
+        const attached = await this.#send(controller, nodeRelayRpcs.listAttachedNodes, {}, call);
+        for (const node of attached.ok ? attached.value.nodes : []) query(node);
+      }),
     );
-    const known = new Map<number, ReadonlySet<string>>();
-    for (const { nodeId, roles } of [
-      ...image.brokers().map(({ id }) => ({ nodeId: id, roles: ['broker'] })),
-      ...image.controllers().map(({ id }) => ({ nodeId: id, roles: ['controller'] })),
-      ...attached.flatMap((response) => (response.ok ? response.value.nodes : [])),
-      ...(localNode === undefined ? [] : [localNode.identity]),
-    ])
-      known.set(nodeId, new Set([...(known.get(nodeId) ?? []), ...roles]));
     const responses = await Promise.all(
       [...known]
         .sort(([left], [right]) => left - right)
-        .map(async ([nodeId, roles]) => ({ nodeId, roles, info: await this.call(nodeId, nodeRpcs.getNode, {}, call) })),
+        .map(async ([nodeId, { roles, info }]) => ({ nodeId, roles, info: await info })),
     );
     return {
       nodes: responses.flatMap(({ info }) => (info.ok ? [info.value] : [])),
       unreachable: responses.flatMap(({ nodeId, roles, info }) =>
-        info.ok ? [] : [{ nodeId, roles: [...roles], error: info.error }],
+        info.ok ? [] : [{ nodeId, roles, error: info.error }],
       ),
     };
   }

@@ -3,15 +3,7 @@ import type { MetadataRecord } from '@milena/metadata';
 import { failure, success } from '@milena/model';
 import { sleep } from '@milena/platform';
 import type { CallNodeRequest } from '@milena/proto/node/call_node';
-import { broker, GatewayFixture, served, testUuid } from '../testing/gateway-fixture';
-
-const controller = (controllerId: number): MetadataRecord => ({
-  type: 'RegisterControllerRecord',
-  controllerId,
-  incarnationId: testUuid(controllerId),
-  listeners: [{ name: 'CONTROLLER', host: `controller${controllerId}`, port: 9093, securityProtocol: 'PLAINTEXT' }],
-  features: [],
-});
+import { broker, controller, GatewayFixture, served } from '../testing/gateway-fixture';
 
 /** Responds to the calls for the nodes `ids`. */
 const nodes =
@@ -30,6 +22,8 @@ const nodes =
         host: '',
         inSync: true,
         notInSyncReason: '',
+        replicationSettings: [],
+        certificateExpiries: [],
         logLevel: 'info',
       }),
     });
@@ -93,4 +87,15 @@ it('requires CLUSTER_ACTION to change the log level of a controller, as Kafka do
   const set = (name: string) => fixture.call('NodeService/SetLogLevel', { name, logLevel: 'DEBUG' });
   expect(await set('nodes/1')).toEqual({ previousLogLevel: 'info' });
   expect((await set('nodes/101')).failure?.code).toBe('CLUSTER_AUTHORIZATION_FAILED');
+});
+
+it('waits only once for a hung controller when it lists the nodes', async () => {
+  const fixture = await cluster();
+  const server = fixture.network.join('controller102').server(9093);
+  for (const { method } of [nodeRelayRpcs.listAttachedNodes, nodeRelayRpcs.callNode])
+    server.unary(method, () => new Promise(() => {}));
+  server.start();
+  const startMs = fixture.time.clock.monotonicMs();
+  expect(await fixture.call('NodeService/ListNodes')).toMatchObject({ unreachable: ['nodes/2', 'nodes/102'] });
+  expect(fixture.time.clock.monotonicMs() - startMs).toBeLessThan(4_000);
 });

@@ -190,6 +190,15 @@ export function broker(brokerId: number, { fenced = false } = {}): MetadataRecor
   };
 }
 
+/** The registration record of a controller whose listener is `controller<id>:9093`. */
+export const controller = (controllerId: number): MetadataRecord => ({
+  type: 'RegisterControllerRecord',
+  controllerId,
+  incarnationId: testUuid(controllerId),
+  listeners: [{ name: 'CONTROLLER', host: `controller${controllerId}`, port: 9093, securityProtocol: 'PLAINTEXT' }],
+  features: [],
+});
+
 /**
  * The records of a topic whose partitions have replicas on brokers 1 and 2 and the given leaders; -1 means no leader.
  */

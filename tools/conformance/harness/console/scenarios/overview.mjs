@@ -3,7 +3,9 @@ import { expect, run as runCommand, until } from '../../process.mjs';
 
 /** @param {import('../run-scenarios.mjs').Scenario} scenario */
 export async function run({ page, visit, check, openDialog, submitDialog, admin, cluster }) {
-  await admin('TopicService/CreateTopic', { topic: { name: 'topics/overview-busy', partitionCount: 1 } });
+  await admin('TopicService/CreateTopic', {
+    topic: { name: 'topics/overview-busy', partitionCount: 1, replicationFactor: 3 },
+  });
   await visit('/');
   await page.getByRole('heading', { name: 'The cluster is healthy' }).waitFor();
 

@@ -241,11 +241,12 @@ export const WatchClusterHealthResponseSchema: GenMessage<WatchClusterHealthResp
 export type HealthFinding = Message<"milena.admin.v1.HealthFinding"> & {
   /**
    * Kind of the problem, for programs. In order of severity: `NO_ACTIVE_CONTROLLER`, `GATEWAY_NOT_CAUGHT_UP`,
-   * `METADATA_AHEAD_OF_QUORUM`,
-   * `NO_ACTIVE_BROKER`, `PARTITIONS_OFFLINE`, `REPLICA_UNREPAIRABLE`, `PARTITIONS_UNDER_MIN_ISR`, `DISK_FULL`,
-   * `LOG_DIRECTORY_OFFLINE`, `BROKER_FENCED`, `BROKER_UNREACHABLE`, `CONTROLLER_BEHIND`, `MIGRATION_BLOCKED`,
-   * `REPLICA_CORRUPT`, `PARTITIONS_UNDER_REPLICATED`, `BROKER_SHUTTING_DOWN`, `BROKER_IN_MAINTENANCE`, `MOVES_STALLED`,
-   * `INTERNAL_TOPIC_REPLICATION`, `STRAY_DIRECTORIES`. Later releases may add codes.
+   * `METADATA_AHEAD_OF_QUORUM`, `NO_ACTIVE_BROKER`, `PARTITIONS_OFFLINE`, `REPLICA_UNREPAIRABLE`,
+   * `PARTITIONS_UNDER_MIN_ISR`, `DISK_FULL`, `LOG_DIRECTORY_OFFLINE`, `BROKER_FENCED`, `BROKER_UNREACHABLE`,
+   * `CONTROLLER_BEHIND`, `MIGRATION_BLOCKED`, `REPLICA_CORRUPT`, `PARTITIONS_UNDER_REPLICATED`, `CERTIFICATE_EXPIRING`,
+   * `CA_EXPIRING`, `QUORUM_TOO_SMALL`, `CONTROLLER_NOT_VOTER`, `BROKER_SHUTTING_DOWN`, `BROKER_IN_MAINTENANCE`,
+   * `MOVES_STALLED`, `INTERNAL_TOPIC_REPLICATION`, `SINGLE_REPLICA_TOPICS`, `REPLICAS_SHARE_RACK`,
+   * `REPLICATION_CONFIG_MISMATCH`, `MIXED_VERSIONS`, `STRAY_DIRECTORIES`. Later releases may add codes.
    *
    * @generated from field: string code = 1;
    */
@@ -382,15 +383,15 @@ export enum ClusterHealth_Status {
   UNSPECIFIED = 0,
 
   /**
-   * All replicas of every partition are in sync, and every registered broker is active and not in maintenance mode.
+   * The report has no finding: all brokers are active, all replicas are in sync, and no known risk was found.
    *
    * @generated from enum value: STATUS_HEALTHY = 1;
    */
   HEALTHY = 1,
 
   /**
-   * All partitions have a leader, but a replica, a broker, a disk or a controller has a problem. Some writes may be
-   * rejected.
+   * All partitions have a leader, but a replica, a node or a disk has a problem, or the configuration puts the cluster
+   * at risk. Some writes may be rejected.
    *
    * @generated from enum value: STATUS_DEGRADED = 2;
    */
@@ -714,8 +715,8 @@ export const ClusterService: GenService<{
   },
   /**
    * Reports the health of the cluster, with sentences on what is wrong and what to do. Uses the metadata that this
-   * gateway has applied, and queries the quorum leader and every unfenced broker. Also works when no active controller
-   * is reachable, and then reports that as a problem.
+   * gateway has applied, and queries the quorum leader and every node except fenced brokers. Also works when no active
+   * controller is reachable, and then reports that as a problem.
    *
    * @generated from rpc milena.admin.v1.ClusterService.GetClusterHealth
    */

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/node/v1/node.proto.
  */
 export const file_milena_node_v1_node: GenFile = /*@__PURE__*/
-  fileDesc("ChltaWxlbmEvbm9kZS92MS9ub2RlLnByb3RvEg5taWxlbmEubm9kZS52MSIQCg5HZXROb2RlUmVxdWVzdCK5AQoPR2V0Tm9kZVJlc3BvbnNlEg8KB25vZGVfaWQYASABKAUSDQoFcm9sZXMYAiADKAkSDwoHdmVyc2lvbhgDIAEoCRIVCg1zdGFydF90aW1lX21zGAQgASgDEhAKCGhvc3RuYW1lGAUgASgJEhEKCWxvZ19sZXZlbBgGIAEoCRIMCgRob3N0GAcgASgJEg8KB2luX3N5bmMYCCABKAgSGgoSbm90X2luX3N5bmNfcmVhc29uGAkgASgJIjoKElNldExvZ0xldmVsUmVxdWVzdBIRCglsb2dfbGV2ZWwYASABKAkSEQoJcHJpbmNpcGFsGAIgASgJIjEKE1NldExvZ0xldmVsUmVzcG9uc2USGgoScHJldmlvdXNfbG9nX2xldmVsGAEgASgJIhcKFUdldERpYWdub3N0aWNzUmVxdWVzdCKiAQoWR2V0RGlhZ25vc3RpY3NSZXNwb25zZRItCgdjb25maWdzGAEgAygLMhwubWlsZW5hLm5vZGUudjEuU3RhdGljQ29uZmlnEg8KB21ldHJpY3MYAiABKAkSFwoPb21pdHRlZF9tZXRyaWNzGAMgAygJEi8KCHdhcm5pbmdzGAQgAygLMh0ubWlsZW5hLm5vZGUudjEuTG9nZ2VkV2FybmluZyJJCgxTdGF0aWNDb25maWcSCwoDa2V5GAEgASgJEhIKBXZhbHVlGAIgASgJSACIAQESDgoGb3JpZ2luGAMgASgJQggKBl92YWx1ZSJjCg1Mb2dnZWRXYXJuaW5nEg8KB3RpbWVfbXMYASABKAMSDQoFbGV2ZWwYAiABKAkSDwoHbWVzc2FnZRgDIAEoCRINCgVmYWN0cxgEIAEoCRISCgpvY2N1cnJlbmNlGAUgASgDMtoDCgtOb2RlU2VydmljZRJKCgdHZXROb2RlEh4ubWlsZW5hLm5vZGUudjEuR2V0Tm9kZVJlcXVlc3QaHy5taWxlbmEubm9kZS52MS5HZXROb2RlUmVzcG9uc2USYgoPTGlzdFNoaW1DbGllbnRzEiYubWlsZW5hLm5vZGUudjEuTGlzdFNoaW1DbGllbnRzUmVxdWVzdBonLm1pbGVuYS5ub2RlLnYxLkxpc3RTaGltQ2xpZW50c1Jlc3BvbnNlEmIKD0xpc3RTaGltV2F0Y2hlcxImLm1pbGVuYS5ub2RlLnYxLkxpc3RTaGltV2F0Y2hlc1JlcXVlc3QaJy5taWxlbmEubm9kZS52MS5MaXN0U2hpbVdhdGNoZXNSZXNwb25zZRJfCg5HZXREaWFnbm9zdGljcxIlLm1pbGVuYS5ub2RlLnYxLkdldERpYWdub3N0aWNzUmVxdWVzdBomLm1pbGVuYS5ub2RlLnYxLkdldERpYWdub3N0aWNzUmVzcG9uc2USVgoLU2V0TG9nTGV2ZWwSIi5taWxlbmEubm9kZS52MS5TZXRMb2dMZXZlbFJlcXVlc3QaIy5taWxlbmEubm9kZS52MS5TZXRMb2dMZXZlbFJlc3BvbnNlYgZwcm90bzM", [file_milena_node_v1_shim]);
+  fileDesc("ChltaWxlbmEvbm9kZS92MS9ub2RlLnByb3RvEg5taWxlbmEubm9kZS52MSIQCg5HZXROb2RlUmVxdWVzdCK8AgoPR2V0Tm9kZVJlc3BvbnNlEg8KB25vZGVfaWQYASABKAUSDQoFcm9sZXMYAiADKAkSDwoHdmVyc2lvbhgDIAEoCRIVCg1zdGFydF90aW1lX21zGAQgASgDEhAKCGhvc3RuYW1lGAUgASgJEhEKCWxvZ19sZXZlbBgGIAEoCRIMCgRob3N0GAcgASgJEg8KB2luX3N5bmMYCCABKAgSGgoSbm90X2luX3N5bmNfcmVhc29uGAkgASgJEkAKFHJlcGxpY2F0aW9uX3NldHRpbmdzGAogAygLMiIubWlsZW5hLm5vZGUudjEuUmVwbGljYXRpb25TZXR0aW5nEj8KFGNlcnRpZmljYXRlX2V4cGlyaWVzGAsgAygLMiEubWlsZW5hLm5vZGUudjEuQ2VydGlmaWNhdGVFeHBpcnkiMAoSUmVwbGljYXRpb25TZXR0aW5nEgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCSJIChFDZXJ0aWZpY2F0ZUV4cGlyeRIQCghsaXN0ZW5lchgBIAEoCRINCgVzdG9yZRgCIAEoCRISCgpleHBpcmVzX21zGAMgASgDIjoKElNldExvZ0xldmVsUmVxdWVzdBIRCglsb2dfbGV2ZWwYASABKAkSEQoJcHJpbmNpcGFsGAIgASgJIjEKE1NldExvZ0xldmVsUmVzcG9uc2USGgoScHJldmlvdXNfbG9nX2xldmVsGAEgASgJIhcKFUdldERpYWdub3N0aWNzUmVxdWVzdCKiAQoWR2V0RGlhZ25vc3RpY3NSZXNwb25zZRItCgdjb25maWdzGAEgAygLMhwubWlsZW5hLm5vZGUudjEuU3RhdGljQ29uZmlnEg8KB21ldHJpY3MYAiABKAkSFwoPb21pdHRlZF9tZXRyaWNzGAMgAygJEi8KCHdhcm5pbmdzGAQgAygLMh0ubWlsZW5hLm5vZGUudjEuTG9nZ2VkV2FybmluZyJJCgxTdGF0aWNDb25maWcSCwoDa2V5GAEgASgJEhIKBXZhbHVlGAIgASgJSACIAQESDgoGb3JpZ2luGAMgASgJQggKBl92YWx1ZSJjCg1Mb2dnZWRXYXJuaW5nEg8KB3RpbWVfbXMYASABKAMSDQoFbGV2ZWwYAiABKAkSDwoHbWVzc2FnZRgDIAEoCRINCgVmYWN0cxgEIAEoCRISCgpvY2N1cnJlbmNlGAUgASgDMtoDCgtOb2RlU2VydmljZRJKCgdHZXROb2RlEh4ubWlsZW5hLm5vZGUudjEuR2V0Tm9kZVJlcXVlc3QaHy5taWxlbmEubm9kZS52MS5HZXROb2RlUmVzcG9uc2USYgoPTGlzdFNoaW1DbGllbnRzEiYubWlsZW5hLm5vZGUudjEuTGlzdFNoaW1DbGllbnRzUmVxdWVzdBonLm1pbGVuYS5ub2RlLnYxLkxpc3RTaGltQ2xpZW50c1Jlc3BvbnNlEmIKD0xpc3RTaGltV2F0Y2hlcxImLm1pbGVuYS5ub2RlLnYxLkxpc3RTaGltV2F0Y2hlc1JlcXVlc3QaJy5taWxlbmEubm9kZS52MS5MaXN0U2hpbVdhdGNoZXNSZXNwb25zZRJfCg5HZXREaWFnbm9zdGljcxIlLm1pbGVuYS5ub2RlLnYxLkdldERpYWdub3N0aWNzUmVxdWVzdBomLm1pbGVuYS5ub2RlLnYxLkdldERpYWdub3N0aWNzUmVzcG9uc2USVgoLU2V0TG9nTGV2ZWwSIi5taWxlbmEubm9kZS52MS5TZXRMb2dMZXZlbFJlcXVlc3QaIy5taWxlbmEubm9kZS52MS5TZXRMb2dMZXZlbFJlc3BvbnNlYgZwcm90bzM", [file_milena_node_v1_shim]);
 
 /**
  * Request for the identity of a node.
@@ -32,7 +32,7 @@ export const GetNodeRequestSchema: GenMessage<GetNodeRequest> = /*@__PURE__*/
   messageDesc(file_milena_node_v1_node, 0);
 
 /**
- * The identity and the log level of a running node.
+ * The identity and the log level of a running node, and the settings that cluster health checks.
  *
  * @generated from message milena.node.v1.GetNodeResponse
  */
@@ -99,6 +99,20 @@ export type GetNodeResponse = Message<"milena.node.v1.GetNodeResponse"> & {
    * @generated from field: string not_in_sync_reason = 9;
    */
   notInSyncReason: string;
+
+  /**
+   * The static replication settings that must be the same on all nodes that report them.
+   *
+   * @generated from field: repeated milena.node.v1.ReplicationSetting replication_settings = 10;
+   */
+  replicationSettings: ReplicationSetting[];
+
+  /**
+   * One entry for each keystore and truststore of each TLS listener.
+   *
+   * @generated from field: repeated milena.node.v1.CertificateExpiry certificate_expiries = 11;
+   */
+  certificateExpiries: CertificateExpiry[];
 };
 
 /**
@@ -107,6 +121,69 @@ export type GetNodeResponse = Message<"milena.node.v1.GetNodeResponse"> & {
  */
 export const GetNodeResponseSchema: GenMessage<GetNodeResponse> = /*@__PURE__*/
   messageDesc(file_milena_node_v1_node, 1);
+
+/**
+ * A replication setting in a node's own configuration, without dynamic configs.
+ *
+ * @generated from message milena.node.v1.ReplicationSetting
+ */
+export type ReplicationSetting = Message<"milena.node.v1.ReplicationSetting"> & {
+  /**
+   * Name of the key, e.g. `default.replication.factor`.
+   *
+   * @generated from field: string key = 1;
+   */
+  key: string;
+
+  /**
+   * The value, or the key's default.
+   *
+   * @generated from field: string value = 2;
+   */
+  value: string;
+};
+
+/**
+ * Describes the message milena.node.v1.ReplicationSetting.
+ * Use `create(ReplicationSettingSchema)` to create a new message.
+ */
+export const ReplicationSettingSchema: GenMessage<ReplicationSetting> = /*@__PURE__*/
+  messageDesc(file_milena_node_v1_node, 2);
+
+/**
+ * When the first certificate of a keystore or truststore expires.
+ *
+ * @generated from message milena.node.v1.CertificateExpiry
+ */
+export type CertificateExpiry = Message<"milena.node.v1.CertificateExpiry"> & {
+  /**
+   * Name of the listener that uses the store.
+   *
+   * @generated from field: string listener = 1;
+   */
+  listener: string;
+
+  /**
+   * `keystore` or `truststore`.
+   *
+   * @generated from field: string store = 2;
+   */
+  store: string;
+
+  /**
+   * Time of the expiry, in milliseconds since the epoch.
+   *
+   * @generated from field: int64 expires_ms = 3;
+   */
+  expiresMs: bigint;
+};
+
+/**
+ * Describes the message milena.node.v1.CertificateExpiry.
+ * Use `create(CertificateExpirySchema)` to create a new message.
+ */
+export const CertificateExpirySchema: GenMessage<CertificateExpiry> = /*@__PURE__*/
+  messageDesc(file_milena_node_v1_node, 3);
 
 /**
  * Request to change the log level of a node.
@@ -134,7 +211,7 @@ export type SetLogLevelRequest = Message<"milena.node.v1.SetLogLevelRequest"> & 
  * Use `create(SetLogLevelRequestSchema)` to create a new message.
  */
 export const SetLogLevelRequestSchema: GenMessage<SetLogLevelRequest> = /*@__PURE__*/
-  messageDesc(file_milena_node_v1_node, 2);
+  messageDesc(file_milena_node_v1_node, 4);
 
 /**
  * Confirms that the log level was changed.
@@ -155,7 +232,7 @@ export type SetLogLevelResponse = Message<"milena.node.v1.SetLogLevelResponse"> 
  * Use `create(SetLogLevelResponseSchema)` to create a new message.
  */
 export const SetLogLevelResponseSchema: GenMessage<SetLogLevelResponse> = /*@__PURE__*/
-  messageDesc(file_milena_node_v1_node, 3);
+  messageDesc(file_milena_node_v1_node, 5);
 
 /**
  * Request for the diagnostics of a node.
@@ -170,7 +247,7 @@ export type GetDiagnosticsRequest = Message<"milena.node.v1.GetDiagnosticsReques
  * Use `create(GetDiagnosticsRequestSchema)` to create a new message.
  */
 export const GetDiagnosticsRequestSchema: GenMessage<GetDiagnosticsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_node_v1_node, 4);
+  messageDesc(file_milena_node_v1_node, 6);
 
 /**
  * What a debug bundle contains about a node.
@@ -212,7 +289,7 @@ export type GetDiagnosticsResponse = Message<"milena.node.v1.GetDiagnosticsRespo
  * Use `create(GetDiagnosticsResponseSchema)` to create a new message.
  */
 export const GetDiagnosticsResponseSchema: GenMessage<GetDiagnosticsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_node_v1_node, 5);
+  messageDesc(file_milena_node_v1_node, 7);
 
 /**
  * A config key that is set in a node's file, environment or command line.
@@ -247,7 +324,7 @@ export type StaticConfig = Message<"milena.node.v1.StaticConfig"> & {
  * Use `create(StaticConfigSchema)` to create a new message.
  */
 export const StaticConfigSchema: GenMessage<StaticConfig> = /*@__PURE__*/
-  messageDesc(file_milena_node_v1_node, 6);
+  messageDesc(file_milena_node_v1_node, 8);
 
 /**
  * A warning or error from a node's log.
@@ -296,7 +373,7 @@ export type LoggedWarning = Message<"milena.node.v1.LoggedWarning"> & {
  * Use `create(LoggedWarningSchema)` to create a new message.
  */
 export const LoggedWarningSchema: GenMessage<LoggedWarning> = /*@__PURE__*/
-  messageDesc(file_milena_node_v1_node, 7);
+  messageDesc(file_milena_node_v1_node, 9);
 
 /**
  * Inspects one running node. Gateways and ZooKeeper shims have no internal listener, so no listener serves these methods
@@ -306,7 +383,7 @@ export const LoggedWarningSchema: GenMessage<LoggedWarning> = /*@__PURE__*/
  */
 export const NodeService: GenService<{
   /**
-   * Returns the identity and the log level of the node.
+   * Returns the identity and the log level of the node, and the settings that cluster health checks.
    *
    * @generated from rpc milena.node.v1.NodeService.GetNode
    */

@@ -1,0 +1,74 @@
+import type { MetadataRecord } from '@milena/metadata';
+import { broker, controller, testUuid, topic, topicConfig } from '../testing/gateway-fixture';
+import { change, cluster, codes, health, healthOf, type Scenario } from '../testing/health-scenario';
+
+const minIsr = (value: number) => topicConfig('orders', 'min.insync.replicas', `${value}`);
+const withoutReplica2 = [minIsr(2), change({ isr: [1] })];
+const broker2 = (fields: object) => ({ ...broker(2), ...fields }) as MetadataRecord;
+const UNEXPLAINED = ['PARTITIONS_UNDER_MIN_ISR', 'PARTITIONS_UNDER_REPLICATED'];
+
+describe('the cause of a missing replica', () => {
+  it.each<[string, MetadataRecord, NonNullable<Scenario['brokers']>[number]]>([
+    ['BROKER_FENCED', broker2({ fenced: true }), {}],
+    ['BROKER_SHUTTING_DOWN', broker2({ inControlledShutdown: true }), {}],
+    ['DISK_FULL', broker(2), { hasFullLogDirectory: true }],
+    ['LOG_DIRECTORY_OFFLINE', broker2({ logDirectories: [testUuid(9)] }), { offlineLogDirectoryCount: 1 }],
+  ])('leads the report: %s', async (cause, record, report) => {
+    const found = await health({ records: [record, ...withoutReplica2], brokers: { 1: {}, 2: report } });
+    expect(codes(found)).toEqual([cause, ...UNEXPLAINED.map((code) => `${code} < ${cause}`)]);
+  });
+
+  it.each<[string, MetadataRecord, NonNullable<Scenario['brokers']>]>([
+    ['a broker that only the gateway may not reach', broker(2), { 1: {} }],
+    ['a full disk of another broker', broker(2), { 1: { hasFullLogDirectory: true }, 2: {} }],
+    ['a failed directory that does not hold the replica', broker(2), { 1: {}, 2: { offlineLogDirectoryCount: 1 } }],
+    [
+      'one full disk among several',
+      broker2({ logDirectories: [testUuid(202), testUuid(9)] }),
+      { 1: {}, 2: { hasFullLogDirectory: true } },
+    ],
+  ])('is not %s', async (_, record, brokers) => {
+    const found = await health({ records: [record, ...withoutReplica2], brokers });
+    expect(codes(found)).toEqual(expect.arrayContaining(UNEXPLAINED));
+  });
+
+  it.each([
+    [2, ['BROKER_FENCED', 'PARTITIONS_UNDER_MIN_ISR < BROKER_FENCED']],
+    [3, ['PARTITIONS_UNDER_MIN_ISR', 'BROKER_FENCED']],
+  ])('does not hide a slow replica beside a fenced one, with min.insync.replicas=%i', async (value, first) => {
+    const state = { replicas: [1, 2, 3], directories: [201, 202, 203].map(testUuid), isr: [1] };
+    const found = await health({ records: [broker(3, { fenced: true }), minIsr(value), change(state)] });
+    const underReplicated = ['PARTITIONS_UNDER_REPLICATED < BROKER_FENCED', 'PARTITIONS_UNDER_REPLICATED'];
+    expect(codes(found)).toEqual([...first, ...underReplicated]);
+    expect(found.findings?.slice(2).map(({ problem }) => problem.slice(-9))).toEqual(['broker 3.', 'broker 2.']);
+  });
+});
+
+it('attributes everything about an offline partition to the awaited broker, which takes its severity', async () => {
+  const records = [broker(2, { fenced: true }), minIsr(2), change({ leader: -1, isr: [], elr: [2] })];
+  const found = await health({ records });
+  const consequences = ['PARTITIONS_OFFLINE', ...UNEXPLAINED].map((code) => `${code} < BROKER_FENCED`);
+  expect(codes(found)).toEqual(['BROKER_FENCED', ...consequences]);
+  expect(found.findings?.[0]).toMatchObject({ severity: 'STATUS_UNAVAILABLE' });
+});
+
+it('reports the fenced brokers before the lack of an active one', async () => {
+  const found = await health({ records: [1, 2].map((id) => broker(id, { fenced: true })) });
+  expect(codes(found)).toEqual(['BROKER_FENCED', 'NO_ACTIVE_BROKER < BROKER_FENCED']);
+});
+
+it('reports a dead node with both roles once', async () => {
+  const found = await health({ records: [broker(103, { fenced: true })], voterLagsMs: [0, 0, 11_000] });
+  expect(codes(found)).toEqual(['BROKER_FENCED', 'CONTROLLER_BEHIND < BROKER_FENCED']);
+});
+
+it('reports the brokers that died with the majority of the controllers under the lost quorum', async () => {
+  const fixture = await cluster({ records: [controller(2)], brokers: { 1: {} } });
+  fixture.log.isLive = false;
+  expect(codes(await healthOf(fixture))).toEqual(['NO_ACTIVE_CONTROLLER', 'BROKER_UNREACHABLE < NO_ACTIVE_CONTROLLER']);
+});
+
+it('keeps an independent problem of higher severity first', async () => {
+  const records = [broker(3, { fenced: true }), ...topic('other', 2, [-1])];
+  expect(codes(await health({ records })).slice(0, 2)).toEqual(['PARTITIONS_OFFLINE', 'BROKER_FENCED']);
+});

@@ -1,0 +1,101 @@
+import {
+  isInternalTopic,
+  OFFSETS_TOPIC,
+  SHARE_STATE_TOPIC,
+  TRANSACTION_TOPIC,
+  type MetadataImage,
+  type TopicImage,
+} from '@milena/metadata';
+import { topicName } from '../requests/resource-name';
+import { agreeing, named, type BrokerReports, type Finding, type NodeReport } from './finding';
+
+const RECOMMENDED_FACTOR = 3;
+
+const REPLICATION_FACTOR_KEYS = [
+  [OFFSETS_TOPIC, 'offsets.topic.replication.factor', 'offsetsReplicationFactor'],
+  [TRANSACTION_TOPIC, 'transaction.state.log.replication.factor', 'transactionStateReplicationFactor'],
+  [SHARE_STATE_TOPIC, 'share.coordinator.state.topic.replication.factor', 'shareStateReplicationFactor'],
+] as const;
+
+/** Describes the topics that have too few replicas. */
+export function replicationFactorFindings(
+  image: MetadataImage,
+  reports: BrokerReports,
+  nodes: readonly NodeReport[],
+): readonly Finding[] {
+  const ofInternal = internalTopicFindings(image, reports);
+  const reported = ofInternal.flatMap(({ resources }) => resources);
+  const single = [...image.topics()]
+    .filter((topic) => replicationFactor(topic) === 1 && !acceptsOneReplica(image, topic.name))
+    .flatMap(({ name }) => (reported.includes(topicName(name)) ? [] : [name]));
+  return [...ofInternal, ...singleReplicaFindings(single.sort(), stayingBrokerCount(image), nodes)];
+}
+
+/** The fewest replicas of any partition, without those that a reassignment is still copying. */
+function replicationFactor(topic: TopicImage): number {
+  let fewest = Infinity;
+  for (const { replicas, addingReplicas } of topic.partitions())
+    fewest = Math.min(fewest, replicas.length - addingReplicas.length);
+  return fewest;
+}
+
+function stayingBrokerCount(image: MetadataImage): number {
+  return image.brokers().filter(({ id }) => image.brokerMode(id)?.mode !== 'DECOMMISSIONING').length;
+}
+
+/** Whether the topic's own config states that one copy is enough. The config of an internal topic is set by a broker. */
+function acceptsOneReplica(image: MetadataImage, name: string): boolean {
+  return !isInternalTopic(name) && Number(image.configValue({ type: 'TOPIC', name }, 'min.insync.replicas')) === 1;
+}
+
+function singleReplicaFindings(
+  topics: readonly string[],
+  brokerCount: number,
+  nodes: readonly NodeReport[],
+): readonly Finding[] {
+  if (topics.length === 0 || brokerCount < 2) return [];
+  const factor = Math.min(RECOMMENDED_FACTOR, brokerCount);
+  const topic = topics.length === 1 ? topics[0] : 'TOPIC';
+  const isDefault = nodes
+    .flatMap(({ replicationSettings }) => replicationSettings)
+    .some(({ key, value }) => key === 'default.replication.factor' && value === '1');
+  const sentences = [
+    `Run \`milena topic set-replication-factor ${topic} ${factor} --wait\`${agreeing(topics.length, '', ' for each topic')}.`,
+    isDefault && `For new topics, set \`default.replication.factor=${factor}\` on all controllers and brokers.`,
+    !topics.every(isInternalTopic) &&
+      `If one copy is intended, state that with \`milena config set topic ${topic} min.insync.replicas=1\`.`,
+  ];
+  return [
+    {
+      code: 'SINGLE_REPLICA_TOPICS',
+      problem:
+        `${named('Topic', topics)} ${agreeing(topics.length, 'has', 'have')} only one replica, although the cluster ` +
+        `has ${brokerCount} brokers. Such a partition is offline while its broker restarts, and is lost with its disk.`,
+      action: sentences.filter((sentence) => sentence !== false).join(' '),
+      resources: topics.map(topicName),
+    },
+  ];
+}
+
+/**
+ * Describes each internal topic that has fewer replicas than the configuration of every responding broker specifies. A
+ * topic with a replica on every registered broker is not reported, so that a single-broker cluster can be healthy.
+ */
+function internalTopicFindings(image: MetadataImage, reports: BrokerReports): readonly Finding[] {
+  if (reports.size === 0) return [];
+  return REPLICATION_FACTOR_KEYS.flatMap(([name, key, field]): readonly Finding[] => {
+    const configured = Math.min(...[...reports.values()].map((report) => report[field]));
+    const possible = Math.min(configured, stayingBrokerCount(image));
+    const topic = image.topicByName(name);
+    const actual = topic === undefined ? Infinity : replicationFactor(topic);
+    if (actual >= possible) return [];
+    return [
+      {
+        code: 'INTERNAL_TOPIC_REPLICATION',
+        problem: `Topic ${name} has replication factor ${actual}, but ${key} is ${configured}.`,
+        action: `Run \`milena topic set-replication-factor ${name} ${possible} --wait\`.`,
+        resources: [topicName(name)],
+      },
+    ];
+  });
+}

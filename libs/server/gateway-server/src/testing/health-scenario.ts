@@ -1,0 +1,116 @@
+import {
+  brokerAdminRpcs,
+  brokerNodeRpcs,
+  describeQuorumRpc,
+  nodeRelayRpcs,
+  nodeRpcs,
+  type Plain,
+} from '@milena/cluster-protocol';
+import type { MetadataRecord } from '@milena/metadata';
+import { failure, success } from '@milena/model';
+import type { GetReplicationConfigResponse } from '@milena/proto/broker/broker_admin';
+import type { CallNodeRequest } from '@milena/proto/node/call_node';
+import type { NodeReport } from '../health/finding';
+import { broker, controller, GatewayFixture, served, testUuid, topic } from './gateway-fixture';
+
+/** A health report as JSON. */
+interface Health {
+  readonly status: string;
+  readonly findings?: readonly Readonly<Record<'code' | 'problem' | 'action', string> & { cause?: string }>[];
+}
+
+/** What differs from a healthy cluster of brokers 1 and 2 with the topic `orders`, led by broker 1. */
+export interface Scenario {
+  readonly records?: readonly MetadataRecord[];
+  /** The brokers that respond, with what differs from the defaults. */
+  readonly brokers?: Readonly<Record<number, Partial<Plain<GetReplicationConfigResponse>>>>;
+  /** The nodes that respond to GetNode: brokers below 100, controllers below 200, and above that attached gateways. */
+  readonly nodes?: Readonly<Record<number, Partial<NodeReport>>>;
+  /** How long ago each voter was caught up. The first is the leader, 101. */
+  readonly voterLagsMs?: readonly number[];
+  /** How long ago each observer fetched, by node id. */
+  readonly observerLagsMs?: Readonly<Record<number, number>>;
+}
+
+const DEFAULTS = {
+  minInsyncReplicas: 1,
+  offsetsReplicationFactor: 3,
+  transactionStateReplicationFactor: 3,
+  shareStateReplicationFactor: 3,
+  offlineLogDirectoryCount: 0,
+  strayDirectoryCount: 0,
+  strayBytes: 0,
+  corruptReplicas: [],
+};
+
+const roleOf = (id: number): string => ['broker', 'controller', 'gateway'][Math.floor(id / 100)] ?? '';
+
+/** Creates the cluster of a scenario. The gateway's own file disagrees with every broker. */
+export async function cluster(scenario: Scenario = {}): Promise<GatewayFixture> {
+  const { records = [], brokers = { 1: {}, 2: {} }, nodes = {} } = scenario;
+  const idsOf = (role: string) =>
+    Object.keys(nodes)
+      .map(Number)
+      .filter((id) => roleOf(id) === role);
+  const fixture = new GatewayFixture({ 'min.insync.replicas': '3', 'offsets.topic.replication.factor': '9' });
+  const controllers = idsOf('controller').map(controller);
+  fixture.log.commit([broker(1), broker(2), ...controllers, ...topic('orders', 1, [1]), ...records]);
+  await fixture.pollReadiness(2);
+  fixture.server(
+    'controller',
+    9093,
+    served(describeQuorumRpc, () => success(quorumOf(scenario) as never)),
+  );
+  const getNode = ({ nodeId }: Plain<CallNodeRequest>) => {
+    if (nodes[nodeId] === undefined) return failure('RESOURCE_NOT_FOUND', 'not here');
+    const identity = { nodeId, roles: [roleOf(nodeId)], version: '1.9.0', startTimeMs: 0, hostname: 'host' };
+    const report = {
+      ...identity,
+      host: 'host',
+      inSync: true,
+      notInSyncReason: '',
+      logLevel: 'info',
+      replicationSettings: [],
+      certificateExpiries: [],
+    };
+    return success({ response: nodeRpcs.getNode.encodeResponse({ ...report, ...nodes[nodeId] }) });
+  };
+  for (const [id, own] of Object.entries(brokers)) {
+    const report = served(brokerAdminRpcs.getReplicationConfig, () => success({ ...DEFAULTS, ...own }));
+    fixture.server(`broker${id}`, 9094, report, served(brokerNodeRpcs.callNode, getNode));
+  }
+  const gateways = idsOf('gateway').map((nodeId) => ({ nodeId, roles: ['gateway'] }));
+  const attached = served(nodeRelayRpcs.listAttachedNodes, () => success({ nodes: gateways }));
+  for (const id of idsOf('controller'))
+    fixture.server(`controller${id}`, 9093, attached, served(nodeRelayRpcs.callNode, getNode));
+  return fixture;
+}
+
+function quorumOf({ voterLagsMs = [0, 0, 0], observerLagsMs = {} }: Scenario) {
+  const progress = (id: number, lagMs: number) => ({
+    replica: { id, directoryId: testUuid(id) },
+    logEndOffset: 1,
+    lastFetchTimestamp: 100_000 - lagMs,
+    lastCaughtUpTimestamp: 100_000 - lagMs,
+  });
+  const voters = voterLagsMs.map((lagMs, index) => progress(101 + index, lagMs));
+  const observers = Object.entries(observerLagsMs).map(([id, lagMs]) => progress(Number(id), lagMs));
+  return { type: 'describeQuorum', error: 'NONE', clusterId: 'cluster', leaderId: 101, epoch: 1, voters, observers };
+}
+
+/** The record that changes the partition of `orders`. */
+export const change = (fields: object): MetadataRecord => ({
+  type: 'PartitionChangeRecord',
+  topicId: testUuid(1),
+  partitionId: 0,
+  ...fields,
+});
+
+export const healthOf = async (fixture: GatewayFixture): Promise<Health> =>
+  (await fixture.call('ClusterService/GetClusterHealth'))['health'] as Health;
+
+export const health = async (scenario?: Scenario): Promise<Health> => healthOf(await cluster(scenario));
+
+/** The codes of the findings in their order. A consequence reads `CODE < CAUSE`. */
+export const codes = ({ findings = [] }: Health): readonly string[] =>
+  findings.map(({ code, cause }) => (cause === undefined ? code : `${code} < ${cause}`));
