@@ -4,10 +4,11 @@ import { silentLogger } from '@milena/platform';
 import { createMemoryNetwork, createVirtualTime } from '@milena/platform/testing';
 import { LocalNode, NodeAttachment, NodeRelay } from './index';
 
+const checkedSettings = () => ({ replicationSettings: [], certificateExpiries: [] });
+
 function localNode(nodeId: number, role: string): LocalNode {
   const identity = { nodeId, roles: [role], version: '1', startTimeMs: 5, hostname: 'host', host: 'host' };
   const logging = { level: 'info' as LogLevel };
-  const checkedSettings = () => ({ replicationSettings: [], certificateExpiries: [] });
   return new LocalNode({ identity, checkedSettings, whyNotInSync: () => undefined, logging, logger: silentLogger });
 }
 
@@ -79,7 +80,13 @@ it('stays attached after an unknown method, a malformed request, an oversized re
     'INVALID_REQUEST',
   );
   shim.handle(other, () =>
-    success({ ...shim.identity, inSync: true, notInSyncReason: '', logLevel: 'x'.repeat(4 * 1024 * 1024) }),
+    success({
+      ...shim.identity,
+      inSync: true,
+      ...checkedSettings(),
+      notInSyncReason: '',
+      logLevel: 'x'.repeat(4 * 1024 * 1024),
+    }),
   );
   expect(await call(1, 7, other, {})).toBe('MESSAGE_TOO_LARGE');
   shim.handle(other, () => new Promise(() => undefined));
