@@ -1,11 +1,10 @@
 // The nodes of a run, and what the observer last saw of their partitions.
 import { join } from 'node:path';
-import { expect, run } from '../../conformance/harness/process.mjs';
-import { writeProperties } from '../../conformance/harness/properties.mjs';
+import { expect } from '../../conformance/harness/process.mjs';
 import { mountXfsVolume } from '../../conformance/harness/xfs-volume.mjs';
 import { createHosts } from '../hosts/network.mjs';
 import { waitFor } from '../wait-for.mjs';
-import { nodeProperties } from './node-properties.mjs';
+import { clusterFile } from './cluster-file.mjs';
 import { Node } from './node.mjs';
 import { Operator } from './operator.mjs';
 
@@ -15,8 +14,10 @@ import { Operator } from './operator.mjs';
  * @property {string} name
  * @property {string[]} roles
  * @property {boolean} isMilena
- * @property {(node: Node) => object} propertiesOf Added to `nodeProperties`.
- * @property {string[]} formatCommand
+ * @property {(node: Node, option: string) => Promise<unknown>} install Installs the directory that `milena cluster init`
+ *   wrote for the node, as its install.sh does with this option.
+ * @property {(node: Node, operator: Operator) => Promise<unknown>} rejoinQuorum Makes a running controller whose disk was
+ *   replaced a voter again.
  * @property {(node: Node) => { argv: string[], env: object }} commandOf
  * @property {(line: string) => { warning?: string, isReady?: boolean }} readLogLine
  * @property {(node: Node, operator: Operator) => Promise<string | undefined>} whyNotReady
@@ -31,7 +32,6 @@ const NODES = [
   { name: 'shim', role: 'shim', id: undefined },
 ];
 export const NODE_NAMES = NODES.map(({ name }) => name);
-const CLUSTER_ID = 'ZW5kdXJhbmNlLXRlc3QtMQ';
 
 export class Cluster {
   /** @type {Record<string, { leader: number, replicas: number[], isr: number[] }>} By `topic-partition`. */
@@ -100,43 +100,34 @@ export class Cluster {
     });
   }
 
-  /** Replaces the disk of a stopped node by an empty one. A controller then rejoins the quorum by itself. */
+  /** Replaces the disk of a stopped node by an empty one. `startOnNewDisk` starts the node. */
   async replaceDisk(node) {
     node.erase();
-    await this.format(node, node.role === 'controller' ? ['--no-initial-controllers'] : []);
+    await this.system.install(node, '--replace-disk');
   }
 
-  format(node, options) {
-    const [program, ...args] = this.system.formatCommand;
-    return run(program, [...args, '--config', node.configFile, '--cluster-id', CLUSTER_ID, ...options]);
+  async startOnNewDisk(node) {
+    node.start();
+    if (node.role === 'controller') await this.system.rejoinQuorum(node, this.operator);
   }
 }
 
 /**
- * Creates the hosts, volumes, certificates and configuration files, formats the volumes and starts the nodes.
+ * Creates the hosts and volumes, and deploys the cluster as docs/operate/production-deployment.md does.
  * @param {{ system: System, cliCommand: string, directory: string, history: any, logs: any }} options
  */
 export async function startCluster({ system, cliCommand, directory, history, logs }) {
   const planned = NODES.filter(({ role }) => system.roles.includes(role));
   const hosts = await createHosts([...planned, { name: 'clients', role: 'clients' }], directory);
-  const operator = new Operator({ command: cliCommand, directory: join(directory, 'admin'), hosts });
-  await operator.createCertificateAuthority();
   const createNode = async ({ id }, index) => {
     const volume = id === undefined ? undefined : await mountXfsVolume();
-    const node = new Node({ host: hosts[index], id, volume, directory, system, history, logs });
-    await operator.installCertificate(node);
-    writeProperties(node.configFile, { ...nodeProperties(node, operator), ...system.propertiesOf(node) });
-    return node;
+    return new Node({ host: hosts[index], id, volume, directory, system, history, logs });
   };
   const nodes = await Promise.all(planned.map(createNode));
+  const operator = new Operator({ command: cliCommand, directory, hosts });
+  await operator.createCluster(clusterFile(nodes));
+  await Promise.all(nodes.map((node) => system.install(node, '--new-cluster')));
   const cluster = new Cluster({ system, nodes, clientHost: hosts.at(-1), operator, directory, history });
-  const controllers = cluster.withRole('controller');
-  const voters = controllers.map(({ id, host }) => `${id}@${host.address}:9093:${`${id}`.padEnd(22, 'A')}`);
-  const admin = `SCRAM-SHA-512=[name=admin,password=${operator.credentials.adminPassword}]`;
-  await Promise.all([
-    ...controllers.map((node) => cluster.format(node, ['--initial-controllers', voters.join(), '--add-scram', admin])),
-    ...cluster.withRole('broker').map((node) => cluster.format(node, [])),
-  ]);
   for (const node of nodes) node.start();
   for (const node of nodes) await cluster.waitUntilReady(node);
   return cluster;

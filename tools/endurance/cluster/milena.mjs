@@ -1,28 +1,33 @@
 // How to run Milena from its release archives.
+import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { run } from '../../conformance/harness/process.mjs';
 import { OPERATOR_ADDRESS } from '../hosts/network.mjs';
+import { waitFor } from '../wait-for.mjs';
 import { COLLECTOR_PORT } from './trace-collector.mjs';
 
-const SERVICES = {
-  controller: 'controller-quorum',
-  broker: 'broker',
-  gateway: 'admin-gateway',
-  shim: 'zookeeper-shim',
-};
 /** Counters of changes that can be too brief for the observer to see. */
 const CHANGE_COUNTERS = /^(kafka_server_replicamanager_isrshrinks_total|milena_controller_broker_fencings_total)\b.*/gm;
 
 const monitorOf = ({ host }) => `https://${host.address}:9404`;
 
-function listenersOf({ role, host: { address } }) {
-  const monitor = { 'monitor.listeners': `HTTP://${address}:9404` };
-  if (role === 'gateway') return { ...monitor, 'admin.listeners': `GRPC://${address}:9644,HTTP://${address}:8080` };
-  if (role !== 'shim') return monitor;
-  return {
-    ...monitor,
-    'zookeeper.listeners': `ZOOKEEPER://${address}:2181,GRPC://${address}:9095`,
-    'listener.name.zookeeper.ssl.client.auth': 'required',
-  };
+/** All hosts share the unpacked archives, which saves two gigabytes. */
+function install(release, node, option) {
+  const links = join(node.directory, 'opt', 'milena');
+  if (!existsSync(links)) {
+    mkdirSync(links, { recursive: true });
+    for (const name of ['cli', node.service]) symlinkSync(release[name].home, join(links, name));
+  }
+  return run('sh', [join(node.hostDirectory, 'install.sh'), '--prefix', node.directory, option]);
+}
+
+/** The operator repeats the command, because another fault of the step may leave the quorum without a majority. */
+function rejoinQuorum({ id }, operator) {
+  return waitFor(async () => {
+    const args = ['quorum', 'replace-controller', `${id}`, '--timeout', '30000', ...operator.controllerOptions];
+    const { code, stderr } = await operator.milena(args, { anyExit: true });
+    return code === 0 ? undefined : `controller ${id} is not replaced: ${stderr}`;
+  });
 }
 
 function readLogLine(line) {
@@ -36,17 +41,17 @@ function readLogLine(line) {
 }
 
 /**
- * @param {Record<string, { command: string }>} release The unpacked archives, by service.
+ * @param {Record<string, { home: string, command: string }>} release The unpacked archives, by service.
  * @returns {import('./cluster.mjs').System}
  */
 export const milenaSystem = (release) => ({
   name: 'Milena',
-  roles: Object.keys(SERVICES),
+  roles: ['controller', 'broker', 'gateway', 'shim'],
   isMilena: true,
-  propertiesOf: (node) => ({ ...listenersOf(node), 'audit.log.file': join(node.directory, 'audit.log') }),
-  formatCommand: [release.cli.command, 'storage', 'format'],
-  commandOf: (node) => ({
-    argv: [release[SERVICES[node.role]].command, '--config', node.configFile],
+  install: (node, option) => install(release, node, option),
+  rejoinQuorum,
+  commandOf: ({ service, directory }) => ({
+    argv: [release[service].command, '--config', join(directory, 'etc', 'milena', service, 'server.properties')],
     env: { OTEL_EXPORTER_OTLP_ENDPOINT: `http://${OPERATOR_ADDRESS}:${COLLECTOR_PORT}` },
   }),
   readLogLine,

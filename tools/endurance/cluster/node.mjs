@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { SERVICE_OF } from '../../build/services.mjs';
 import { capture } from '../../conformance/harness/process.mjs';
 import { onHost } from '../hosts/network.mjs';
 import { clockOffsetLibrary } from '../prerequisites.mjs';
@@ -30,8 +31,9 @@ export class Node {
     this.id = id;
     this.volume = volume;
     this.directory = join(directory, host.name);
-    this.configFile = join(this.directory, 'server.properties');
-    this.keystoreFile = join(this.directory, 'node.pem');
+    this.service = SERVICE_OF[this.processRole];
+    /** What `milena cluster init` writes for this host. */
+    this.hostDirectory = join(directory, 'cluster', 'hosts', host.name);
     this.logDirectory = volume === undefined ? '' : join(volume.directory, 'data');
     this.#system = system;
     this.#history = history;

@@ -1,6 +1,6 @@
 // The operator's machine: the certificate authority, the credentials, and the `milena` command of the CLI's archive.
 // That command also administers Apache Kafka.
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -13,22 +13,24 @@ const REQUEST_TIMEOUT_MS = 10_000;
 
 export class Operator {
   #command;
+  #clusterFile;
   #directory;
   #env;
 
   /** @param {{ command: string, directory: string, hosts: import('../hosts/network.mjs').Host[] }} options */
   constructor({ command, directory, hosts }) {
-    const addresses = (role, port) =>
-      hosts.filter((host) => host.role === role).map((host) => `${host.address}:${port}`);
+    const brokers = hosts.filter(({ role }) => role === 'broker');
     this.#command = command;
-    this.#directory = directory;
-    this.bootstrap = addresses('broker', 9092).join();
-    this.controllers = addresses('controller', 9093).join();
+    this.#clusterFile = join(directory, 'cluster.yaml');
+    this.#directory = join(directory, 'cluster', 'operator');
+    this.bootstrap = brokers.map(({ address }) => `${address}:9092`).join();
+    /** The options with which a quorum command calls the controllers, and needs no broker. */
+    this.controllerOptions = ['--command-config', join(this.#directory, 'operator.properties')];
     this.#env = {
       MILENA_PROFILE: 'none',
-      MILENA_BOOTSTRAP_SERVER: this.bootstrap,
-      MILENA_ADMIN_SERVER: addresses('gateway', 9644).join(),
-      MILENA_COMMAND_CONFIG: join(directory, 'admin.properties'),
+      MILENA_BOOTSTRAP_SERVER: '',
+      MILENA_ADMIN_SERVER: '',
+      MILENA_COMMAND_CONFIG: join(this.#directory, 'admin.properties'),
     };
   }
 
@@ -79,16 +81,17 @@ export class Operator {
     return { status: response.statusCode, text: await text(response) };
   }
 
-  async createCertificateAuthority() {
-    await this.milena(['init', this.#directory, '--no-server']);
+  /** Writes the directories of the hosts and of the operator, and the certificate of the application. */
+  async createCluster(clusterFile) {
+    writeFileSync(this.#clusterFile, clusterFile);
+    await this.milena(['cluster', 'init', this.#clusterFile]);
     await this.milena(['certificate', this.#directory, USER]);
   }
 
-  /** Issues a certificate for a node, and renames it into place as the manual says. */
-  async installCertificate({ name, host, processRole, keystoreFile }) {
-    const hosts = ['--host', host.address, '--host', host.name];
-    await this.milena(['certificate', this.#directory, name, ...hosts, '--role', processRole, '--force']);
-    renameSync(join(this.#directory, `${name}.pem`), keystoreFile);
+  /** Writes the directories of the hosts again, with new certificates. */
+  async renewCertificates() {
+    rmSync(join(this.#directory, '..', 'hosts'), { recursive: true });
+    await this.milena(['cluster', 'init', this.#clusterFile]);
   }
 
   /** Gives the application's user a new password. The clients read it from a file. */

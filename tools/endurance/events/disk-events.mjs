@@ -37,7 +37,7 @@ export const DISK_FAULTS = {
   async 'replace-disk'(node, cluster) {
     await node.stop('SIGKILL');
     await cluster.replaceDisk(node);
-    return () => node.start();
+    return () => cluster.startOnNewDisk(node);
   },
   async 'freeze-disk'(node) {
     await run('fsfreeze', ['--freeze', node.volume.directory]);
@@ -104,7 +104,7 @@ export async function flipBit({ cluster, node, draw, note }) {
     if (node.isRunning) throw error;
     note(`${node.name} did not start, so the operator replaced its disk`);
     await cluster.replaceDisk(node);
-    node.start();
+    await cluster.startOnNewDisk(node);
   });
   node.mayExit = false;
   await cluster.waitUntilHealthy();

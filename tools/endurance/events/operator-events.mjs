@@ -1,22 +1,51 @@
 // Routine work of an operator, by the steps of the manual.
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { expect } from '../../conformance/harness/process.mjs';
 import { LARGE_TOPIC, TOPICS } from '../clients/workload.mjs';
 
-/** docs/operate/rolling-upgrade.md. Apache Kafka has no restart check. */
-export async function rollingRestart({ cluster }) {
+const ROLLING_RESTART_TIMEOUT_MS = 600_000;
+
+async function restart(node) {
+  await node.stop('SIGTERM');
+  node.start();
+}
+
+/** docs/operate/rolling-upgrade.md. The nodes are children of this process, so `--exec` sends it a request. */
+async function restartWithCli({ nodes, operator, directory }) {
+  const restarted = new Set();
+  const server = createServer((request, response) => {
+    const node = nodes.find(({ name, host }) => [`/${name}`, `/${host.address}`].includes(request.url ?? ''));
+    restarted.add(node);
+    void restart(node).then(() => response.end());
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  const exec = `"${process.execPath}" -e 'fetch("http://127.0.0.1:${port}/{host}")'`;
+  const args = ['--exec', exec, '--timeout', '120', '--state-file', join(directory, 'rolling-restart.json')];
+  await operator
+    .milena(['cluster', 'rolling-restart', ...args], { timeoutMs: ROLLING_RESTART_TIMEOUT_MS })
+    .finally(() => server.close());
+  expect(restarted.size === nodes.length, `the rolling restart restarted ${restarted.size} of ${nodes.length} nodes`);
+}
+
+/** Apache Kafka has no gateway, which `milena cluster rolling-restart` needs. */
+async function restartByHand(cluster) {
   const { leaderId } = await cluster.operator.describeQuorum();
   const controllers = cluster.withRole('controller').toSorted((a, b) => +(a.id === leaderId) - +(b.id === leaderId));
   for (const node of new Set([...controllers, ...cluster.nodes])) {
-    if (cluster.system.isMilena && node.id !== undefined)
-      await cluster.operator.milena(['broker', 'restart-check', `${node.id}`, '--wait', '--timeout', '120']);
-    await node.stop('SIGTERM');
-    node.start();
+    await restart(node);
     await cluster.waitUntilHealthy();
   }
 }
 
+export const rollingRestart = ({ cluster }) => (cluster.system.isMilena ? restartWithCli : restartByHand)(cluster);
+
 /** docs/security/certificate-rotation.md. */
 export async function rotateCertificates({ cluster }) {
-  for (const node of cluster.nodes) await cluster.operator.installCertificate(node);
+  await cluster.operator.renewCertificates();
+  for (const node of cluster.nodes) await cluster.system.install(node, '--overwrite');
 }
 
 export const rotatePassword = ({ cluster }) => cluster.operator.setPassword();
@@ -37,7 +66,7 @@ export async function decommission({ cluster, node }) {
   await cluster.operator.milena(['broker', 'decommission', `${node.id}`, '--wait']);
   await node.stop('SIGTERM');
   await cluster.replaceDisk(node);
-  node.start();
+  await cluster.startOnNewDisk(node);
   await cluster.waitUntilHealthy();
   await cluster.operator.milena(['cluster', 'balance', '--execute']);
 }
