@@ -56,11 +56,13 @@ install_config() {
     rm -f "$etc/$name.new"
     install -m 640 "$here/$service/$name" "$etc/$name.new"
     [ -z "$prefix" ] || sed -i -E "s#([=,])((/etc|/var/lib|/var/log)/milena)#\1$prefix\2#g" "$etc/$name.new"
-    if [ ! -e "$etc/$name" ] || [ -n "$overwrite" ]; then
+    if cmp -s "$etc/$name.new" "$etc/$name"; then
+      rm "$etc/$name.new"
+    elif [ ! -e "$etc/$name" ] || [ -n "$overwrite" ]; then
+      sync "$etc/$name.new"
       mv "$etc/$name.new" "$etc/$name"
     else
-      cmp -s "$etc/$name.new" "$etc/$name" ||
-        echo "install.sh: $etc/$name differs from $here/$service/$name; --overwrite replaces it" >&2
+      echo "install.sh: $etc/$name differs from $here/$service/$name; --overwrite replaces it" >&2
       rm "$etc/$name.new"
     fi
   done
@@ -111,8 +113,11 @@ format_storage() {
   (cd / && "$@")
   install -m 640 /dev/null "$etc/formatted"
   sync "$etc"
-  [ -z "$joins" ] || echo "This controller is not a voter yet. When it runs, on the operator's machine:" \
-    "milena quorum replace-controller $(sed -n 's/^node\.id *= *//p' "$etc/server.properties")"
+  [ -n "$joins" ] || return 0
+  [ "$mode" = --replace-disk ] && verb=replace || verb=add
+  echo "This controller is not a voter yet. When it runs, enter on the operator's machine:" \
+    "milena quorum $verb-controller $(sed -n 's/^node\.id *= *//p' "$etc/server.properties")" \
+    "--command-config cluster/operator/operator.properties"
 }
 
 here=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd)
