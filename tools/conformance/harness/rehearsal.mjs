@@ -18,9 +18,10 @@ const HOST_COMMANDS = `
   ssh() { (cd "$MACHINES/\${1#root@}"; shift; eval "$*"); }
   sh() { command sh "$1" --prefix "$PWD" "\${@:2}"; for each in etc/milena/*; do start_service "\${each##*/}"; done; }
   systemctl() { [ "$1 $2" = "kill --signal=KILL" ]; stop_service KILL "\${3#milena-}"; }
+  service_command() { echo "opt/milena/$1/bin/milena-$1"; }
   start_service() {
     [ ! -e "$1.pid" ] || return 0
-    "opt/milena/$1/bin/milena-$1" --config "etc/milena/$1/server.properties" >> "$1.log" 2>&1 &
+    $(service_command "$1") --config "etc/milena/$1/server.properties" >> "$1.log" 2>&1 &
     echo $! > "$1.pid"
   }
   stop_service() {
