@@ -54,12 +54,13 @@ function Steps({ response: { steps, truncated } }: { readonly response: GetExpla
     <>
       <Timeline label="Changes">
         {shown.map(
-          ({ record, cause }, index) =>
+          ({ record, cause, causeUnknown }, index) =>
             record && (
               <TimelineEntry key={index} record={record} tone={cause ? 'warning' : 'info'}>
                 {cause && <Badge tone="warning">Cause</Badge>}
                 {record.fromSnapshot && <Badge>Snapshot</Badge>}
                 {record.summary}
+                {causeUnknown && <span className="muted"> Cause unknown: the metadata log does not record it.</span>}
               </TimelineEntry>
             ),
         )}

@@ -165,7 +165,8 @@ function configSentence(record: ConfigRecord): string {
 }
 
 function aclText(acl: Omit<MetadataRecord & { type: 'AccessControlEntryRecord' }, 'type'>): string {
-  const resource = `${acl.resourceType} ${acl.resourceName}${acl.patternType === 'PREFIXED' ? '*' : ''}`;
+  const literalNote = /.\*$/.test(acl.resourceName) ? ' (a literal name)' : '';
+  const resource = `${acl.resourceType} ${acl.resourceName}${acl.patternType === 'PREFIXED' ? '*' : literalNote}`;
   return `${acl.permissionType} ${acl.operation} on ${resource} for ${acl.principal} from ${acl.host}`;
 }
 

@@ -1,15 +1,18 @@
 import type { MetadataRecord } from '@milena/metadata';
 import type { Uuid } from '@milena/model';
 import type { HistoryRecord } from './history-record';
-import { brokerOf, isAbout, type HistorySubject } from './history-subject';
+import { isAbout, type HistorySubject } from './history-subject';
+import { explains, isElrClearable, mayCause, NO_ROLES, rolesAfter, type PartitionStep } from './partition-causes';
 import { znodeChanges } from './znode-changes';
 
-/** One record of an explanation: a change of the subject, or a cause that was written together with a change. */
+/** One record of an explanation: a change of the subject, or a cause of the next change. */
 export interface WhyLink extends HistoryRecord {
   readonly role: 'change' | 'cause';
+  /** Whether this is a change of a partition's leader, ISR or replicas whose cause is not in the log. */
+  readonly isCauseUnknown: boolean;
 }
 
-/** The records that led to the current state of a subject, in log order. See `Explanation`. */
+/** The records that led to the current state of a subject, oldest first. See `Explanation`. */
 export function why(subject: HistorySubject, history: Iterable<HistoryRecord>): readonly WhyLink[] {
   const explanation = new Explanation(subject);
   for (const each of history) explanation.add(each);
@@ -17,20 +20,24 @@ export function why(subject: HistorySubject, history: Iterable<HistoryRecord>): 
 }
 
 /**
- * Collects the records that led to the current state of a subject, in one pass over the log. For a topic or partition,
- * they start at the latest creation of the topic. The causes of a partition's change are records in the same batch, or
- * in adjacent batches of the same trace, about its brokers or about configuration that its elections depend on.
+ * Collects the records that led to the current state of a subject, in one pass over the log. For a topic, its
+ * partitions and its configs, they start at the latest creation of the topic. Only a change of a partition has causes:
+ * the records of its batch, or of the preceding batches of its trace, that account for it (`partition-causes.ts`).
  */
 export class Explanation {
-  readonly #isChange: (record: MetadataRecord) => boolean;
+  readonly #isAbout: (record: MetadataRecord) => boolean;
+  /** The name of the topic that the subject belongs to. */
+  readonly #topic: string | undefined;
+  /** Undefined while that topic does not exist. */
   #topicId: Uuid | undefined;
   #links: WhyLink[] = [];
   #isTruncated = false;
   /** Whether a record named the partition itself. Topic records alone do not show that the partition exists. */
   #isPartitionSeen = false;
-  readonly #brokers = new Set<number>();
-  /** The changes and possible causes among the records that were written together with `#last`. */
-  #group: WhyLink[] = [];
+  #roles = NO_ROLES;
+  /** The changes, and the possible causes, among the records that were written together with `#last`. */
+  #changes: { readonly change: HistoryRecord; readonly step: PartitionStep }[] = [];
+  #candidates: HistoryRecord[] = [];
   #last: HistoryRecord | undefined;
 
   /** Only the newest `linksMax` links are retained. */
@@ -38,8 +45,10 @@ export class Explanation {
     private readonly subject: HistorySubject,
     private readonly linksMax = Infinity,
   ) {
-    const nameOf = (id: Uuid) => (id === this.#topicId && 'topic' in subject ? subject.topic : undefined);
-    this.#isChange = subject.kind === 'znode' ? znodeChanges(subject.path) : (each) => isAbout(each, subject, nameOf);
+    const configured = subject.kind === 'config' && subject.resource === 'TOPIC' ? subject.name : undefined;
+    this.#topic = 'topic' in subject ? subject.topic : configured;
+    const nameOf = (id: Uuid) => (id === this.#topicId ? this.#topic : undefined);
+    this.#isAbout = subject.kind === 'znode' ? znodeChanges(subject.path) : (each) => isAbout(each, subject, nameOf);
   }
 
   /** Takes the next record of the log. */
@@ -49,45 +58,64 @@ export class Explanation {
     const { record } = each;
     if (record === undefined) return;
     const { subject } = this;
-    if (record.type === 'TopicRecord' && 'topic' in subject && record.name === subject.topic) {
-      this.#restart(record.topicId);
-    }
+    if (record.type === 'TopicRecord' && record.name === this.#topic) this.#restart(record.topicId);
     if (this.#isChange(record)) {
-      this.#group.push({ ...each, role: 'change' });
+      const before = this.#roles;
+      if (subject.kind === 'partition') this.#roles = rolesAfter(before, record);
+      this.#changes.push({ change: each, step: { record, before, after: this.#roles } });
       this.#isPartitionSeen ||= 'partitionId' in record;
-      for (const id of replicasOf(record)) this.#brokers.add(id);
     } else if (subject.kind === 'partition' && mayCause(record, subject.topic)) {
-      this.#group.push({ ...each, role: 'cause' });
+      this.#candidates.push(each);
     }
+    if (record.type === 'RemoveTopicRecord' && record.topicId === this.#topicId) this.#topicId = undefined;
   }
 
-  /** Returns the links in log order, and whether older ones were dropped. */
+  /** Returns the changes in log order, each after its causes, and whether older links were dropped. */
   finish(): { readonly links: readonly WhyLink[]; readonly isTruncated: boolean } {
     this.#endGroup();
     const exists = this.subject.kind === 'partition' ? this.#isPartitionSeen : true;
     return { links: exists ? this.#links : [], isTruncated: this.#isTruncated };
   }
 
+  #isChange(record: MetadataRecord): boolean {
+    const { kind } = this.subject;
+    // The deletion of a topic removes its configs without a ConfigRecord.
+    if (kind === 'config' && record.type === 'RemoveTopicRecord')
+      return record.topicId === this.#topicId && this.#links.length + this.#changes.length > 0;
+    if (!this.#isAbout(record)) return false;
+    if (record.type !== 'ClearElrRecord') return true;
+    return kind === 'partition' ? isElrClearable(this.#roles) : this.#topicId !== undefined;
+  }
+
   #restart(topicId: Uuid): void {
     this.#topicId = topicId;
-    [this.#links, this.#group] = [[], []];
+    [this.#links, this.#changes, this.#candidates] = [[], [], []];
     this.#isTruncated = false;
     this.#isPartitionSeen = false;
-    this.#brokers.clear();
+    this.#roles = NO_ROLES;
   }
 
   #endGroup(): void {
-    const group = this.#group;
-    if (group.length === 0) return;
-    this.#group = [];
-    if (!group.some(({ role }) => role === 'change')) return;
-    for (const link of group) {
-      const brokerId = link.role === 'cause' && link.record !== undefined ? brokerOf(link.record) : undefined;
-      if (brokerId === undefined || this.#brokers.has(brokerId)) this.#links.push(link);
-    }
+    if (this.#changes.length + this.#candidates.length === 0) return;
+    for (const { change, step } of this.#changes) this.#link(change, step);
+    [this.#changes, this.#candidates] = [[], []];
     if (this.#links.length <= this.linksMax) return;
     this.#links.splice(0, this.#links.length - this.linksMax);
     this.#isTruncated = true;
+  }
+
+  #link(change: HistoryRecord, step: PartitionStep): void {
+    const isCause = ({ record, batchOffset }: HistoryRecord) =>
+      record !== undefined && batchOffset <= change.batchOffset && explains(record, step);
+    const causes = this.#candidates.filter(isCause);
+    // The move of a balance is both a change of its partition and the cause of the reassignment.
+    const isCauseUnknown =
+      this.subject.kind === 'partition' &&
+      (change.type === 'PartitionChangeRecord' || change.type === 'ClearElrRecord') &&
+      causes.length === 0 &&
+      !this.#changes.some((other) => isCause(other.change));
+    for (const cause of causes) this.#links.push({ ...cause, role: 'cause', isCauseUnknown: false });
+    this.#links.push({ ...change, role: 'change', isCauseUnknown });
   }
 }
 
@@ -97,14 +125,4 @@ function isWrittenWith(last: HistoryRecord, next: HistoryRecord): boolean {
   return (
     last.batchOffset === next.batchOffset || (next.traceparent !== undefined && next.traceparent === last.traceparent)
   );
-}
-
-function replicasOf(record: MetadataRecord): readonly number[] {
-  if (record.type !== 'PartitionRecord' && record.type !== 'PartitionChangeRecord') return [];
-  return [...(record.replicas ?? []), ...(record.isr ?? []), ...(record.leader === undefined ? [] : [record.leader])];
-}
-
-function mayCause(record: MetadataRecord, topic: string): boolean {
-  if (record.type === 'ConfigRecord') return record.resourceType === 'BROKER' || record.resourceName === topic;
-  return brokerOf(record) !== undefined;
 }

@@ -25,11 +25,12 @@ export function logFailure(cause: unknown): unknown {
 }
 
 /** Prints one record. Format `json` prints one line per record, like `ndjson`, because a log can be long. */
-export async function printRecord(record: HistoryRecord, output: OutputFormat, mark = ''): Promise<void> {
-  process.stdout.write(output === 'table' ? `${mark}${recordLine(record)}` : await recordText(record, output));
+export async function printRecord(record: HistoryRecord, output: OutputFormat): Promise<void> {
+  process.stdout.write(output === 'table' ? recordLine(record) : await recordText(record, output));
 }
 
-function recordLine({ offset, epoch, timestamp, type, fields, snapshot }: HistoryRecord): string {
+/** Formats a record as a line of a table, with its line break. */
+export function recordLine({ offset, epoch, timestamp, type, fields, snapshot }: HistoryRecord): string {
   const time = new Date(timestamp).toISOString();
   const place = snapshot === undefined ? '' : `  snapshot ${snapshot}`;
   return `${String(offset).padStart(8)}  ${String(epoch).padStart(4)}  ${time}  ${type} ${JSON.stringify(shownFields(fields))}${place}\n`;

@@ -4,6 +4,7 @@ import { allPages, messageJson, withGateway } from '@milena/cli-runtime/gateway'
 import { MetadataLogRecordSchema, MetadataService, type MetadataLogRecord } from '@milena/proto/admin/metadata';
 import { parsePoint } from './metadata-at';
 import type { TailOptions } from './metadata-tail';
+import { explanationText } from './explanation-text';
 import { subjectOfArgument } from './why';
 
 const PAGE_SIZE = 1_000;
@@ -78,15 +79,18 @@ export async function printExplanation(subject: string, options: GatewayOptions)
   );
   if (truncated)
     process.stderr.write(`milena: older records are omitted; see milena metadata dump --about ${subject}\n`);
-  const links = steps.flatMap(({ record, cause }) => (record === undefined ? [] : [{ record, cause }]));
+  const links = steps.flatMap(({ record, ...step }) => (record === undefined ? [] : [{ ...step, record }]));
   if (options.output !== 'table') {
-    const data = links.map(({ record, cause }) => ({ record: json(record), cause }));
+    const data = links.map(({ record, cause, causeUnknown }) => ({ record: json(record), cause, causeUnknown }));
     return void process.stdout.write(await dataText(options.output, data));
   }
-  for (const { record, cause } of links) {
-    process.stdout.write(`${cause ? '  because' : '         '}${recordLine(record)}`);
-    if (record.traceId !== '' && !cause) process.stdout.write(`${' '.repeat(25)}trace ${record.traceId}\n`);
-  }
+  const lines = links.map(({ record, cause, causeUnknown }) => ({
+    text: recordLine(record),
+    isCause: cause,
+    isCauseUnknown: causeUnknown,
+    traceId: record.traceId,
+  }));
+  process.stdout.write(explanationText(lines));
 }
 
 function selection({ type = [], about }: RecordFilter) {

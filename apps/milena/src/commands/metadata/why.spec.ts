@@ -7,11 +7,11 @@ import { whyCommand } from './why';
 
 const TRACE = '0af7651916cd43dd8448eb211c80319c';
 
-const change = (name: string, partitionId: number): MetadataRecord => ({
+const change = (name: string, partitionId: number, leader = 1): MetadataRecord => ({
   type: 'PartitionChangeRecord',
   topicId: topicId(name),
   partitionId,
-  leader: 1,
+  leader,
 });
 const config = (resourceType: 'TOPIC' | 'BROKER', resourceName: string, name: string): MetadataRecord => ({
   type: 'ConfigRecord',
@@ -29,7 +29,7 @@ describe('why', () => {
     log.append(
       0,
       batch({ at: 0 }, topic('orders'), change('orders', 3)),
-      batch({ at: 2, traceparent: `00-${TRACE}-b7ad6b7169203331-01` }, fence, change('orders', 3)),
+      batch({ at: 2, traceparent: `00-${TRACE}-b7ad6b7169203331-01` }, fence, change('orders', 3, 2)),
       batch({ at: 4 }, config('TOPIC', 'orders', 'retention.ms')),
       batch({ at: 5 }, config('TOPIC', 'orders', 'cleanup.policy')),
       batch({ at: 6 }, config('BROKER', '1', 'log.retention.ms')),
@@ -42,15 +42,16 @@ describe('why', () => {
   const why = (subject: string, output: OutputFormat = 'table') =>
     commandOutcome(() => whyCommand(subject, log.path, { output }));
 
-  it('prints the changes of a partition with their causes, and the trace id below each change', async () => {
+  it('prints the changes of a partition each followed by its cause and its trace id', async () => {
     const { code, stdout } = await why('orders-3');
     expect(code).toBe(0);
     const start = '     2  2026-11-22T07:00:00.000Z  ';
     expect(stdout.split('\n').map((line) => line.replace(/ \{.*/, ''))).toEqual([
       `                0${start}TopicRecord`,
       `                1${start}PartitionChangeRecord`,
-      `  because       2${start}FenceBrokerRecord`,
+      '                         cause unknown: the metadata log does not record it',
       `                3${start}PartitionChangeRecord`,
+      `  because       2${start}FenceBrokerRecord`,
       `                         trace ${TRACE}`,
       '',
     ]);

@@ -6,7 +6,8 @@ import {
   why,
   type WhyLink,
 } from '@milena/metadata-history';
-import { printRecord, readingLog, recordData } from './metadata-records';
+import { explanationText, type ExplanationLine } from './explanation-text';
+import { readingLog, recordData, recordLine } from './metadata-records';
 import { storagePlatform } from '../storage/storage-platform';
 
 /**
@@ -17,16 +18,17 @@ export async function whyCommand(subject: string, path: string, { output }: { ou
   const chain = readingLog(() => why(subjectOfArgument(subject), metadataHistory(disk, path)));
   if (chain.length === 0) throw new CommandFailure(3, `${subject}: not found in the metadata log`);
   if (output !== 'table') return void process.stdout.write(await dataText(output, chain.map(linkData)));
-  for (const link of chain) {
-    await printRecord(link, 'table', link.role === 'cause' ? '  because' : '         ');
-    if (link.traceparent !== undefined && link.role === 'change') {
-      process.stdout.write(`${' '.repeat(25)}trace ${link.traceparent.split('-')[1] ?? link.traceparent}\n`);
-    }
-  }
+  process.stdout.write(explanationText(chain.map(linkLine)));
+}
+
+function linkLine(link: WhyLink): ExplanationLine {
+  const { role, isCauseUnknown, traceparent = '' } = link;
+  const traceId = traceparent.split('-')[1] ?? traceparent;
+  return { text: recordLine(link), isCause: role === 'cause', isCauseUnknown, traceId };
 }
 
 function linkData(link: WhyLink): Readonly<Record<string, unknown>> {
-  return { role: link.role, ...recordData(link) };
+  return { role: link.role, causeUnknown: link.isCauseUnknown, ...recordData(link) };
 }
 
 /**

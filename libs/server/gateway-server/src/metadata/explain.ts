@@ -40,7 +40,11 @@ export async function explain(
   if (!visible.some(({ role }) => role === 'change'))
     return failure('RESOURCE_NOT_FOUND', `${resource}: not found in the metadata log from offset ${startOffset} on`);
   const shown = visible.filter((link) => view.tryAdd(link, STEPS_MAX));
-  const steps = view.take().map((record, index) => ({ record, cause: shown[index]?.role === 'cause' }));
+  const steps = view.take().map((record, index) => ({
+    record,
+    cause: shown[index]?.role === 'cause',
+    causeUnknown: shown[index]?.isCauseUnknown === true,
+  }));
   const truncated = isTruncated || shown.length < visible.length;
   return success({ steps: steps.reverse(), truncated, startOffset: BigInt(startOffset) });
 }
