@@ -120,6 +120,32 @@ async function checkBlockedOutput(bootstrap, cli) {
   expectSame('the records of both members', printed + rest, lines);
 }
 
+/** A record that is larger than the pipe is finished if the reader resumes after the stop, and otherwise not committed. */
+async function checkBlockedLargeRecord(bootstrap, cli) {
+  const topic = 'blocked-large';
+  await cli(['topic', 'create', topic, '--partitions', '1']);
+  const [first, second] = ['a', 'b'].map((letter) => `${letter.repeat(900_000)}\n`);
+  await cli(['produce', topic], first + second);
+  async function interruptedMember() {
+    const options = { timeout: 60_000, killSignal: /** @type {const} */ ('SIGKILL') };
+    const member = spawn(process.execPath, [milena, 'consume', topic, '-g', topic, '-b', bootstrap], options);
+    const exit = once(member, 'exit');
+    await new Promise((resolve) => member.stdout.on('readable', resolve));
+    member.kill('SIGINT');
+    return { stdout: member.stdout, stderr: text(member.stderr), code: exit.then(([code]) => code) };
+  }
+  const blocked = await interruptedMember();
+  expect((await blocked.code) === 1, `the blocked member exited with ${await blocked.code}`);
+  expect(/offset 0 .* may be incomplete/.test(await blocked.stderr), `it reported: ${await blocked.stderr}`);
+  blocked.stdout.destroy();
+  const resumed = await interruptedMember();
+  // Long enough for a member that does not wait for its reader to exit.
+  await delay(1_000);
+  expectSame('the output of the resumed member', await text(resumed.stdout), first);
+  expect((await resumed.code) === 0, `the resumed member exited with ${await resumed.code}`);
+  expectSame('the rest of the records', (await cli(['consume', topic, '-g', topic, '--exit'])).stdout, second);
+}
+
 /** A committed offset beyond the log end, as after a truncation, is reset also with `--exit`. */
 async function checkOffsetBeyondEnd(bootstrap, cli) {
   const topic = 'beyond';
@@ -142,6 +168,7 @@ export async function checkRecords(bootstrap) {
     checkTransactions,
     checkBatchSize,
     checkBlockedOutput,
+    checkBlockedLargeRecord,
     checkOffsetBeyondEnd,
   ];
   for (const check of checks) await check(bootstrap, cli);

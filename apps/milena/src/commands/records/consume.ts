@@ -1,15 +1,17 @@
 import { CommandFailure } from '@milena/cli-runtime';
 import { createKafkaClient, valueOrThrow, type CommandConfig } from '@milena/cli-runtime/kafka';
-import { consumeInGroup, type KafkaClient } from '@milena/kafka-client';
-import type { Failure, TopicPartition } from '@milena/model';
+import { consumeInGroup, type Assignment, type KafkaClient } from '@milena/kafka-client';
+import { topicPartitionName, type Failure, type TopicPartition } from '@milena/model';
 import { exitOnClosedPipe } from '../../exit-on-closed-pipe';
 import { partitionCount } from './partition-count';
 import { printPartitions } from './print-partitions';
-import { recordPrinter } from './record-format';
+import { recordPrinter, type ConsumedRecord } from './record-format';
 import { RecordSink } from './record-sink';
 import { parseStartOffset } from './start-offset';
 
 const SESSION_TIMEOUT_MS = 30_000;
+/** The time that a blocked reader gets, after a stop, to take the rest of a half-printed record. */
+const FINISH_TIMEOUT_MS = 5_000;
 /** Errors of a healthy cluster while a leader or a coordinator moves. They are retried without a message. */
 const ROUTINE = /COORDINATOR|NOT_LEADER|LEADER_EPOCH|OFFSET_NOT_AVAILABLE|UNSTABLE_OFFSET|UNKNOWN_TOPIC/;
 /** A failure that persists is reported again after this time. */
@@ -70,6 +72,7 @@ async function consume(topics: readonly string[], options: ConsumeOptions, stopp
     output,
     print: recordPrinter(options.format),
     countMax,
+    finishTimeoutMs: FINISH_TIMEOUT_MS,
     onFull: () => stopped.abort(),
   });
   const subject = topics.length === 1 ? `topic ${topics[0]}` : `topics ${topics.join(', ')}`;
@@ -77,15 +80,32 @@ async function consume(topics: readonly string[], options: ConsumeOptions, stopp
   try {
     const partitions = await findPartitions(client, topics, options.partition, signal);
     const ends = options.exit ? new Map<string, number>() : undefined;
-    const print = printPartitions.bind(undefined, { client, sink, start, ends, isInGroup: groupId !== undefined });
+    const print = async (assignment: Assignment) => {
+      const printed = await printPartitions(
+        { client, sink, start, ends, isInGroup: groupId !== undefined },
+        assignment,
+      );
+      // Before the last commit, so that the commit includes a record that the reader still takes.
+      if (signal.aborted) await sink.finish();
+      return printed;
+    };
     const printing =
       groupId === undefined
         ? print({ partitions, signal, advance: () => undefined })
         : consumeInGroup(client, { groupId, topics, sessionTimeoutMs: SESSION_TIMEOUT_MS, signal }, print);
-    valueOrThrow(subject, await printing);
+    const printed = await printing;
+    stopped.abort();
+    const cut = await sink.finish();
+    valueOrThrow(subject, printed);
+    if (cut !== undefined) throw cutRecordFailure(cut);
   } finally {
     client.close();
   }
+}
+
+function cutRecordFailure(record: ConsumedRecord): CommandFailure {
+  const place = `offset ${record.offset} of ${topicPartitionName(record)}`;
+  return new CommandFailure(1, `the output is blocked: the record at ${place} may be incomplete, and is not committed`);
 }
 
 /** Connects, and lists the chosen partitions of the topics, or all. Returns none if the signal aborts first. */

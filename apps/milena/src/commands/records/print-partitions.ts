@@ -1,5 +1,6 @@
 import { Fetcher, LOG_ENDS, readRecords, type Assignment, type KafkaClient } from '@milena/kafka-client';
 import { success, topicPartitionName, type Result, type TopicPartition } from '@milena/model';
+import { printWarnings } from '../print-warnings';
 import type { RecordSink } from './record-sink';
 import { startPosition, type StartOffset } from './start-offset';
 
@@ -53,15 +54,18 @@ async function printPartition(
   // Without a committed offset, the next owner would start at the new end, and skip the records in between.
   if (committed === undefined && start.from === 'end') advance(place, from);
   let { skip } = position.value;
+  let unread = from;
   const read = await readRecords(fetcher, { ...place, from, until }, (records, nextOffset) => {
+    unread = nextOffset;
     const wanted = records.slice(skip).map((record) => ({ ...record, ...place }));
     skip = Math.max(0, skip - records.length);
     return sink.write(wanted, fetcher.options.signal, (next) => advance(place, next?.offset ?? nextOffset));
   });
-  // Retention has passed the group's offset. As with `auto.offset.reset`, the start position applies.
-  if (!read.ok && read.error.code === 'OFFSET_OUT_OF_RANGE' && options.isInGroup)
-    return printPartition(options, fetcher, { ...place, committed: undefined }, advance);
-  return read;
+  if (read.ok || read.error.code !== 'OFFSET_OUT_OF_RANGE') return read;
+  // Records were deleted before they were read. In a group, the start position applies, as `auto.offset.reset` does.
+  const restart: StartOffset = options.isInGroup ? start : { from: 'offset', offset: unread };
+  printWarnings([`${read.error.message}; continuing at the ${options.isInGroup ? start.from : 'nearest offset'}`]);
+  return printPartition({ ...options, start: restart }, fetcher, { ...place, committed: undefined }, advance);
 }
 
 function firstEnd(ends: Map<string, number>, partition: TopicPartition, end: number): number {

@@ -2,7 +2,10 @@ import type { Writable } from 'node:stream';
 import type { ConsumedRecord, RecordPrinter } from './record-format';
 import { splitBySize } from './split-by-size';
 
-/** A pipe takes a write of this size entirely or not at all (PIPE_BUF), so a stop leaves no record half printed. */
+/**
+ * On Linux, a pipe takes a write of up to this size entirely or not at all (PIPE_BUF). A larger record is a write of its
+ * own, of which a blocked reader may have got only a part.
+ */
 const WRITE_BYTES_MAX = 4096;
 
 /** Receives the first record that is not printed yet, or undefined after the last one. */
@@ -12,6 +15,8 @@ export interface RecordSinkOptions {
   readonly output: Writable;
   readonly print: RecordPrinter;
   readonly countMax: number;
+  /** How long `finish` waits for a blocked reader. */
+  readonly finishTimeoutMs: number;
   /** Called when `countMax` records are written, or when the reader of the output has gone. */
   readonly onFull: () => void;
 }
@@ -20,6 +25,9 @@ export interface RecordSinkOptions {
 export class RecordSink {
   #remaining: number;
   #lastWrite = Promise.resolve();
+  /** The record above WRITE_BYTES_MAX that is being written. */
+  #largeRecord: ConsumedRecord | undefined;
+  #finished: Promise<ConsumedRecord | undefined> | undefined;
 
   constructor(private readonly options: RecordSinkOptions) {
     this.#remaining = options.countMax;
@@ -39,6 +47,23 @@ export class RecordSink {
     return this.#lastWrite;
   }
 
+  /**
+   * Waits until a record that may be half printed is complete and passed to `onWritten`. Call it after the signal of the
+   * writes has aborted. Returns that record if the reader stays blocked; only the first call waits.
+   */
+  finish(): Promise<ConsumedRecord | undefined> {
+    this.#finished ??= this.#finish();
+    return this.#finished;
+  }
+
+  async #finish(): Promise<ConsumedRecord | undefined> {
+    if (this.#largeRecord === undefined) return undefined;
+    let timer: NodeJS.Timeout | undefined;
+    const timeout = new Promise((resolve) => (timer = setTimeout(resolve, this.options.finishTimeoutMs)));
+    await Promise.race([this.#lastWrite, timeout]).finally(() => clearTimeout(timer));
+    return this.#largeRecord;
+  }
+
   async #write(records: readonly ConsumedRecord[], signal: AbortSignal, onWritten: OnWritten): Promise<void> {
     const { output, print, onFull } = this.options;
     if (records.length === 0) return onWritten(undefined);
@@ -49,7 +74,10 @@ export class RecordSink {
       ({ length }) => length,
     )) {
       if (signal.aborted) return;
-      const error = await new Promise((resolve) => output.write(Buffer.concat(lines), resolve));
+      const bytes = Buffer.concat(lines);
+      this.#largeRecord = bytes.length > WRITE_BYTES_MAX ? records[written] : undefined;
+      const error = await new Promise((resolve) => output.write(bytes, resolve));
+      this.#largeRecord = undefined;
       if (error) return onFull();
       written += lines.length;
       this.#remaining -= lines.length;
