@@ -1,7 +1,7 @@
 import { CommandFailure } from '@milena/cli-runtime';
 import { CommanderError } from 'commander';
 import { exitOnClosedPipe } from './exit-on-closed-pipe';
-import { createProgram } from './program';
+import { runCommand } from './run-command';
 
 /** Runs the CLI. Data goes to stdout and messages to stderr; see FailureExitCode for the exit codes. */
 async function main(): Promise<void> {
@@ -9,7 +9,7 @@ async function main(): Promise<void> {
   process.umask(process.umask(0o077) | 0o007);
   process.stdout.on('error', exitOnClosedPipe);
   try {
-    await createProgram({ environment: process.env }).parseAsync(process.argv);
+    await runCommand(process.argv.slice(2), { environment: process.env });
   } catch (error) {
     if (error instanceof CommanderError) {
       process.exitCode = error.exitCode === 0 ? 0 : 2; // commander has already printed the error

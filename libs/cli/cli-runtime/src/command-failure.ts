@@ -19,3 +19,16 @@ export class CommandFailure extends Error {
     super(message, options);
   }
 }
+
+/** The resource types on which a broker can deny a command. */
+export type DeniedResourceType = 'TOPIC' | 'GROUP' | 'CLUSTER';
+
+/** The failure of a Kafka request that the ACLs do not allow. */
+export class DenialFailure extends CommandFailure {
+  constructor(
+    readonly resourceType: DeniedResourceType,
+    message: string,
+  ) {
+    super(1, message);
+  }
+}

@@ -1,5 +1,5 @@
 import { errorInfo, errorName, type ErrorName, type Result } from '@milena/model';
-import { CommandFailure, type FailureExitCode } from '../command-failure';
+import { CommandFailure, DenialFailure, type FailureExitCode } from '../command-failure';
 
 /** The next step to suggest when a connection fails, by the text of the failure. */
 const CONNECTION_HINTS: readonly (readonly [RegExp, string])[] = [
@@ -49,8 +49,9 @@ export function valueOrThrow<Value>(subject: string, result: Result<Value>): Val
 
 /** Converts a Kafka error to a CommandFailure. `subject` names the resource of the request. */
 export function kafkaFailure(subject: string, name: ErrorName, message?: string | null): CommandFailure {
-  const description = withHint(name, message || errorInfo(name).text);
-  return new CommandFailure(exitCodeOf(name), `${subject}: ${name}: ${description}`);
+  const text = `${subject}: ${name}: ${withHint(name, message || errorInfo(name).text)}`;
+  const denied = (['TOPIC', 'GROUP', 'CLUSTER'] as const).find((type) => name === `${type}_AUTHORIZATION_FAILED`);
+  return denied === undefined ? new CommandFailure(exitCodeOf(name), text) : new DenialFailure(denied, text);
 }
 
 /** Appends the next step for the error `name` to its message, if there is one. */

@@ -1,9 +1,6 @@
 import type { ConfigResource, MetadataRecord } from '@milena/metadata';
 import { RECORD_SCOPES, topicOf, type HistorySubject, type TopicNameOf } from '@milena/metadata-history';
-import type { Access } from '@milena/security';
-
-/** An operation on a resource, as the arguments of `Access.may`. */
-type Action = Parameters<Access['may']>;
+import type { Action } from '../security/denial-of';
 
 const DESCRIBE_CLUSTER: Action = ['DESCRIBE', 'CLUSTER'];
 /** What Kafka requires to fetch the metadata log, and so to read all of it. */

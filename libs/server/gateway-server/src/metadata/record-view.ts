@@ -9,13 +9,14 @@ import {
   type HistoryRecord,
   type HistorySubject,
 } from '@milena/metadata-history';
-import { failure, success, type Result } from '@milena/model';
+import { success, type Result } from '@milena/model';
 import { MetadataLogRecordSchema, type MetadataLogRecord } from '@milena/proto/admin/metadata';
 import { isPathVisible } from '@milena/zookeeper';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../requests/invalid-field';
 import { topicName } from '../requests/resource-name';
+import { denialOf } from '../security/denial-of';
 import { timestampMessage } from '../timestamp';
 import { znodeViewer } from '../znodes/znode-viewer';
 import { parseSubject } from './parse-subject';
@@ -51,10 +52,10 @@ export class RecordView {
     if (!types.every((type) => TYPES.includes(type))) return invalidField('types', `must be among ${TYPES.join(', ')}`);
     const parsed = resource === '' ? success(undefined) : parseSubject(resource);
     if (!parsed.ok) return parsed;
-    const { access, principal } = call;
-    const denial = parsed.value && !access.may(...READ_LOG) ? access.denial(...subjectAction(parsed.value)) : undefined;
-    if (denial !== undefined)
-      return failure(denial, `${principal} is not authorized to read the history of ${resource}`);
+    if (parsed.value !== undefined && !call.access.may(...READ_LOG)) {
+      const denial = denialOf(call, 'read the history of this resource', subjectAction(parsed.value));
+      if (denial !== undefined) return denial;
+    }
     const selected = types.length > 0 ? types : TYPES.filter((type) => type !== 'NoOpRecord');
     return success(new RecordView(context, call, new Set(selected), parsed.value));
   }

@@ -1,6 +1,6 @@
 import { nodeRpcs, type Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
-import { failure, parseLogLevel, success } from '@milena/model';
+import { parseLogLevel, success } from '@milena/model';
 import { NodeService } from '@milena/proto/admin/node';
 import type { GetDiagnosticsResponse, GetNodeResponse } from '@milena/proto/node/node';
 import { adminMethods, type AdminMethod } from '../admin-method';
@@ -8,6 +8,7 @@ import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields } from '../lists/list-query';
 import { invalidField } from '../requests/invalid-field';
 import { nodeIdIn, nodeName } from '../requests/resource-name';
+import { denialOf } from '../security/denial-of';
 import { timestampMessage } from '../timestamp';
 
 /** A broker renders its metrics between other work, which takes seconds if it is busy and has many partitions. */
@@ -53,13 +54,9 @@ export function nodeService(context: GatewayContext): readonly AdminMethod[] {
       // Kafka requires CLUSTER_ACTION to change the loggers of a node that is reached only on its controller listener.
       const denial =
         metadata.ok && isOnlyController(metadata.value.image, id)
-          ? call.access.denial('CLUSTER_ACTION', 'CLUSTER')
+          ? denialOf(call, 'change the log level of a controller', ['CLUSTER_ACTION', 'CLUSTER'])
           : undefined;
-      if (denial !== undefined)
-        return failure(
-          denial,
-          `${call.principal} needs CLUSTER_ACTION on the cluster to change the log level of a controller`,
-        );
+      if (denial !== undefined) return denial;
       if (request.validateOnly) {
         const node = await context.nodes.call(id, nodeRpcs.getNode, {}, call);
         return node.ok ? success({ previousLogLevel: node.value.logLevel }) : node;

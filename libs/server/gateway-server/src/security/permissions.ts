@@ -8,41 +8,41 @@ import {
   type AdmitChange,
   type Audit,
   type Authorizer,
-  type Denial,
   type Operation,
 } from '@milena/security';
 import type { AdminCaller, UnaryMethod } from '../admin-method';
 import type { AppliedMetadata } from '../applied-metadata';
+import { denialOf, type Action } from './denial-of';
 
 /**
- * Authorizes a request, given the name of its resource. A malformed name needs no check here: the handler rejects it.
+ * The actions that a request needs, given the name of its resource. A malformed name needs no check here: the handler
+ * rejects it.
  */
-type Permission = (access: Access, name: string) => Denial | undefined;
+type Permission = (name: string, access: Access) => readonly Action[];
 
 const topicOf = (name: string): string => name.split('/')[1] ?? '';
 const cluster =
   (operation: Operation): Permission =>
-  (access) =>
-    access.denial(operation, 'CLUSTER');
+  () => [[operation, 'CLUSTER']];
 const topic =
   (operation: Operation): Permission =>
-  (access, name) =>
-    access.denial(operation, 'TOPIC', topicOf(name));
+  (name) => [[operation, 'TOPIC', topicOf(name)]];
 const group =
   (operation: Operation): Permission =>
-  (access, name) =>
-    access.denial(operation, 'GROUP', name.slice('groups/'.length));
-const transactionalId: Permission = (access, name) =>
-  access.denial('DESCRIBE', 'TRANSACTIONAL_ID', name.slice('transactions/'.length));
+  (name) => [[operation, 'GROUP', name.slice('groups/'.length)]];
+const transactionalId: Permission = (name) => [['DESCRIBE', 'TRANSACTIONAL_ID', name.slice('transactions/'.length)]];
 const both =
   (first: Permission, second: Permission): Permission =>
-  (access, name) =>
-    first(access, name) ?? second(access, name);
-/** The permission of Kafka's WriteTxnMarkers. */
-const writesMarkers: Permission = (access) =>
-  access.may('ALTER', 'CLUSTER') ? undefined : access.denial('CLUSTER_ACTION', 'CLUSTER');
+  (name, access) => [...first(name, access), ...second(name, access)];
+/** Allows a caller who may perform `operation` on the cluster, and requires `permission` of every other caller. */
+const clusterOr =
+  (operation: Operation, permission: Permission): Permission =>
+  (name, access) =>
+    access.may(operation, 'CLUSTER') ? [] : permission(name, access);
+/** The permission of Kafka's WriteTxnMarkers. A denial names ALTER, because CLUSTER_ACTION is meant for brokers. */
+const writesMarkers = clusterOr('CLUSTER_ACTION', cluster('ALTER'));
 /** Allows every caller. For data that Kafka shows to all clients, and for lists that their handlers filter by ACL. */
-const allowAll: Permission = () => undefined;
+const allowAll: Permission = () => [];
 
 const all = (methods: string, permission: Permission) => methods.split(' ').map((name) => [name, permission] as const);
 
@@ -84,12 +84,12 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('SetQuota DeleteQuota', cluster('ALTER_CONFIGS')),
   ...all('GetTransaction', transactionalId),
   ...all('ListProducers', topic('READ')),
-  ...all('FindHangingTransactions', (access, name) =>
-    name === '' || name === 'topics/-' ? cluster('DESCRIBE')(access, name) : topic('READ')(access, name),
+  ...all('FindHangingTransactions', (name, access) =>
+    name === '' || name === 'topics/-' ? cluster('DESCRIBE')(name, access) : topic('READ')(name, access),
   ),
   ...all('AbortHangingTransaction', both(writesMarkers, topic('READ'))),
-  ...all('CreateTopic', (access, name) => access.topicDenial('CREATE', topicOf(name))),
-  ...all('DeleteTopic', (access, name) => access.topicDenial('DELETE', topicOf(name))),
+  ...all('CreateTopic', clusterOr('CREATE', topic('CREATE'))),
+  ...all('DeleteTopic', clusterOr('DELETE', topic('DELETE'))),
   ...all('GetTopic ListPartitions', topic('DESCRIBE')),
   // A verification reads every replica from disk, and may start repairs.
   ...all('VerifyTopic', both(cluster('ALTER'), topic('DESCRIBE'))),
@@ -139,8 +139,10 @@ export function authorize(
   // Do not authorize before the gateway has caught up: a DENY ACL might still be missing.
   if (access.isChecked && !applied.ok) return applied;
   const { name, parent, topic: made } = request as Named;
-  const denial = permissionOf(method)(access, name ?? parent ?? made?.name ?? '');
-  if (denial !== undefined) return failure(denial, `${caller.principal} is not authorized to call ${method.name}`);
+  for (const action of permissionOf(method)(name ?? parent ?? made?.name ?? '', access)) {
+    const denial = denialOf({ principal: caller.principal, access }, `call ${method.name}`, action);
+    if (denial !== undefined) return denial;
+  }
   return success(access);
 }
 

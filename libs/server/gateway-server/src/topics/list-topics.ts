@@ -1,7 +1,7 @@
 import { create } from '@bufbuild/protobuf';
 import type { Plain } from '@milena/cluster-protocol';
 import { isInternalTopic, reportedReplicationFactor, type MetadataImage } from '@milena/metadata';
-import { failure, success, type Failure } from '@milena/model';
+import { success, type Failure } from '@milena/model';
 import { ThroughputSchema } from '@milena/proto/admin/throughput';
 import type { TopicService } from '@milena/proto/admin/topic';
 import type { ThroughputSample } from '@milena/proto/broker/broker_state';
@@ -11,6 +11,7 @@ import type { GatewayContext } from '../gateway-context';
 import { highestLags } from '../groups/list-groups';
 import { listQuery, type ListFields } from '../lists/list-query';
 import { topicName } from '../requests/resource-name';
+import { denialOf } from '../security/denial-of';
 import { topicMessage } from './topic-message';
 import { NAMED_TOPICS_MAX, withSizes, type SizedTopic } from './topic-sizes';
 
@@ -49,9 +50,8 @@ export async function listTopics(
   const selectsByLag = query.value.uses('lag');
   // Kafka reports sizes only in DescribeLogDirs, and the lag lists all groups. A filter or an order needs them too.
   const describesCluster = includeSizes || selectsBySize || includeLag || selectsByLag;
-  const denial = describesCluster ? call.access.denial('DESCRIBE', 'CLUSTER') : undefined;
-  if (denial !== undefined)
-    return failure(denial, `${call.principal} needs DESCRIBE on the cluster to read the sizes or the lag of topics`);
+  const denial = describesCluster && denialOf(call, 'read the sizes or the lag of topics', ['DESCRIBE', 'CLUSTER']);
+  if (denial) return denial;
   const metadata = await context.read(request, call);
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
