@@ -34,8 +34,8 @@ module.exports = {
   },
   // Packages that are published only as ES modules are transformed too.
   transformIgnorePatterns: ['/node_modules/(?!(@milena|jose|commander|d3-[a-z-]+|internmap)/)'],
-  // TypeScript requires `.js` in the path of an import(). The CLI loads this directory so, before every command.
-  moduleNameMapper: { '^(\\.\\./connection/.*)\\.js$': '$1' },
+  // TypeScript requires `.js` in the path of an import(), with which the CLI loads its commands.
+  moduleNameMapper: { '^(\\.\\.?/.*)\\.js$': ['$1.js', '$1'] },
   moduleFileExtensions: ['ts', 'js', 'json', 'node', 'mjs'],
   coverageProvider: 'v8',
   // By default Jest leaves one core free; on two cores that would run everything in one process.

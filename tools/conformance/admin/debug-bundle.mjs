@@ -50,7 +50,7 @@ async function plantSecrets(cluster) {
   const broker = ['-b', cluster.bootstrap];
   await cli(['topic', 'create', 'orders', '--replication-factor=2', ...broker]);
   await cli(['produce', 'orders', ...broker], { input: `${PLANTED}-record\n` });
-  await cli(['config', 'set', 'broker', '1', `plugin.secret=${PLANTED}-dynamic`, ...broker]);
+  await cli(['config', 'set', 'broker', '1', `listener.name.plaintext.plugin.secret=${PLANTED}-dynamic`, ...broker]);
   const shim = cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER');
   const create = `zk = KazooClient('${shim}'); zk.start(60); zk.create('/${PLANTED}', b'${PLANTED}-data'); zk.stop()`;
   await runCommand(python(), ['-c', `from kazoo.client import KazooClient; ${create}`], { timeoutMs: 90_000 });

@@ -9,7 +9,7 @@ import { Button } from './button';
 import { DialogButton, type DialogButtonProps } from './dialog';
 import { TextField } from './fields';
 import { Grpcurl } from './grpcurl';
-import { ErrorNotice } from './notices';
+import { ErrorNotice, Notice } from './notices';
 
 /** A button that opens an `ActionForm`. It is omitted if the caller lacks the ACL or the gateway is read-only. */
 export function ActionButton({ isAllowed, ...props }: DialogButtonProps & { readonly isAllowed: boolean }): ReactNode {
@@ -32,7 +32,10 @@ interface ActionFormProps<I extends DescMessage, O extends DescMessage> {
   readonly children?: ReactNode;
 }
 
-/** The form in a dialog that calls one method of the admin API. Success closes the dialog and refreshes all queries. */
+/**
+ * The form in a dialog that calls one method of the admin API. Success refreshes all queries, and closes the dialog
+ * unless there is a result or a warning to show.
+ */
 export function ActionForm<I extends DescMessage, O extends DescMessage>(props: ActionFormProps<I, O>): ReactNode {
   const { method, request, submitLabel, confirmName, isDisabled = false, onDone, renderResult, children } = props;
   const transport = useTransport();
@@ -42,24 +45,23 @@ export function ActionForm<I extends DescMessage, O extends DescMessage>(props: 
   const { mutate, data, error, isPending } = useMutation({
     mutationFn: async () => callUnaryMethod(transport, method, validRequest(request)),
     onSuccess: (response) => {
-      if (renderResult === undefined) dialog?.close();
-      onDone?.(response);
+      // `onDone` may leave the page, so with warnings it waits for the Done button.
+      if (warningsOf(response).length === 0) {
+        if (renderResult === undefined) dialog?.close();
+        onDone?.(response);
+      }
       // Queries that are not polled, such as a search of records, are too expensive to repeat unasked.
       void queries.invalidateQueries({
         predicate: ({ observers }) => observers.some(({ options }) => options.refetchInterval !== false),
       });
     },
   });
-  if (data !== undefined && renderResult !== undefined) {
+  const warnings = data === undefined ? [] : warningsOf(data);
+  if (data !== undefined && (renderResult !== undefined || warnings.length > 0)) {
     return (
-      <>
-        {renderResult(data)}
-        <div className="row form-buttons">
-          <Button slot="close" variant="primary" autoFocus>
-            Done
-          </Button>
-        </div>
-      </>
+      <ActionResult warnings={warnings} onClose={() => warnings.length > 0 && onDone?.(data)}>
+        {renderResult?.(data)}
+      </ActionResult>
     );
   }
   const canSubmit = !isDisabled && (confirmName === undefined || typedName === confirmName);
@@ -92,6 +94,35 @@ export function ActionForm<I extends DescMessage, O extends DescMessage>(props: 
       </div>
     </Form>
   );
+}
+
+interface ActionResultProps {
+  readonly warnings: readonly string[];
+  readonly onClose: () => void;
+  readonly children: ReactNode;
+}
+
+function ActionResult({ warnings, onClose, children }: ActionResultProps): ReactNode {
+  return (
+    <>
+      {warnings.map((warning) => (
+        <Notice key={warning} tone="warning" title="The change was made, with a warning">
+          {warning}
+        </Notice>
+      ))}
+      {children}
+      <div className="row form-buttons">
+        <Button slot="close" variant="primary" autoFocus onPress={onClose}>
+          Done
+        </Button>
+      </div>
+    </>
+  );
+}
+
+/** The `warnings` field, which the responses of several changes have. */
+function warningsOf(response: object): readonly string[] {
+  return (response as { readonly warnings?: readonly string[] }).warnings ?? [];
 }
 
 function validRequest<T>(request: () => T): T {

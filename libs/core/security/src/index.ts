@@ -3,6 +3,7 @@ export { AclIndex } from './acl-index';
 export { parseAccessCheck, parseAclInput, type AclInput } from './acl-input';
 export { AUDITED_CHARACTERS_MAX, withoutSecrets, type AdmitChange, type Audit, type AuditEvent } from './audit';
 export { Authorizer } from './authorizer';
+export { checkNewAcl } from './check-new-acl';
 export { ANONYMOUS, decideAccess, superUsersIn } from './decide-access';
 export { grantedPatterns } from './granted-patterns';
 export { DEFAULT_SCRAM_MECHANISM, passwordChange } from './password-change';
@@ -21,3 +22,4 @@ export {
 export { scramClient, scramServer } from './sasl/scram';
 export { serverRole } from './server-role';
 export { mayCall, roleUri, SERVICE_CALLERS, SERVICE_ROLES, type ServiceRole } from './service-callers';
+export { userNameProblem } from './user-name-problem';

@@ -10,6 +10,7 @@ export { DISK_RESERVE_RESUME_FACTOR, diskReserveBytes } from './disk-reserve-byt
 export { jaasLoginModule, jaasUsers } from './security/jaas-config';
 export { nearestKey } from './nearest-key';
 export { mayBeSecret, validateBrokerConfig } from './broker-config-rules';
+export { checkConfigChanges } from './check-config-changes';
 export { validateClientMetricsConfig } from './client-metrics-config';
 export { validateGroupConfig } from './group-config';
 export { layeredServerConfig, serverKey, type ServerConfigLayers } from './server-config-layers';

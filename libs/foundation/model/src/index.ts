@@ -55,6 +55,7 @@ export {
   type ProcessRole,
   type StatelessRole,
 } from './services';
+export { unknownGroupWarning } from './unknown-group-warning';
 export { MILENA_VERSION } from './version';
 export { isSameList } from './is-same-list';
 export { LOG_LEVELS, parseLogLevel, type LogLevel } from './log-level';

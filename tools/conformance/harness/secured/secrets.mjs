@@ -57,6 +57,8 @@ export async function secretsByRequests({ node, directory, ways, canary, seen })
     seen[key] = await node
       .admin(`config set broker 1 ${key}=${canary()}`)
       .catch(({ message }) => message.replace(/.*/, ''));
+  // The CLI rejects an unknown key, but Kafka's protocol stores it.
+  await javaTool(admin, 'kafka-configs', `--alter --broker 1 --add-config plugin.secret=${canary()}`);
   seen.configuration = await javaTool(admin, 'kafka-configs', '--describe --broker 1 --all');
 }
 

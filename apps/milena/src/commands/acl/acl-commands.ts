@@ -3,7 +3,16 @@ import { throwOnError, withCluster, type ClusterClient, type ClusterOptions } fr
 import { createAcls, deleteAcls, describeAcls, describeConfigs } from '@milena/kafka-protocol';
 import { aclKey, ALL_ACLS, configResourceTypeOnWire, numberedAcl, readAcl, type Acl } from '@milena/metadata';
 import type { Result } from '@milena/model';
-import { AclIndex, decideAccess, parseAccessCheck, parseAclInput, superUsersIn, type AclInput } from '@milena/security';
+import {
+  AclIndex,
+  checkNewAcl,
+  decideAccess,
+  parseAccessCheck,
+  parseAclInput,
+  superUsersIn,
+  type AclInput,
+} from '@milena/security';
+import { printWarnings } from '../print-warnings';
 
 /** The arguments of an ACL command, such as `alice READ,WRITE topic orders`. */
 interface AclArguments extends Readonly<Record<'user' | 'operations' | 'type', string>> {
@@ -38,7 +47,10 @@ function aclsOf(sentence: AclArguments, options: Options, permissionType = 'ALLO
 
 function textOf({ permissionType, principal, operation, resourceType, resourceName, patternType, host }: Acl): string {
   const resource = `${resourceType.toLowerCase()} ${resourceName}${patternType === 'PREFIXED' ? '*' : ''}`;
-  return `${permissionType.toLowerCase()} ${principal} ${operation} ${resource}${host === '*' ? '' : ` --host ${host}`}`;
+  const from = host === '*' ? '' : ` --host ${host}`;
+  // Kafka's tools can create such an ACL, which would look like a prefix here.
+  const note = patternType === 'LITERAL' && /.\*$/.test(resourceName) ? ' (a literal name, not a prefix)' : '';
+  return `${permissionType.toLowerCase()} ${principal} ${operation} ${resource}${from}${note}`;
 }
 
 const print = ({ output }: ClusterOptions, heading: string, acls: readonly Acl[]) =>
@@ -54,11 +66,17 @@ async function allAcls({ any }: ClusterClient): Promise<Acl[]> {
 }
 
 async function create(acls: readonly Acl[], options: Options): Promise<void> {
+  const warnings = acls.flatMap((acl) => {
+    const checked = checkNewAcl(acl);
+    if (!checked.ok) throw new CommandFailure(2, checked.error.message);
+    return checked.value;
+  });
   const { results } = await withCluster(options, ({ any }) =>
     any.request(createAcls, { creations: acls.map(numberedAcl) }),
   );
   for (const { errorCode, errorMessage } of results) throwOnError('ACLs', errorCode, errorMessage);
   await print(options, 'ADDED', acls);
+  printWarnings([...new Set(warnings)]);
 }
 
 /** `milena acl allow`. */
@@ -70,17 +88,28 @@ export const deny = (sentence: AclArguments, options: Options) => create(aclsOf(
 /** `milena acl list`. */
 export const list = async (options: ClusterOptions) => print(options, 'ACL', await withCluster(options, allAcls));
 
-/** `milena acl remove`. */
-export async function remove(sentence: AclArguments, options: Options): Promise<void> {
-  const filters = aclsOf(sentence, options).map((acl) => ({
-    ...numberedAcl(acl),
-    permissionType: ALL_ACLS.permissionType,
-  }));
-  const { filterResults } = await withCluster(options, ({ any }) => any.request(deleteAcls, { filters }));
+/** Deletes the ALLOW and DENY ACLs that equal `acls` in all other fields, and returns them. */
+async function deleteMatching({ any }: ClusterClient, acls: readonly Acl[]): Promise<Acl[]> {
+  const filters = acls.map((acl) => ({ ...numberedAcl(acl), permissionType: ALL_ACLS.permissionType }));
+  const { filterResults } = await any.request(deleteAcls, { filters });
   for (const { errorCode, errorMessage } of filterResults) throwOnError('ACLs', errorCode, errorMessage);
-  const removed = filterResults.flatMap(({ matchingAcls }) => matchingAcls.map(readAcl));
+  return filterResults.flatMap(({ matchingAcls }) => matchingAcls.map(readAcl));
+}
+
+/** `milena acl remove`. A name that ends in `*` is a prefix, or a literal name if no ACL has that prefix. */
+export async function remove(sentence: AclArguments, options: Options): Promise<void> {
+  const acls = aclsOf(sentence, options);
+  const literals = acls
+    .filter(({ patternType }) => patternType === 'PREFIXED')
+    .map((acl): Acl => ({ ...acl, patternType: 'LITERAL', resourceName: `${acl.resourceName}*` }));
+  const removed = await withCluster(options, async (cluster) => {
+    const matching = await deleteMatching(cluster, acls);
+    return matching.length > 0 || literals.length === 0 ? matching : deleteMatching(cluster, literals);
+  });
   if (removed.length === 0) throw new CommandFailure(3, 'there is no such ACL; run milena acl list to see the ACLs');
   await print(options, 'REMOVED', removed);
+  const missing = acls.filter(({ operation }) => !removed.some((each) => each.operation === operation));
+  printWarnings(missing.map(({ operation }) => `there is no such ACL for ${operation}`));
 }
 
 async function rulesOf(cluster: ClusterClient) {

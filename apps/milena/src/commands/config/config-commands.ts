@@ -1,14 +1,19 @@
 import { CommandFailure, keyValues, printRows, type Column } from '@milena/cli-runtime';
 import {
   throwOnError,
+  valueOrThrow,
   withCluster,
   type ClusterClient,
   type ClusterOptions,
   type KafkaClient,
 } from '@milena/cli-runtime/kafka';
-import { CONFIG_SOURCES, mayBeSecret } from '@milena/config-schema';
-import { describeConfigs, incrementalAlterConfigs } from '@milena/kafka-protocol';
+import { checkConfigChanges, CONFIG_SOURCES, mayBeSecret } from '@milena/config-schema';
+import { describeConfigs, incrementalAlterConfigs, metadata } from '@milena/kafka-protocol';
 import { configResourceTypeOnWire } from '@milena/metadata';
+import { unknownGroupWarning } from '@milena/model';
+import { groupMayExist } from '../group/group-may-exist';
+import { printWarnings } from '../print-warnings';
+import { configNode } from './config-node';
 
 const RESOURCE_TYPES = { topic: 'TOPIC', broker: 'BROKER', group: 'GROUP' } as const;
 const OPERATIONS = { set: 0, delete: 1 } as const;
@@ -62,11 +67,7 @@ export async function getConfig(
   const subject = `${resource} ${name}`;
   const rows = await withCluster(options, async (cluster) => {
     const client = await brokerForConfig(cluster, resource, name);
-    const wanted = {
-      resourceType: configResourceTypeOnWire.toWire(RESOURCE_TYPES[resource]),
-      resourceName: resourceName(resource, name),
-      configurationKeys: keys.length > 0 ? keys : null,
-    };
+    const wanted = { ...wireResource(resource, name), configurationKeys: keys.length > 0 ? keys : null };
     const { results } = await client.request(describeConfigs, { resources: [wanted] });
     const [result] = results;
     throwOnError(subject, result?.errorCode ?? 0, result?.errorMessage);
@@ -100,9 +101,13 @@ export async function setConfig(
     ...options.delete.map((key) => ({ name: key, value: null, change: 'delete' as const })),
   ];
   if (changes.length === 0) throw new CommandFailure(2, 'nothing to change: specify key=value or --delete key');
-  await withCluster(options, async (cluster) => {
+  const alteration = { resource, name, changes, validateOnly: options.dryRun === true };
+  const warnings = await withCluster(options, async (cluster) => {
     const client = await brokerForConfig(cluster, resource, name);
-    await alterConfigs(client, { resource, name, changes, validateOnly: options.dryRun === true });
+    const ofKeys = await checkAlteration(client, alteration);
+    await alterConfigs(client, alteration);
+    const isUnknownGroup = resource === 'group' && !(await groupMayExist(cluster, name));
+    return isUnknownGroup ? [unknownGroupWarning(name, 'configs'), ...ofKeys] : ofKeys;
   });
   const rows = changes.map(({ name: key, value, change }) => ({
     key,
@@ -114,18 +119,52 @@ export async function setConfig(
     { heading: 'VALUE', cell: ({ value }) => value ?? '-' },
     { heading: options.dryRun === true ? 'WOULD BE' : 'DONE', cell: ({ change }) => change },
   ]);
+  printWarnings(warnings);
+}
+
+/** Returns the warnings about a change. Throws a CommandFailure for an unknown key. */
+async function checkAlteration(client: KafkaClient, alteration: ConfigAlteration): Promise<readonly string[]> {
+  const { resource, name, changes } = alteration;
+  const setsMinIsr = resource === 'topic' && changes.some((each) => each.name === 'min.insync.replicas');
+  const checked = checkConfigChanges(
+    {
+      type: RESOURCE_TYPES[resource],
+      ownKeys: changes.some(({ change }) => change === 'delete') ? await ownKeys(client, alteration) : undefined,
+      replicationFactor: setsMinIsr ? await replicaCount(client, name) : undefined,
+    },
+    changes.map(({ name: key, value }) => ({ name: key, value: value ?? undefined })),
+  );
+  return valueOrThrow(`${resource} ${name}`, checked);
+}
+
+/** The keys that are set on the resource itself; undefined if the broker does not describe the resource. */
+async function ownKeys(client: KafkaClient, { resource, name }: ConfigAlteration): Promise<Set<string> | undefined> {
+  const wanted = { ...wireResource(resource, name), configurationKeys: null };
+  const [result] = (await client.request(describeConfigs, { resources: [wanted] })).results;
+  if (result?.errorCode !== 0) return undefined;
+  const source = CONFIG_SOURCES[wanted.resourceName === '' ? 'cluster' : resource];
+  return new Set(result.configs.filter(({ configSource }) => configSource === source).map((config) => config.name));
+}
+
+/** The replicas of a topic's first partition. Naming the topic would cause an audited denial without DESCRIBE on it. */
+async function replicaCount(client: KafkaClient, topic: string): Promise<number | undefined> {
+  const { topics } = await client.request(metadata, { topics: null, allowAutoTopicCreation: false });
+  return topics.find(({ name }) => name === topic)?.partitions[0]?.replicaNodes.length;
 }
 
 /** Kafka names the defaults of all brokers with the empty string. */
-function resourceName(resource: ConfigResource, name: string): string {
-  return resource === 'broker' && name === 'default' ? '' : name;
+function wireResource(resource: ConfigResource, name: string) {
+  return {
+    resourceType: configResourceTypeOnWire.toWire(RESOURCE_TYPES[resource]),
+    resourceName: resource === 'broker' && name === 'default' ? '' : name,
+  };
 }
 
-/** Returns the broker to send a config request to: the named broker for its own configs, otherwise any broker. */
+/** Returns the node to send a config request to: the named node for its own configs, otherwise any broker. */
 async function brokerForConfig(cluster: ClusterClient, resource: ConfigResource, name: string): Promise<KafkaClient> {
   if (resource !== 'broker' || name === 'default') return cluster.any;
   if (!/^\d{1,9}$/.test(name)) throw new CommandFailure(2, `broker ${name}: must be a numeric broker id, or default`);
-  return cluster.broker(Number(name));
+  return configNode(cluster, Number(name));
 }
 
 interface ConfigAlteration {
@@ -145,16 +184,7 @@ export async function alterConfigs(
     configOperation: OPERATIONS[change],
     value,
   }));
-  const body = {
-    resources: [
-      {
-        resourceType: configResourceTypeOnWire.toWire(RESOURCE_TYPES[resource]),
-        resourceName: resourceName(resource, name),
-        configs,
-      },
-    ],
-    validateOnly,
-  };
+  const body = { resources: [{ ...wireResource(resource, name), configs }], validateOnly };
   const { responses } = await client.request(incrementalAlterConfigs, body, { timeoutMs: CHANGE_TIMEOUT_MS });
   const [response] = responses;
   throwOnError(`${resource} ${name}`, response?.errorCode ?? 0, response?.errorMessage);

@@ -8,7 +8,8 @@ import {
   type ClusterOptions,
 } from '@milena/cli-runtime/kafka';
 import { alterShareGroupOffsets, deleteShareGroupOffsets, offsetCommit, offsetDelete } from '@milena/kafka-protocol';
-import { clampOffset, errorName } from '@milena/model';
+import { clampOffset, errorName, unknownGroupWarning } from '@milena/model';
+import { printWarnings } from '../print-warnings';
 import { topicPartitions } from '../topic-partitions';
 import { describeGroupOfType, groupType } from './group-types';
 
@@ -101,6 +102,7 @@ export async function resetOffsets(of: OffsetsOf, options: ResetOffsetsOptions):
         return outcome;
       });
     await printRows(options.output, rows, [...COLUMNS, { heading: 'OFFSET', cell: ({ offset }) => offset }]);
+    if (type === undefined) printWarnings([unknownGroupWarning(groupId, 'offsets')]);
   });
 }
 

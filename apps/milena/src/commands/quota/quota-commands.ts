@@ -3,6 +3,7 @@ import { printMessage, printMessages, withGateway } from '@milena/cli-runtime/ga
 import { QuotaSchema, QuotaService } from '@milena/proto/admin/quota';
 import type { ListOptions } from '../list-options';
 import { listRows } from '../list-rows';
+import { printWarnings } from '../print-warnings';
 
 /** The options of `milena quota set` and `milena quota delete`. */
 export interface QuotaOptions extends GatewayOptions {
@@ -50,6 +51,7 @@ export async function setQuota(pairs: readonly string[], options: QuotaOptions):
   const response = await withGateway(options, (gateway) => gateway.client(QuotaService).setQuota(request));
   if (options.output !== 'table') await printMessage(options.output, QuotaService.method.setQuota.output, response);
   else process.stdout.write(options.dryRun ? 'The quota is valid; nothing was changed.\n' : 'The quota is set.\n');
+  printWarnings(response.warnings);
 }
 
 /** `milena quota delete`. */

@@ -1,16 +1,19 @@
 import { CommandFailure, keyValues, printRows, type Column } from '@milena/cli-runtime';
 import { throwOnError, withCluster, type ClusterOptions, type KafkaClient } from '@milena/cli-runtime/kafka';
+import { checkConfigChanges } from '@milena/config-schema';
 import {
   createPartitions,
   createTopics,
   deleteTopics,
+  describeCluster,
   describeTopicPartitions,
   listPartitionReassignments,
   metadata,
   type ResponseOf,
 } from '@milena/kafka-protocol';
-import { reportedReplicationFactor } from '@milena/metadata';
+import { ACL_CODES, reportedReplicationFactor } from '@milena/metadata';
 import { errorName, ZERO_UUID } from '@milena/model';
+import { printWarnings } from '../print-warnings';
 
 /** Timeout of a topic change request, which the broker forwards to the controller. */
 const CHANGE_TIMEOUT_MS = 15_000;
@@ -65,6 +68,10 @@ export async function createTopic(name: string, options: CreateOptions): Promise
       replicationFactor: topic.replicationFactor,
     };
     await printRows(options.output, [row], TOPIC_COLUMNS, row);
+    // The response has -1 if the user may not describe the topic's configs.
+    const factor = [topic.replicationFactor, replicationFactor].find((each) => each > 0);
+    const checked = checkConfigChanges({ type: 'TOPIC', ownKeys: undefined, replicationFactor: factor }, configs);
+    if (checked.ok) printWarnings(checked.value);
   });
 }
 
@@ -171,12 +178,19 @@ interface ListedTopic extends Pick<DescribedTopic, 'name' | 'topicId'> {
 
 const isFirst = ({ partitionIndex }: { readonly partitionIndex: number }): boolean => partitionIndex === 0;
 
-async function topicRows(client: KafkaClient, topics: readonly ListedTopic[]): Promise<TopicRow[]> {
+/** Lists the reassignments of the topics, or none if that would be denied, which the broker would audit. */
+async function visibleReassignments(client: KafkaClient, topics: readonly ListedTopic[]) {
+  const cluster = await client.request(describeCluster, { includeClusterAuthorizedOperations: true });
+  if ((cluster.clusterAuthorizedOperations & (1 << ACL_CODES.operation.DESCRIBE)) === 0) return [];
   const named = topics.map(({ name }) => ({ name: name ?? '', partitionIndexes: [0] }));
   const body = { topics: named.length > NAMED_TOPICS_MAX ? null : named };
-  // Like Kafka's tool, ignore an error: only a user who may describe the cluster can list reassignments.
-  const reassigning = await client.request(listPartitionReassignments, body);
-  const reassignments = new Map(reassigning.topics.map(({ name, partitions }) => [name, partitions.find(isFirst)]));
+  // Like Kafka's tool, ignore an error: the topics can be shown without a controller.
+  return (await client.request(listPartitionReassignments, body)).topics;
+}
+
+async function topicRows(client: KafkaClient, topics: readonly ListedTopic[]): Promise<TopicRow[]> {
+  const reassigning = await visibleReassignments(client, topics);
+  const reassignments = new Map(reassigning.map(({ name, partitions }) => [name, partitions.find(isFirst)]));
   return topics.map(({ name, topicId, partitions }) => {
     const replicas = partitions.find(isFirst)?.replicaNodes ?? [];
     const first = reassignments.get(name ?? '') ?? { replicas, addingReplicas: [] };

@@ -3,7 +3,7 @@ import { CommandFailure, printRows } from '@milena/cli-runtime';
 import { throwOnError, withCluster, type ClusterClient, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import { alterUserScramCredentials, describeUserScramCredentials, type RequestInputOf } from '@milena/kafka-protocol';
 import { SCRAM_MECHANISMS, scramMechanismOnWire, type ScramMechanism } from '@milena/metadata';
-import { passwordChange } from '@milena/security';
+import { passwordChange, userNameProblem } from '@milena/security';
 import { newPassword, salted } from '../security/credentials';
 
 /** Sends one credential change. A request may name a user only once, so each mechanism needs its own request. */
@@ -45,6 +45,9 @@ export async function setUser(
   const { toWire, fromWire } = scramMechanismOnWire;
   await withCluster(options, async (cluster) => {
     const found = (await allUsers(cluster)).find(({ user }) => user === name);
+    // The password of an existing user must remain changeable, whatever its name.
+    const problem = found === undefined ? userNameProblem(name) : undefined;
+    if (problem !== undefined) throw new CommandFailure(2, `user '${name}': ${problem}`);
     const current = found?.credentialInfos.map(({ mechanism }) => fromWire(mechanism)) ?? [];
     const { upserted, deleted } = passwordChange({ named, current });
     for (const mechanism of upserted)

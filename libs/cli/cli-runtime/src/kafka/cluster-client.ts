@@ -1,5 +1,6 @@
 import { responseResult, type KafkaClient as Client, type ResponseError } from '@milena/kafka-client';
 import { describeCluster, type ResponseOf } from '@milena/kafka-protocol';
+import type { Endpoint } from '@milena/model';
 import { CommandFailure } from '../command-failure';
 import type { CommandConfig } from './client-security';
 import { createKafkaClient, whenOpened, type KafkaClient } from './kafka-client';
@@ -50,11 +51,16 @@ export class ClusterClient {
    */
   async broker(id: number): Promise<KafkaClient> {
     const found = (await this.brokers()).find(({ brokerId, isFenced }) => brokerId === id && !isFenced);
-    if (found !== undefined) return whenOpened(this.client.pool.connection(found));
+    if (found !== undefined) return this.connect(found);
     throw new CommandFailure(
       3,
       `broker ${id}: there is no such live broker; run milena broker list to see the brokers`,
     );
+  }
+
+  /** Returns the connection to an address. Throws a CommandFailure if it cannot be opened. */
+  connect(endpoint: Endpoint): Promise<KafkaClient> {
+    return whenOpened(this.client.pool.connection(endpoint));
   }
 
   /** Repeats a request while its response has a retriable error. Throws a CommandFailure for other errors. */
@@ -70,7 +76,7 @@ export class ClusterClient {
     send: (coordinator: KafkaClient) => Promise<Response>,
   ): Promise<Response & { readonly coordinatorId: number }> {
     const result = await this.client.callCoordinator(groupId, async ({ nodeId, endpoint }) => {
-      const response = await send(await whenOpened(this.client.pool.connection(endpoint)));
+      const response = await send(await this.connect(endpoint));
       return responseResult({ ...response, coordinatorId: nodeId });
     });
     return valueOrThrow(`group ${groupId}`, result);

@@ -35,10 +35,10 @@ export async function updateBrokerConfigs(
   request: AdminRequest<Service, 'updateBrokerConfigs'>,
   call: AdminCall,
 ): AdminResponse<Service, 'updateBrokerConfigs'> {
-  if (request.name === 'brokers/default') return updateConfigs(context, CLUSTER_DEFAULTS, request, call);
-  const id = nodeIdIn(request.name);
   const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
   if (!metadata.ok) return metadata;
+  if (request.name === 'brokers/default') return updateConfigs(context, CLUSTER_DEFAULTS, request, call);
+  const id = nodeIdIn(request.name);
   if (metadata.value.image.broker(id) === undefined) return unknownBroker(id);
   const checked = await checkCordonedDirs(context, id, request, call);
   return checked.ok ? updateConfigs(context, { type: 'BROKER', name: String(id) }, request, call) : checked;

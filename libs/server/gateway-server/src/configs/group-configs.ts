@@ -1,10 +1,11 @@
 import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { isActiveBroker } from '@milena/metadata';
-import { failure } from '@milena/model';
+import { failure, success } from '@milena/model';
 import type { GroupService } from '@milena/proto/admin/group';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { coordinatorOf } from '../groups/call-coordinator';
+import { unknownGroupWarnings } from '../groups/unknown-group-warnings';
 import { resourceId } from '../requests/resource-name';
 import { listConfigs } from './config-list';
 import { updateConfigs } from './update-configs';
@@ -30,10 +31,14 @@ export async function listGroupConfigs(
 }
 
 /** Changes configs of a group, which need not exist yet. */
-export function updateGroupConfigs(
+export async function updateGroupConfigs(
   context: GatewayContext,
   request: AdminRequest<Service, 'updateGroupConfigs'>,
   call: AdminCall,
 ): AdminResponse<Service, 'updateGroupConfigs'> {
-  return updateConfigs(context, { type: 'GROUP', name: resourceId(request.name) }, request, call);
+  const groupId = resourceId(request.name);
+  const updated = await updateConfigs(context, { type: 'GROUP', name: groupId }, request, call);
+  if (!updated.ok) return updated;
+  const ofGroup = await unknownGroupWarnings(context, groupId, 'configs', call);
+  return success({ ...updated.value, warnings: [...ofGroup, ...updated.value.warnings] });
 }

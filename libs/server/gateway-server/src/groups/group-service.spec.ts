@@ -51,6 +51,24 @@ describe('GroupService', () => {
     expect(second).not.toHaveProperty('nextPageToken');
   });
 
+  it.each([
+    ['name = "groups/team/b"', ['team/b']],
+    ['name = "groups/team/*"', ['team/a', 'team/b']],
+    ['name = "team/b"', []],
+  ])('selects by resource name with the filter %s', async (filter, ids) => {
+    const fixture = await GatewayFixture.with(cluster);
+    const group = { type: 'classic', protocolType: 'consumer', state: 'Empty', memberCount: 0 };
+    const at = (...groupIds: string[]) =>
+      served(brokerAdminRpcs.listGroups, ({ after }) => {
+        const groups = groupIds.filter((groupId) => groupId > after).map((groupId) => ({ ...group, groupId }));
+        return success({ errorCode: 0, groups });
+      });
+    fixture.server('broker1', 9094, at('other', 'team/b'));
+    fixture.server('broker2', 9094, at('team/a'));
+    const { groups = [], failure: failed } = await fixture.call('GroupService/ListGroups', { filter });
+    expect([failed, groups]).toMatchObject([undefined, ids.map((groupId) => ({ groupId }))]);
+  });
+
   it('forwards the state filter, and rejects unknown states', async () => {
     const fixture = await GatewayFixture.with(cluster);
     const requested: unknown[] = [];
@@ -232,7 +250,7 @@ describe('the offsets of a group', () => {
   const request = { name: `groups/${atOne}`, topic: 'topics/orders' };
 
   /** Starts a fixture whose partitions hold offsets 10 to 19, and in which every timestamp resolves to offset 15. */
-  async function start(committed: readonly (readonly [string, number, bigint])[] = []) {
+  async function start(committed: readonly (readonly [string, number, bigint])[] = [], { exists = true } = {}) {
     const fixture = await GatewayFixture.with([...cluster, ...topic('audit', 3, [2])]);
     const offsets = committed.map(([name, partition, at]) => ({
       topicPartition: { topic: name, partition },
@@ -258,7 +276,9 @@ describe('the offsets of a group', () => {
       ),
     ];
     const note = (change: object) => success({ count: changes.push(change) });
-    const empty = served(brokerAdminRpcs.describeGroup, () => success({ ...stable, members: [] }));
+    const empty = served(brokerAdminRpcs.describeGroup, () =>
+      exists ? success({ ...stable, members: [] }) : failure('GROUP_ID_NOT_FOUND', 'no such group'),
+    );
     fixture.server(
       'broker1',
       9094,
@@ -302,6 +322,17 @@ describe('the offsets of a group', () => {
   });
 
   const target = { case: 'position', value: LogPosition.END };
+
+  it.each([false, true])(
+    'are reset with a warning only if the group is unknown (dry run: %s)',
+    async (validateOnly) => {
+      for (const exists of [true, false]) {
+        const { fixture } = await start([], { exists });
+        const { warnings } = await fixture.call('GroupService/ResetGroupOffsets', { ...request, target, validateOnly });
+        expect(warnings).toEqual(exists ? undefined : [expect.stringContaining('was not found')]);
+      }
+    },
+  );
 
   it.each([
     [{ target, validateOnly: true }, undefined],

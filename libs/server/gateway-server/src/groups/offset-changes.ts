@@ -9,11 +9,13 @@ import { partitionFields } from '../lists/partition-query';
 import { partitionKey } from '../partition-key';
 import { invalidField } from '../requests/invalid-field';
 import { resourceId, topicName } from '../requests/resource-name';
+import { denialOf } from '../security/denial-of';
 import { findTopic } from '../topics/topic-message';
 import { callCoordinator } from './call-coordinator';
 import { checkEmpty } from './check-empty';
 import { visibleOffsets } from './group-offsets';
 import { targetOffsets, type ResetPartition } from './target-offsets';
+import { unknownGroupWarnings } from './unknown-group-warnings';
 
 type Service = typeof GroupService;
 
@@ -35,8 +37,8 @@ async function selectOffsets(
 ): Promise<Result<OffsetSelection>> {
   const groupId = resourceId(request.name);
   const topic = resourceId(request.topic);
-  const denial = call.access.denial('READ', 'TOPIC', topic);
-  if (denial !== undefined) return failure(denial, `${call.principal} may not read ${request.topic}`);
+  const denial = denialOf(call, 'change the offsets of this topic', ['READ', 'TOPIC', topic]);
+  if (denial !== undefined) return denial;
   const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
   const found = metadata.ok ? findTopic(metadata.value.image, request.topic) : metadata;
   if (!found.ok) return found;
@@ -56,8 +58,8 @@ async function selectCommitted(
   call: AdminCall,
 ): Promise<Result<readonly OffsetSelection[]>> {
   const groupId = resourceId(request.name);
-  const denial = call.access.denial('DESCRIBE', 'GROUP', groupId);
-  if (denial !== undefined) return failure(denial, `${call.principal} may not describe ${request.name}`);
+  const denial = denialOf(call, 'use shift or all_topics', ['DESCRIBE', 'GROUP', groupId]);
+  if (denial !== undefined) return denial;
   const visible = await visibleOffsets(context, { groupId, limit: COMMITTED_MAX + 1 }, call);
   if (!visible.ok) return visible;
   if (visible.value.length > COMMITTED_MAX)
@@ -98,6 +100,7 @@ export async function resetGroupOffsets(
     if (!found.ok) return found;
     commits.push({ groupId, topic, offsets: found.value });
   }
+  const warnings = await unknownGroupWarnings(context, resourceId(request.name), 'offsets', call);
   for (const commit of commits) {
     const done = await (request.validateOnly
       ? checkEmpty(context, commit.groupId, call)
@@ -111,6 +114,7 @@ export async function resetGroupOffsets(
         committedOffset: BigInt(offset),
       })),
     ),
+    warnings,
   });
 }
 

@@ -2,7 +2,7 @@ import { alterAclsRpc } from '@milena/cluster-protocol';
 import { aclKey, numberedAcl, type Acl } from '@milena/metadata';
 import { failure, invariant, type Result, success } from '@milena/model';
 import { AclService } from '@milena/proto/admin/acl';
-import { parseAclInput, type AclInput } from '@milena/security';
+import { checkNewAcl, parseAclInput, type AclInput } from '@milena/security';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields } from '../lists/list-query';
@@ -47,8 +47,10 @@ export function aclService(context: GatewayContext): readonly AdminMethod[] {
     async createAcl(request, call) {
       const acl = wanted(request.acl, call);
       if (!acl.ok) return acl;
+      const warnings = checkNewAcl(acl.value);
+      if (!warnings.ok) return invalidField('acl', warnings.error.message);
       const altered = await alter(call, { creations: [acl.value] });
-      return altered.ok ? success({ acl: acl.value }) : altered;
+      return altered.ok ? success({ acl: acl.value, warnings: [...warnings.value] }) : altered;
     },
     async deleteAcl(request, call) {
       const acl = wanted(request.acl, call);

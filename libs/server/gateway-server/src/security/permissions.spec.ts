@@ -55,6 +55,23 @@ it.each(['Reset', 'Delete'])('also requires READ on the topic for %sGroupOffsets
     target: { case: 'offset', value: 0n },
   });
   expect(failure?.code).toBe('TOPIC_AUTHORIZATION_FAILED');
+  expect(failure?.message).toContain("needs READ on topic 'orders'");
+});
+
+it.each([
+  ['TopicService/DeleteTopic', { name: 'topics/orders' }, "DELETE on topic 'orders'"],
+  ['TopicService/DeleteTopic', { name: 'topics/missing' }, "DELETE on topic 'missing'"],
+  ['TopicService/GetTopic', { name: `topics/${'x'.repeat(9_000)}` }, `DESCRIBE on topic '${'x'.repeat(255)}...'`],
+  ['GroupService/DeleteGroup', { name: 'groups/billing' }, "DELETE on group 'billing'"],
+  ['TransactionService/GetTransaction', { name: 'transactions/a' }, "DESCRIBE on transactional id 'a'"],
+  ['QuotaService/ListQuotas', {}, 'DESCRIBE_CONFIGS on the cluster'],
+])('names the missing ACL in a denial of %s (%#)', async (method, request, needs) => {
+  const fixture = new GatewayFixture({ 'authorizer.class.name': 'any' });
+  fixture.log.commit(topic('orders', 1, [1]));
+  await fixture.pollReadiness(2);
+  expect((await fixture.call(method, request)).failure?.message).toBe(
+    `User:ANONYMOUS is not authorized to call ${method.split('/')[1]}: that needs ${needs}`,
+  );
 });
 
 it.each([

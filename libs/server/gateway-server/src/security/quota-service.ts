@@ -3,10 +3,15 @@ import { quotaEntityKey, type ClientQuota, type QuotaEntity, type QuotaEntityTyp
 import { failure, success, type Result } from '@milena/model';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import { QuotaService, type QuotaEntity as AdminQuotaEntity } from '@milena/proto/admin/quota';
+import { userNameProblem } from '@milena/security';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields } from '../lists/list-query';
 import { metadataOffsetField } from '../metadata-offset-field';
+import { invalidField } from '../requests/invalid-field';
+
+/** How ACLs and the output of Kafka's tools spell a default. In a quota, these are ordinary names. */
+const ALL_NAMES = /^(\*|<default>)$/;
 
 const FIELDS: ListFields<ClientQuota> = {
   user: { type: 'string', of: ({ entity }) => entity.user ?? '' },
@@ -36,8 +41,11 @@ export function quotaService(context: GatewayContext): readonly AdminMethod[] {
     },
     async setQuota({ entity: given, limits, validateOnly }, call) {
       const entity = parseEntity(given);
+      const warnings = checkNewEntity(entity);
+      if (!warnings.ok) return warnings;
       const alterations = Object.entries(limits).map(([key, value]) => ({ key, value }));
-      return alter(context, { entity, alterations, validateOnly }, call);
+      const altered = await alter(context, { entity, alterations, validateOnly }, call);
+      return altered.ok ? success({ ...altered.value, warnings: warnings.value }) : altered;
     },
     async deleteQuota({ entity: given, keys, validateOnly }, call) {
       const entity = parseEntity(given);
@@ -85,6 +93,18 @@ function parseEntity(given: AdminQuotaEntity | undefined): QuotaEntity {
   for (const [type, name = '', isDefault = false] of parts)
     if (isDefault || name !== '') entity[type] = isDefault ? null : name;
   return entity;
+}
+
+/** Rejects an entity that no client would match, and otherwise returns warnings. Kafka's protocol accepts any name. */
+function checkNewEntity({ user, 'client-id': clientId }: QuotaEntity): Result<string[]> {
+  if (ALL_NAMES.test(user ?? ''))
+    return invalidField('entity.user', 'must be one user; for all users, set default_user (--default-user)');
+  const problem = typeof user === 'string' ? userNameProblem(user) : undefined;
+  if (problem !== undefined) return invalidField('entity.user', problem);
+  if (ALL_NAMES.test(clientId ?? ''))
+    return invalidField('entity.client_id', 'must be one id; for all ids, set default_client_id (--default-client-id)');
+  const isPattern = clientId?.includes('*') === true;
+  return success(isPattern ? [`the * in the client id '${clientId}' is not a wildcard, and matches only a *`] : []);
 }
 
 function entityMessage({ user, 'client-id': clientId, ip }: QuotaEntity) {

@@ -3,11 +3,12 @@ import { SCRAM_MECHANISMS, type MetadataImage, type ScramCredential } from '@mil
 import { failure, success, type Result } from '@milena/model';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import { UserService } from '@milena/proto/admin/user';
-import { passwordChange } from '@milena/security';
+import { passwordChange, userNameProblem } from '@milena/security';
 import { adminMethods, type AdminCall, type AdminMethod, type AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { listQuery, type ListFields } from '../lists/list-query';
 import type { ReadFields } from '../read-metadata';
+import { invalidField } from '../requests/invalid-field';
 import { resourceId, userName } from '../requests/resource-name';
 import { explainAccess } from './explain-access';
 import { getCaller } from './get-caller';
@@ -61,6 +62,9 @@ async function setUserPassword(
   const found = await readUser(context, { name, ...LATEST }, call);
   if (!found.ok) return found;
   const { user, credentials } = found.value;
+  // The password of an existing user must remain changeable, whatever its name.
+  const problem = credentials.length === 0 ? userNameProblem(user) : undefined;
+  if (problem !== undefined) return invalidField('name', problem);
   const current = credentials.map(({ mechanism }) => mechanism);
   const { upserted, deleted } = passwordChange({ named, current });
   const upsertions = await Promise.all(

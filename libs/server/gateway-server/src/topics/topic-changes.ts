@@ -4,6 +4,7 @@ import {
   deleteTopicsRpc,
   incrementalAlterConfigsRpc,
 } from '@milena/cluster-protocol';
+import { checkConfigChanges } from '@milena/config-schema';
 import type { CreatedTopic } from '@milena/controller';
 import { isInternalTopic } from '@milena/metadata';
 import { failure, type Failure, invariant, type Result, success } from '@milena/model';
@@ -51,7 +52,9 @@ export async function createTopic(
   const charged = context.mutationQuota(call.principal, created.partitions - partitions, 'made');
   if (!charged.ok) return charged;
   const message = createdMessage(context, name, created, wanted.configs, call);
-  return success({ topic: message, ...offset });
+  const { replicationFactor } = created;
+  const checked = checkConfigChanges({ type: 'TOPIC', ownKeys: undefined, replicationFactor }, topic.configs);
+  return success({ topic: message, ...offset, warnings: checked.ok ? [...checked.value] : [] });
 }
 
 /**
@@ -148,6 +151,11 @@ export async function updateTopicConfigs(
   if (!metadata.ok) return metadata;
   const changes = configChanges(request);
   const resource = { type: 'TOPIC' as const, name: id };
+  const before = call.access.may('DESCRIBE', 'TOPIC', id) ? currentTopic(context, name, call) : undefined;
+  const replicationFactor = before?.ok === true ? before.value.replicationFactor : undefined;
+  const ownKeys = metadata.value.image.config(resource);
+  const warnings = checkConfigChanges({ type: 'TOPIC', ownKeys, replicationFactor }, changes);
+  if (!warnings.ok) return ofTopic(warnings.error, id);
   const response = await context.change(
     incrementalAlterConfigsRpc,
     { resources: [{ resource, changes }], validateOnly },
@@ -156,7 +164,8 @@ export async function updateTopicConfigs(
   const outcome = onlyOutcome(response, id, ({ resources }) => resources[0]?.result);
   if (!outcome.ok) return outcome;
   const topic = currentTopic(context, name, call);
-  return topic.ok ? success({ configs: topic.value.configs ?? {}, ...outcome.value.offset }) : topic;
+  if (!topic.ok) return topic;
+  return success({ configs: topic.value.configs ?? {}, ...outcome.value.offset, warnings: [...warnings.value] });
 }
 
 /** Extracts the result for the single topic of a write, with the metadata offset at which the change took effect. */

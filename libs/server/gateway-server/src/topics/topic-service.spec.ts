@@ -276,7 +276,11 @@ describe('TopicService, writes', () => {
       { key: 'cleanup.policy', operation: 4, value: 'delete' },
     ];
     const response = await fixture.call('TopicService/UpdateTopicConfigs', { name: 'topics/orders', alterations });
-    expect(response).toEqual({ configs: { 'retention.ms': '5', 'segment.ms': '7' }, metadataOffset: '3' });
+    expect(response).toEqual({
+      configs: { 'retention.ms': '5', 'segment.ms': '7' },
+      metadataOffset: '3',
+      warnings: [expect.stringContaining('flush.ms is not set')],
+    });
     expect(requested).toEqual([
       {
         resource: { type: 'TOPIC', name: 'orders' },

@@ -43,7 +43,7 @@ async function manageUser({ page, visit, check, openDialog, submitDialog }) {
 }
 
 /** @param {import('../run-scenarios.mjs').Scenario} scenario */
-async function manageAcl({ page, visit, check, openDialog, submitDialog }) {
+async function manageAcl({ page, visit, check, openDialog, submitDialog, withFailedRequests }) {
   const acls = `/security/acls?${new URLSearchParams({ search: principal, type: 'TOPIC' })}`;
   await page.getByRole('link', { name: 'Explain access' }).click();
   await page.getByLabel('Principal').fill(principal);
@@ -55,6 +55,11 @@ async function manageAcl({ page, visit, check, openDialog, submitDialog }) {
   await visit(acls);
   const dialog = await openDialog('Create ACL');
   await dialog.getByLabel('Principal').fill(`${principal} `);
+  await dialog.getByLabel('Resource name').fill('audit-*');
+  await withFailedRequests(async () => {
+    await dialog.locator('button[type=submit]').click();
+    await dialog.getByText('is not a wildcard').waitFor();
+  });
   await dialog.getByLabel('Match').selectOption('PREFIXED');
   await dialog.getByLabel('Resource name').fill('audit- ');
   await check();
@@ -93,4 +98,16 @@ async function manageQuota({ page, visit, check, openDialog, submitDialog }) {
   await (await openDialog('Delete')).getByLabel('to confirm').fill(user);
   await submitDialog();
   await page.getByText('No quota matches the search.').waitFor();
+
+  await openDialog('Set quota');
+  await dialog.getByLabel('Applies to').selectOption('client');
+  await dialog.getByLabel('Client id', { exact: true }).fill('app-*');
+  await dialog.getByLabel('Limit in').fill('1048576');
+  await dialog.locator('button[type=submit]').click();
+  await dialog.getByText('The change was made, with a warning').waitFor();
+  await check();
+  await dialog.getByRole('button', { name: 'Done' }).click();
+  await dialog.waitFor({ state: 'detached' });
+  await (await openDialog('Delete')).getByLabel('to confirm').fill('app-*');
+  await submitDialog();
 }

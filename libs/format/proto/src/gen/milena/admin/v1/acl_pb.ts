@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/acl.proto.
  */
 export const file_milena_admin_v1_acl: GenFile = /*@__PURE__*/
-  fileDesc("ChltaWxlbmEvYWRtaW4vdjEvYWNsLnByb3RvEg9taWxlbmEuYWRtaW4udjEilgEKA0FjbBIVCg1yZXNvdXJjZV90eXBlGAEgASgJEhUKDXJlc291cmNlX25hbWUYAiABKAkSFAoMcGF0dGVybl90eXBlGAMgASgJEhEKCXByaW5jaXBhbBgEIAEoCRIMCgRob3N0GAUgASgJEhEKCW9wZXJhdGlvbhgGIAEoCRIXCg9wZXJtaXNzaW9uX3R5cGUYByABKAkibQoPTGlzdEFjbHNSZXF1ZXN0EhoKCXBhZ2Vfc2l6ZRgBIAEoBUIHukgEGgIoABISCgpwYWdlX3Rva2VuGAIgASgJEhgKBmZpbHRlchgDIAEoCUIIukgFcgMYgAgSEAoIb3JkZXJfYnkYBCABKAkiTwoQTGlzdEFjbHNSZXNwb25zZRIiCgRhY2xzGAEgAygLMhQubWlsZW5hLmFkbWluLnYxLkFjbBIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkiPQoQQ3JlYXRlQWNsUmVxdWVzdBIpCgNhY2wYASABKAsyFC5taWxlbmEuYWRtaW4udjEuQWNsQga6SAPIAQEiNgoRQ3JlYXRlQWNsUmVzcG9uc2USIQoDYWNsGAEgASgLMhQubWlsZW5hLmFkbWluLnYxLkFjbCI9ChBEZWxldGVBY2xSZXF1ZXN0EikKA2FjbBgBIAEoCzIULm1pbGVuYS5hZG1pbi52MS5BY2xCBrpIA8gBASITChFEZWxldGVBY2xSZXNwb25zZTKKAgoKQWNsU2VydmljZRJUCghMaXN0QWNscxIgLm1pbGVuYS5hZG1pbi52MS5MaXN0QWNsc1JlcXVlc3QaIS5taWxlbmEuYWRtaW4udjEuTGlzdEFjbHNSZXNwb25zZSIDkAIBElIKCUNyZWF0ZUFjbBIhLm1pbGVuYS5hZG1pbi52MS5DcmVhdGVBY2xSZXF1ZXN0GiIubWlsZW5hLmFkbWluLnYxLkNyZWF0ZUFjbFJlc3BvbnNlElIKCURlbGV0ZUFjbBIhLm1pbGVuYS5hZG1pbi52MS5EZWxldGVBY2xSZXF1ZXN0GiIubWlsZW5hLmFkbWluLnYxLkRlbGV0ZUFjbFJlc3BvbnNlYgZwcm90bzM", [file_buf_validate_validate]);
+  fileDesc("ChltaWxlbmEvYWRtaW4vdjEvYWNsLnByb3RvEg9taWxlbmEuYWRtaW4udjEilgEKA0FjbBIVCg1yZXNvdXJjZV90eXBlGAEgASgJEhUKDXJlc291cmNlX25hbWUYAiABKAkSFAoMcGF0dGVybl90eXBlGAMgASgJEhEKCXByaW5jaXBhbBgEIAEoCRIMCgRob3N0GAUgASgJEhEKCW9wZXJhdGlvbhgGIAEoCRIXCg9wZXJtaXNzaW9uX3R5cGUYByABKAkibQoPTGlzdEFjbHNSZXF1ZXN0EhoKCXBhZ2Vfc2l6ZRgBIAEoBUIHukgEGgIoABISCgpwYWdlX3Rva2VuGAIgASgJEhgKBmZpbHRlchgDIAEoCUIIukgFcgMYgAgSEAoIb3JkZXJfYnkYBCABKAkiTwoQTGlzdEFjbHNSZXNwb25zZRIiCgRhY2xzGAEgAygLMhQubWlsZW5hLmFkbWluLnYxLkFjbBIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkiPQoQQ3JlYXRlQWNsUmVxdWVzdBIpCgNhY2wYASABKAsyFC5taWxlbmEuYWRtaW4udjEuQWNsQga6SAPIAQEiSAoRQ3JlYXRlQWNsUmVzcG9uc2USIQoDYWNsGAEgASgLMhQubWlsZW5hLmFkbWluLnYxLkFjbBIQCgh3YXJuaW5ncxgCIAMoCSI9ChBEZWxldGVBY2xSZXF1ZXN0EikKA2FjbBgBIAEoCzIULm1pbGVuYS5hZG1pbi52MS5BY2xCBrpIA8gBASITChFEZWxldGVBY2xSZXNwb25zZTKKAgoKQWNsU2VydmljZRJUCghMaXN0QWNscxIgLm1pbGVuYS5hZG1pbi52MS5MaXN0QWNsc1JlcXVlc3QaIS5taWxlbmEuYWRtaW4udjEuTGlzdEFjbHNSZXNwb25zZSIDkAIBElIKCUNyZWF0ZUFjbBIhLm1pbGVuYS5hZG1pbi52MS5DcmVhdGVBY2xSZXF1ZXN0GiIubWlsZW5hLmFkbWluLnYxLkNyZWF0ZUFjbFJlc3BvbnNlElIKCURlbGV0ZUFjbBIhLm1pbGVuYS5hZG1pbi52MS5EZWxldGVBY2xSZXF1ZXN0GiIubWlsZW5hLmFkbWluLnYxLkRlbGV0ZUFjbFJlc3BvbnNlYgZwcm90bzM", [file_buf_validate_validate]);
 
 /**
  * An ACL binding: allows or denies a principal an operation on a resource. Values are spelled as in kafka-acls.sh.
@@ -184,6 +184,13 @@ export type CreateAclResponse = Message<"milena.admin.v1.CreateAclResponse"> & {
    * @generated from field: milena.admin.v1.Acl acl = 1;
    */
   acl?: Acl | undefined;
+
+  /**
+   * Reasons why the ACL may not do what the caller intends, such as a `*` inside a group id.
+   *
+   * @generated from field: repeated string warnings = 2;
+   */
+  warnings: string[];
 };
 
 /**
@@ -247,7 +254,8 @@ export const AclService: GenService<{
     output: typeof ListAclsResponseSchema;
   },
   /**
-   * Creates an ACL. Succeeds without a change if the ACL already exists.
+   * Creates an ACL. Succeeds without a change if the ACL already exists. Fails with INVALID_ARGUMENT if the ACL can
+   * never match a request, such as one for the literal name `pay*`.
    *
    * @generated from rpc milena.admin.v1.AclService.CreateAcl
    */
