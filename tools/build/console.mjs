@@ -19,7 +19,7 @@ export async function buildConsole() {
     bundle: true,
     splitting: true,
     format: 'esm',
-    target: ['chrome123', 'firefox120', 'safari17.5'],
+    target: ['chrome123', 'firefox124', 'safari17.5'],
     jsx: 'automatic',
     conditions: ['@milena/source'],
     loader: { '.svg': 'copy' },

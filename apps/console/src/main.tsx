@@ -4,6 +4,7 @@ import { createRoot } from 'react-dom/client';
 import { Router } from 'wouter';
 import './ui/base.css';
 import './ui/components.css';
+import { OutageProvider } from './shell/outage-provider';
 import { createQueryClient } from './shell/query-client';
 import { createTransport } from './shell/transport';
 import { SessionGate } from './session/session-gate';
@@ -15,12 +16,15 @@ const root = document.getElementById('root');
 if (root === null) throw new Error('index.html has no root element');
 
 applyStoredTheme();
+const { transport, connection } = createTransport(base.href);
 createRoot(root).render(
-  <TransportProvider transport={createTransport(base.href)}>
-    <QueryClientProvider client={createQueryClient()}>
+  <TransportProvider transport={transport}>
+    <QueryClientProvider client={createQueryClient(connection)}>
       <Router base={base.pathname.slice(0, -1)}>
         <SessionGate>
-          <Shell />
+          <OutageProvider connection={connection}>
+            <Shell />
+          </OutageProvider>
         </SessionGate>
       </Router>
     </QueryClientProvider>

@@ -3,6 +3,8 @@ import { createServer, request as sendRequest } from 'node:http';
 import { withBrowser } from '../harness/browser.mjs';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.mjs';
 import { openConsole } from '../harness/console/console-tab.mjs';
+import { expectNoVerdict } from '../harness/console/outage-views.mjs';
+import { tableRow } from '../harness/console/table-row.mjs';
 import { expect } from '../harness/process.mjs';
 
 export const title = 'the web console works below a path prefix, on a read-only gateway, and without a quorum';
@@ -56,25 +58,37 @@ async function browseReadOnly({ page, visit }, baseUrl) {
 
 async function browseDuringOutages({ page, visit }, cluster) {
   const [controller] = cluster.ids('controller');
-  const banner = page.getByText('No controller quorum', { exact: true }).first();
+  const banner = page.getByText('Active controller unreachable', { exact: true }).first();
   await cluster.kill9('controller', controller);
   await banner.waitFor();
-  for (const path of ['/', '/quorum', '/brokers', '/metadata', '/zookeeper', '/topics']) await visit(path);
-  await page.getByRole('link', { name: 'orders' }).waitFor();
+  // The gateway cannot tell this from being cut off itself.
+  await visit('/');
+  await page.getByRole('heading', { name: 'The health of the cluster is unknown' }).waitFor();
+  await visit('/quorum');
+  await page.getByText('The gateway reaches no controller').waitFor();
+  for (const path of ['/brokers', '/metadata', '/zookeeper', '/topics']) await visit(path);
+  await tableRow(page, ['orders', 'unknown']).waitFor();
   await banner.waitFor();
   cluster.restart('controller', controller);
   await banner.waitFor({ state: 'detached' });
   await cluster.kill9('gateway', cluster.ids('gateway')[0]);
-  await page.getByText('Gateway unreachable').first().waitFor();
+  await page.getByText('The admin gateway last responded').waitFor();
+  await expectNoVerdict(page);
+  cluster.restart('gateway', cluster.ids('gateway')[0]);
+  await page.getByRole('banner').getByText('Cluster healthy').waitFor();
+  await tableRow(page, ['orders', 'healthy']).waitFor();
 }
 
-/** A reverse proxy that removes PREFIX, and counts the bytes of the files that it passes on. */
+/** A reverse proxy that removes PREFIX, and counts the bytes of the files that the first page needs. */
 async function startProxy(target) {
+  let isFirstPageShown = false;
   const server = createServer((request, response) => {
     const { url = '', method, headers } = request;
     if (!url.startsWith(PREFIX)) return void response.writeHead(404).end();
+    // Once the overview is shown, the console loads the other pages in the background.
+    isFirstPageShown ||= url.endsWith('/GetThroughput');
     const upstream = sendRequest(target + url.slice(PREFIX.length), { method, headers }, (proxied) => {
-      if (method === 'GET') proxy.fileBytes += Number(proxied.headers['content-length']);
+      if (method === 'GET' && !isFirstPageShown) proxy.fileBytes += Number(proxied.headers['content-length']);
       proxied
         .on('error', () => response.destroy())
         .pipe(response.writeHead(proxied.statusCode ?? 502, proxied.headers));

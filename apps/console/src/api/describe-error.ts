@@ -13,23 +13,27 @@ const TITLES: Partial<Record<Code, string>> = {
   [Code.Unavailable]: 'Unavailable',
 };
 
-/** Whether a call failed before it reached the admin gateway. */
+const NO_RESPONSE = 'The admin gateway does not respond.';
+
+/** The error of a call that the console ended or did not send, because the gateway does not respond. */
+export const gatewayUnreachable = (): ConnectError => new ConnectError(NO_RESPONSE, Code.Unavailable);
+
+/** Whether a call got no response from the admin gateway, so that its error says nothing about the cluster. */
 export function isGatewayUnreachable(error: unknown): boolean {
   if (!(error instanceof ConnectError)) return false;
   // fetch() rejects with a TypeError when the connection fails.
   if (error.cause instanceof TypeError) return true;
-  // The gateway's own errors have details, so this is a status such as 502 from a proxy.
-  return error.code === Code.Unavailable && error.details.length === 0 && error.rawMessage.startsWith('HTTP ');
+  // The gateway's own errors have details, so this is a timeout in the browser, or a status such as 502 from a proxy.
+  return (error.code === Code.Unavailable || error.code === Code.DeadlineExceeded) && error.details.length === 0;
 }
 
 /** A title and a message for an error of a call, or for any other thrown value. */
 export function describeError(error: unknown): { readonly title: string; readonly message: string } {
-  const { code, rawMessage, cause } = ConnectError.from(error);
+  const { code, rawMessage } = ConnectError.from(error);
   if (isGatewayUnreachable(error)) {
-    const message =
-      cause instanceof TypeError
-        ? 'The browser failed to connect to the admin gateway.'
-        : `The admin gateway is down or overloaded (${rawMessage}).`;
+    const message = rawMessage.startsWith('HTTP ')
+      ? `The admin gateway is down or overloaded (${rawMessage}).`
+      : NO_RESPONSE;
     return { title: 'Gateway unreachable', message };
   }
   // Connect gives an oversized request the same code as a rate limit, so only the message tells them apart.

@@ -2,10 +2,14 @@ import type { DescMessage, DescMethodServerStreaming, MessageInitShape, MessageS
 import { Code, ConnectError } from '@connectrpc/connect';
 import { useTransport } from '@connectrpc/connect-query';
 import { useEffect, useEffectEvent, useState, useSyncExternalStore } from 'react';
+import { gatewayUnreachable } from './describe-error';
 
 const RECONNECT_MS = 2_000;
-/** Errors that a later attempt may not have. `Unknown` is what a lost connection maps to. */
-const RETRIABLE = [Code.Unavailable, Code.Unknown, Code.DeadlineExceeded, Code.ResourceExhausted];
+/** A stream without a message for this long is opened again, because a firewall may have dropped its connection. */
+const SILENCE_MS = 30_000;
+const NO_TIMEOUT = 0;
+/** Errors that a later attempt may not have. A lost connection maps to `Unknown` or `Canceled`. */
+const RETRIABLE = [Code.Unavailable, Code.Unknown, Code.Canceled, Code.DeadlineExceeded, Code.ResourceExhausted];
 
 interface StreamOptions<I extends DescMessage, O extends DescMessage> {
   /** Identifies the stream: a different key opens a new one, and undefined closes it. */
@@ -17,7 +21,7 @@ interface StreamOptions<I extends DescMessage, O extends DescMessage> {
 }
 
 /**
- * Reads a server stream while the tab is visible, and reconnects after a transient error. Returns the latest error,
+ * Reads an endless server stream while the tab is visible, and reconnects after a transient error. Returns the latest error,
  * until a message arrives again.
  */
 export function useStream<I extends DescMessage, O extends DescMessage>(
@@ -33,28 +37,38 @@ export function useStream<I extends DescMessage, O extends DescMessage>(
   useEffect(() => {
     setError(undefined);
     if (key === undefined || !isVisible) return undefined;
-    const closing = new AbortController();
-    const { signal } = closing;
-    const read = async (): Promise<void> => {
-      const response = await transport.stream(method, signal, undefined, undefined, only(request()));
+    let attempt = new AbortController();
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const connectAfter = (delayMs: number): void => {
+      clearTimeout(timer);
+      timer = setTimeout(connect, delayMs);
+    };
+    const read = async (signal: AbortSignal): Promise<void> => {
+      const response = await transport.stream(method, signal, NO_TIMEOUT, undefined, only(request()));
       for await (const message of response.message) {
         if (signal.aborted) return;
+        connectAfter(SILENCE_MS);
         setError(undefined);
         await onMessage(message);
       }
+      throw gatewayUnreachable();
     };
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const connect = (): void =>
-      void read().catch((cause: unknown) => {
-        if (signal.aborted) return;
-        const failure = ConnectError.from(cause);
-        setError(failure);
-        if (RETRIABLE.includes(failure.code)) timer = setTimeout(connect, RECONNECT_MS);
-      });
+    function connect(): void {
+      attempt.abort();
+      const { signal } = (attempt = new AbortController());
+      // Every stream sends its first message at once.
+      timer = setTimeout(() => fail(gatewayUnreachable()), SILENCE_MS);
+      read(signal).catch((cause: unknown) => signal.aborted || fail(ConnectError.from(cause)));
+    }
+    function fail(failure: ConnectError): void {
+      setError(failure);
+      clearTimeout(timer);
+      if (RETRIABLE.includes(failure.code)) connectAfter(RECONNECT_MS);
+    }
     connect();
     return () => {
       clearTimeout(timer);
-      closing.abort();
+      attempt.abort();
     };
   }, [transport, method, key, isVisible]);
   return error;

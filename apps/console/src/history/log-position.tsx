@@ -1,5 +1,6 @@
 import type { ReactNode } from 'react';
 import { describeError } from '../api/describe-error';
+import { useOutage } from '../api/use-outage';
 import type { MetadataRecords } from './use-metadata-records';
 import { Button } from '../ui/button';
 import { Badge } from '../ui/notices';
@@ -13,12 +14,16 @@ interface LogPositionProps {
 /** Shows whether a view follows the metadata log, with the buttons that pause it and go to older records. */
 export function LogPosition({ log, before: [before, setBefore] }: LogPositionProps): ReactNode {
   const { current, older, streamError } = log;
+  // A gateway that is cut off from the controllers keeps its streams open.
+  const isInterrupted = useOutage() !== undefined || streamError !== undefined;
   return (
     <div className="row">
       <span role="status">
         {before !== '' && <Badge>Paused</Badge>}
-        {before === '' && current !== undefined && streamError === undefined && <Badge tone="success">Live</Badge>}
-        {streamError !== undefined && <Badge tone="warning">Interrupted: {describeError(streamError).title}</Badge>}
+        {before === '' && current !== undefined && !isInterrupted && <Badge tone="success">Live</Badge>}
+        {before === '' && isInterrupted && (
+          <Badge tone="warning">Interrupted{streamError && `: ${describeError(streamError).title}`}</Badge>
+        )}
       </span>
       <Button onPress={() => setBefore(before === '' ? (current ?? '') : '')}>
         {before === '' ? 'Pause' : 'Resume'}

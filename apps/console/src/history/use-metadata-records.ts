@@ -1,13 +1,10 @@
-import { Code, type ConnectError } from '@connectrpc/connect';
-import { useQuery } from '@connectrpc/connect-query';
-import {
-  MetadataService,
-  type ListMetadataRecordsResponse,
-  type MetadataLogRecord,
-} from '@milena/proto/admin/metadata';
-import type { UseQueryResult } from '@tanstack/react-query';
+import { Code, createClient, type ConnectError } from '@connectrpc/connect';
+import { useTransport } from '@connectrpc/connect-query';
+import { MetadataService, type ListMetadataRecordsResponse } from '@milena/proto/admin/metadata';
+import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { useEffect, useRef, useState } from 'react';
 import { useStream } from '../api/use-stream';
+import { listPage, prependRecords, type PageRecords, type PageSelection } from './log-page';
 
 /** The shortest time between two updates of the view. */
 const UPDATE_INTERVAL_MS = 300;
@@ -16,21 +13,10 @@ const SKIP_INTERVAL_MS = 1_000;
 const RETRY_MS = 3_000;
 const LASTING_ERRORS = [Code.InvalidArgument, Code.PermissionDenied, Code.OutOfRange];
 
-interface MetadataRecordsOptions {
-  /** Record types; empty for all. */
-  readonly types: string[];
-  readonly resource: string;
-  readonly pageSize: number;
-  /** Where the page ends: an offset, exclusive, or a page token. If empty, the page follows the end of the log. */
-  readonly before: string;
-}
-
 /** One page of the metadata log. */
-export interface MetadataRecords {
+export interface MetadataRecords extends PageRecords {
   /** Carries the loading state and the error. Its records may be outdated. */
   readonly query: UseQueryResult<ListMetadataRecordsResponse, ConnectError>;
-  /** At most `pageSize` records, newest first. */
-  readonly records: readonly MetadataLogRecord[];
   /** The `before` of this page as it is now; undefined while it loads. */
   readonly current: string | undefined;
   /** The `before` of the next older page; undefined if there is none. */
@@ -39,23 +25,22 @@ export interface MetadataRecords {
 }
 
 /** Reads a page of the metadata log, and keeps the newest page up to date through a stream. */
-export function useMetadataRecords({ types, resource, pageSize, before }: MetadataRecordsOptions): MetadataRecords {
-  const position = /^\d{1,18}$/.test(before)
-    ? { end: { case: 'endOffset', value: BigInt(before) } as const }
-    : { pageToken: before };
-  const query = useQuery(
-    MetadataService.method.listMetadataRecords,
-    { types, resource, pageSize, newestFirst: true, ...position },
-    {
-      refetchInterval: ({ state: { error } }) => error !== null && !LASTING_ERRORS.includes(error.code) && RETRY_MS,
-      refetchOnWindowFocus: false,
-      gcTime: 0,
-    },
-  );
+export function useMetadataRecords(selection: PageSelection): MetadataRecords {
+  const { types, resource, pageSize, before } = selection;
+  const client = createClient(MetadataService, useTransport());
+  const query = useQuery<ListMetadataRecordsResponse & PageRecords, ConnectError>({
+    queryKey: ['metadata records', selection],
+    queryFn: ({ signal }) => listPage(client, selection, signal),
+    refetchInterval: ({ state: { error } }) => error !== null && !LASTING_ERRORS.includes(error.code) && RETRY_MS,
+    refetchOnWindowFocus: false,
+    gcTime: 0,
+  });
   const { data: page, refetch } = query;
-  const listed = { page, records: page?.records ?? [], next: page?.highWatermark, isTrimmed: false };
+  const empty: PageRecords = { records: [], pinned: [] };
+  const listed = { page, shown: page ?? empty, next: page?.highWatermark, isTrimmed: false };
   const [streamed, setStreamed] = useState(listed);
-  const { records, next, isTrimmed } = streamed.page === page ? streamed : listed;
+  const { shown, next, isTrimmed } = streamed.page === page ? streamed : listed;
+  const { records, pinned } = shown;
   // Messages are collected here, and rendered at intervals.
   const collected = useRef(listed);
   const isScheduled = useRef(false);
@@ -68,12 +53,11 @@ export function useMetadataRecords({ types, resource, pageSize, before }: Metada
       // A stream that is about to be replaced may repeat records of the new page.
       const added = message.records.filter(({ offset = 0n }) => last.next !== undefined && offset >= last.next);
       if (added.length === 0) return;
-      const all = [...added.reverse(), ...last.records];
       collected.current = {
         page,
-        records: all.slice(0, pageSize),
+        shown: prependRecords(last.shown, added.toReversed(), selection),
         next: message.nextOffset,
-        isTrimmed: last.isTrimmed || all.length > pageSize,
+        isTrimmed: last.isTrimmed || added.length + last.shown.records.length > pageSize,
       };
       if (!isScheduled.current) {
         isScheduled.current = true;
@@ -99,6 +83,7 @@ export function useMetadataRecords({ types, resource, pageSize, before }: Metada
   return {
     query,
     records,
+    pinned,
     current: next?.toString(),
     older: endsAtLast ? `${records.at(-1)?.offset}` : token,
     streamError,

@@ -1,10 +1,15 @@
 import { Code, ConnectError } from '@connectrpc/connect';
 import { errorFromJsonBytes } from '@connectrpc/connect/protocol-connect';
+import { gatewayUnreachable } from '../api/describe-error';
+
+const TIMEOUT_MS = 20_000;
 
 async function send(method: 'POST' | 'DELETE', headers: Record<string, string> = {}): Promise<void> {
-  const response = await fetch('session', { method, headers: { ...headers, 'connect-protocol-version': '1' } }).catch(
-    (cause: unknown) => Promise.reject(ConnectError.from(cause)),
-  );
+  const response = await fetch('session', {
+    method,
+    headers: { ...headers, 'connect-protocol-version': '1' },
+    signal: AbortSignal.timeout(TIMEOUT_MS),
+  }).catch(() => Promise.reject(gatewayUnreachable()));
   if (response.ok) return;
   const fallback = new ConnectError(`The gateway responded with HTTP ${response.status}.`, Code.Unknown);
   throw errorFromJsonBytes(new Uint8Array(await response.arrayBuffer()), undefined, fallback);

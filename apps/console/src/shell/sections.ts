@@ -9,9 +9,13 @@ interface Section {
   /** Whether everything on the page needs DESCRIBE on the cluster. */
   readonly describesCluster: boolean;
   readonly page: ComponentType;
+  readonly load: () => Promise<unknown>;
 }
 
-const page = (load: () => Promise<ComponentType>): ComponentType => lazy(async () => ({ default: await load() }));
+const lazyPage = (load: () => Promise<ComponentType>): Pick<Section, 'page' | 'load'> => ({
+  page: lazy(async () => ({ default: await load() })),
+  load,
+});
 
 export const SECTIONS: readonly Section[] = [
   {
@@ -19,62 +23,67 @@ export const SECTIONS: readonly Section[] = [
     label: 'Overview',
     icon: 'M3 12h4l3-8 4 16 3-8h4',
     describesCluster: true,
-    page: page(async () => (await import('../pages/overview/overview-page')).OverviewPage),
+    ...lazyPage(async () => (await import('../pages/overview/overview-page')).OverviewPage),
   },
   {
     path: '/quorum',
     label: 'Quorum',
     icon: 'M12 3a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5M5.5 16a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5m13 0a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5M10.7 8 6.8 16m6.5-8 3.9 8M8 18.5h8',
     describesCluster: true,
-    page: page(async () => (await import('../pages/quorum/quorum-page')).QuorumPage),
+    ...lazyPage(async () => (await import('../pages/quorum/quorum-page')).QuorumPage),
   },
   {
     path: '/brokers',
     label: 'Brokers',
     icon: 'M4 4h16v7H4zm0 9h16v7H4zm3.5-5.5h.1m-.1 9h.1',
     describesCluster: true,
-    page: page(async () => (await import('../pages/brokers/brokers-page')).BrokersPage),
+    ...lazyPage(async () => (await import('../pages/brokers/brokers-page')).BrokersPage),
   },
   {
     path: '/topics',
     label: 'Topics',
     icon: 'm12 3 9 5-9 5-9-5zm-9 9 9 5 9-5M3 16l9 5 9-5',
     describesCluster: false,
-    page: page(async () => (await import('../pages/topics/topics-page')).TopicsPage),
+    ...lazyPage(async () => (await import('../pages/topics/topics-page')).TopicsPage),
   },
   {
     path: '/groups',
     label: 'Groups',
     icon: 'M9 4a3.5 3.5 0 1 0 0 7 3.5 3.5 0 0 0 0-7M3 20a6 6 0 0 1 12 0m1-15.5a3.5 3.5 0 0 1 0 6m2 4.3a6 6 0 0 1 3 5.2',
     describesCluster: false,
-    page: page(async () => (await import('../pages/groups/groups-page')).GroupsPage),
+    ...lazyPage(async () => (await import('../pages/groups/groups-page')).GroupsPage),
   },
   {
     path: '/transactions',
     label: 'Transactions',
     icon: 'M4 8h15l-4-4m5 12H5l4 4',
     describesCluster: false,
-    page: page(async () => (await import('../pages/transactions/transactions-page')).TransactionsPage),
+    ...lazyPage(async () => (await import('../pages/transactions/transactions-page')).TransactionsPage),
   },
   {
     path: '/metadata',
     label: 'Metadata log',
     icon: 'M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18m0 4v5l3 2',
     describesCluster: true,
-    page: page(async () => (await import('../pages/metadata/metadata-page')).MetadataPage),
+    ...lazyPage(async () => (await import('../pages/metadata/metadata-page')).MetadataPage),
   },
   {
     path: '/zookeeper',
     label: 'ZooKeeper',
     icon: 'M4 3h6v5H4zm3 5v11h7m-7-7h7m0-2h6v4h-6zm0 7h6v4h-6z',
     describesCluster: true,
-    page: page(async () => (await import('../pages/zookeeper/zookeeper-page')).ZookeeperPage),
+    ...lazyPage(async () => (await import('../pages/zookeeper/zookeeper-page')).ZookeeperPage),
   },
   {
     path: '/security',
     label: 'Security',
     icon: 'm12 3 8 3v6c0 4-3 7.5-8 9-5-1.5-8-5-8-9V6zm-3 9 2 2 4-4',
     describesCluster: false,
-    page: page(async () => (await import('../pages/security/security-page')).SecurityPage),
+    ...lazyPage(async () => (await import('../pages/security/security-page')).SecurityPage),
   },
 ];
+
+/** Loads the code of every page. A page that fails to load reports that when it is opened. */
+export function preloadPages(): void {
+  void Promise.allSettled(SECTIONS.map(({ load }) => load()));
+}

@@ -1,13 +1,16 @@
-import { Suspense, type ReactNode } from 'react';
+import { Suspense, useEffect, type ReactNode } from 'react';
 import { Redirect, useLocation } from 'wouter';
 import { useMay } from '../caller/caller';
 import { Loading } from '../ui/notices';
 import { NotFoundPage } from '../ui/page';
-import { ConnectionBanner } from './connection-banner';
+import { OutageBanner } from './outage-banner';
 import { PageBoundary } from './page-boundary';
-import { SECTIONS } from './sections';
+import { preloadPages, SECTIONS } from './sections';
 import { Sidebar } from './sidebar';
 import './shell.css';
+
+/** The calls of the first page go first. */
+const PRELOAD_AFTER_MS = 1_000;
 
 /** The frame around every page: the navigation, and the page that the URL selects. */
 export function Shell(): ReactNode {
@@ -26,13 +29,23 @@ export function Shell(): ReactNode {
         currentPath={current?.path}
       />
       <main tabIndex={-1}>
-        <ConnectionBanner />
+        <OutageBanner />
         <PageBoundary key={current?.path}>
           <Suspense fallback={<Loading />}>
             <CurrentPage />
+            <PagePreloader />
           </Suspense>
         </PageBoundary>
       </main>
     </div>
   );
+}
+
+/** Loads the other pages once the first one is shown, so that the navigation works while the gateway is unreachable. */
+function PagePreloader(): ReactNode {
+  useEffect(() => {
+    const timer = setTimeout(preloadPages, PRELOAD_AFTER_MS);
+    return () => clearTimeout(timer);
+  }, []);
+  return null;
 }

@@ -1,10 +1,11 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { Link } from 'wouter';
-import { useCaller } from '../caller/caller';
+import { useCaller, useMay } from '../caller/caller';
 import { signOut } from '../session/session-requests';
 import { Button } from '../ui/button';
 import { Badge, ErrorNotice } from '../ui/notices';
+import { HealthBadge } from './health-badge';
 import type { SECTIONS } from './sections';
 import { ThemeSwitch } from './theme-switch';
 
@@ -16,6 +17,7 @@ interface SidebarProps {
 /** The navigation, with the caller's name and the theme below it. In a narrow window, a button opens them. */
 export function Sidebar({ sections, currentPath }: SidebarProps): ReactNode {
   const { principal, readOnly } = useCaller();
+  const mayDescribeCluster = useMay()('DESCRIBE', 'CLUSTER');
   const signingOut = useMutation({ mutationFn: signOut });
   const [isOpen, setOpen] = useState(false);
   return (
@@ -23,6 +25,7 @@ export function Sidebar({ sections, currentPath }: SidebarProps): ReactNode {
       <Link href="/" className="brand">
         Milena
       </Link>
+      {mayDescribeCluster && <HealthBadge />}
       <div className="menu-button">
         <Button aria-expanded={isOpen} onPress={() => setOpen(!isOpen)}>
           Menu

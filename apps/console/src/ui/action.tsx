@@ -4,6 +4,8 @@ import { callUnaryMethod, useTransport } from '@connectrpc/connect-query';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { use, useState, type ReactNode } from 'react';
 import { Form, OverlayTriggerStateContext } from 'react-aria-components';
+import { isGatewayUnreachable } from '../api/describe-error';
+import { isPolled } from '../api/is-polled';
 import { useCaller } from '../caller/caller';
 import { Button } from './button';
 import { DialogButton, type DialogButtonProps } from './dialog';
@@ -50,10 +52,7 @@ export function ActionForm<I extends DescMessage, O extends DescMessage>(props: 
         if (renderResult === undefined) dialog?.close();
         onDone?.(response);
       }
-      // Queries that are not polled, such as a search of records, are too expensive to repeat unasked.
-      void queries.invalidateQueries({
-        predicate: ({ observers }) => observers.some(({ options }) => options.refetchInterval !== false),
-      });
+      void queries.invalidateQueries({ predicate: isPolled });
     },
   });
   const warnings = data === undefined ? [] : warningsOf(data);
@@ -81,6 +80,7 @@ export function ActionForm<I extends DescMessage, O extends DescMessage>(props: 
       )}
       <Grpcurl method={method} request={request} />
       <ErrorNotice error={error} />
+      {isGatewayUnreachable(error) && <p>The change may or may not have been made. Check before you repeat it.</p>}
       <div className="row form-buttons">
         <Button slot="close">Cancel</Button>
         <Button

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { describeError } from '../api/describe-error';
+import { describeError, isGatewayUnreachable } from '../api/describe-error';
 
 /** The meaning of a colour. Text always carries the same meaning. */
 export type Tone = 'neutral' | 'info' | 'success' | 'warning' | 'danger';
@@ -29,7 +29,7 @@ export function ErrorNotice({ error }: { readonly error: unknown }): ReactNode {
   if (error === null || error === undefined) return null;
   const { title, message } = describeError(error);
   return (
-    <Notice tone="danger" title={title}>
+    <Notice tone={isGatewayUnreachable(error) ? 'warning' : 'danger'} title={title}>
       {message}
     </Notice>
   );

@@ -6,20 +6,27 @@ import { ResourceLink } from '../../cluster/links';
 import { formatCount } from '../../format/numbers';
 import { Facts } from '../../ui/facts';
 import { Grpcurl } from '../../ui/grpcurl';
-import { Notice } from '../../ui/notices';
-import { QueryView } from '../../ui/query-view';
+import { Empty, Notice } from '../../ui/notices';
+import { QueryView, useIsStale } from '../../ui/query-view';
 
 const PARTITIONS_SHOWN_MAX = 10;
 const method = ClusterService.method.getRestartCheck;
 
 /** Whether a broker may stop without taking partitions offline or below `min.insync.replicas`. */
 export function RestartCheck({ brokerId }: { readonly brokerId: number | undefined }): ReactNode {
-  // An old verdict could be wrong by now, so it is neither cached nor shown after an error.
+  // An old verdict could be wrong by now, so it is neither cached nor shown once it is stale.
   const query = useQuery(method, { nodeId: brokerId }, { gcTime: 0 });
+  const isStale = useIsStale(query);
   return (
     <>
       <QueryView query={query}>
-        {({ restartCheck }) => restartCheck && !query.isError && <Verdict check={restartCheck} />}
+        {({ restartCheck }) =>
+          isStale ? (
+            <Empty>It is unknown whether the broker may stop now.</Empty>
+          ) : (
+            restartCheck && <Verdict check={restartCheck} />
+          )
+        }
       </QueryView>
       <Grpcurl method={method} request={() => ({ nodeId: brokerId })} />
     </>

@@ -73,7 +73,13 @@ export function LogView(): ReactNode {
   const position = useUrlState('before');
   const [before, setBefore] = position;
   const types = TYPE_FILTERS[type]?.[1]?.match(/\S+/g) ?? [];
-  const log = useMetadataRecords({ types, resource: parseResource(resource), pageSize: PAGE_SIZE, before });
+  const log = useMetadataRecords({
+    types,
+    pinnedTypes: [],
+    resource: parseResource(resource),
+    pageSize: PAGE_SIZE,
+    before,
+  });
   const fromNewest = (set: (value: string) => void) => (value: string) => {
     setBefore('');
     set(value);

@@ -9,7 +9,11 @@ const CHECK_ICON = 'm7 12.5 3.5 3.5L17 9';
 const ALERT_ICON = 'M12 7v6m0 4v.1';
 
 const SUMMARIES = {
-  [Status.UNSPECIFIED]: { tone: 'neutral', title: 'The health of the cluster is unknown', text: '' },
+  [Status.UNSPECIFIED]: {
+    tone: 'neutral',
+    title: 'The health of the cluster is unknown',
+    text: 'The console has no current information. The cluster may be serving its clients as usual.',
+  },
   [Status.HEALTHY]: {
     tone: 'success',
     title: 'The cluster is healthy',

@@ -1,9 +1,15 @@
 import { useQuery } from '@connectrpc/connect-query';
 import { BrokerService } from '@milena/proto/admin/broker';
-import { ClusterService, type Cluster, type ClusterHealth } from '@milena/proto/admin/cluster';
+import {
+  ClusterHealth_Status as Status,
+  ClusterService,
+  type Cluster,
+  type ClusterHealth,
+} from '@milena/proto/admin/cluster';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { ThroughputCharts } from '../../charts/throughput-charts';
+import { useClusterHealth } from '../../cluster/use-cluster-health';
 import { formatBytes, formatCount, UNKNOWN } from '../../format/numbers';
 import { Stats } from '../../ui/facts';
 import { Page } from '../../ui/page';
@@ -18,7 +24,7 @@ const SIZE_REFRESH_MS = 15_000;
 
 /** Each part has its own query, so that a node that hangs delays only the parts that need it. */
 export function OverviewPage(): ReactNode {
-  const health = useQuery(ClusterService.method.getClusterHealth, {});
+  const { query: health, status } = useClusterHealth();
   const cluster = useQuery(ClusterService.method.getCluster, {}).data?.cluster;
   return (
     <Page
@@ -31,12 +37,11 @@ export function OverviewPage(): ReactNode {
         )
       }
     >
-      {/* An old report must not say that the cluster is healthy. */}
       <QueryView query={health}>
-        {(response) => response.health && !health.isError && <HealthReport health={response.health} />}
+        {(response) => response.health && <HealthReport health={{ ...response.health, status }} />}
       </QueryView>
       <div className="overview-figures">
-        <KeyFigures cluster={cluster} health={health.data?.health} />
+        <KeyFigures cluster={cluster} health={health.data?.health} status={status} />
       </div>
       <ThroughputCharts />
       <div className="overview-tables">
@@ -50,9 +55,10 @@ export function OverviewPage(): ReactNode {
 interface KeyFiguresProps {
   readonly cluster: Cluster | undefined;
   readonly health: ClusterHealth | undefined;
+  readonly status: Status;
 }
 
-function KeyFigures({ cluster, health }: KeyFiguresProps): ReactNode {
+function KeyFigures({ cluster, health, status }: KeyFiguresProps): ReactNode {
   const { data: disks } = useQuery(
     BrokerService.method.listLogDirectories,
     { parent: 'brokers/-', pageSize: 1_000 },
@@ -61,7 +67,8 @@ function KeyFigures({ cluster, health }: KeyFiguresProps): ReactNode {
   const isSizeKnown = disks?.nextPageToken === '' && disks.unreachable.length === 0;
   // The gateway remembers the last leader of a quorum that it has lost.
   const hasQuorum = health?.findings.every(({ code }) => code !== 'NO_ACTIVE_CONTROLLER') ?? true;
-  const controller = hasQuorum ? (cluster?.activeControllerId ?? UNKNOWN) : 'None';
+  const lastController = hasQuorum ? (cluster?.activeControllerId ?? UNKNOWN) : 'None';
+  const controller = status === Status.UNSPECIFIED ? UNKNOWN : lastController;
   const brokers =
     cluster && health ? `${cluster.brokerCount - health.inactiveBrokerIds.length} of ${cluster.brokerCount}` : UNKNOWN;
   return (

@@ -21,6 +21,8 @@ const ROLES = new Map([
 interface Service {
   readonly id: number;
   readonly node?: Node;
+  /** When the gateway listed the process. The uptime must not grow while the list is stale. */
+  readonly listedMs?: number;
 }
 
 const COLUMNS: readonly Column<Service>[] = [
@@ -42,10 +44,10 @@ const COLUMNS: readonly Column<Service>[] = [
   {
     title: 'Uptime',
     kind: 'number',
-    cell: ({ node }) =>
+    cell: ({ node, listedMs = 0 }) =>
       node?.startTime && (
         <span title={`Started ${formatTime(node.startTime)}`}>
-          {formatDuration(Date.now() - timestampMs(node.startTime))}
+          {formatDuration(listedMs - timestampMs(node.startTime))}
         </span>
       ),
   },
@@ -64,7 +66,7 @@ export function Services(): ReactNode {
             columns={COLUMNS}
             rows={[
               ...(paging.page === 1 ? unreachable : []).map((name) => ({ id: Number(name.split('/')[1]) })),
-              ...nodes.map((node) => ({ id: node.nodeId ?? 0, node })),
+              ...nodes.map((node) => ({ id: node.nodeId ?? 0, node, listedMs: query.dataUpdatedAt })),
             ]}
             rowKey={({ id }) => id}
             empty="No process responded."

@@ -2,9 +2,12 @@ import type { MetadataLogRecord } from '@milena/proto/admin/metadata';
 
 const FENCINGS = ['BrokerRegistrationChangeRecord', 'FenceBrokerRecord', 'UnfenceBrokerRecord'];
 
+/** The record types of the events that cause ISR changes. */
+export const CAUSE_TYPES = ['leader-change', ...FENCINGS];
+
 /** The record types that each filter of the timeline reads. */
 export const EVENT_TYPES = {
-  all: ['leader-change', ...FENCINGS, 'PartitionChangeRecord'],
+  all: [...CAUSE_TYPES, 'PartitionChangeRecord'],
   elections: ['leader-change'],
   fencings: FENCINGS,
   isr: ['PartitionChangeRecord'],

@@ -2,17 +2,18 @@ import { Code } from '@connectrpc/connect';
 import { useQuery } from '@connectrpc/connect-query';
 import { NodeService, type Node } from '@milena/proto/admin/node';
 import { QuorumService, type Quorum } from '@milena/proto/admin/quorum';
-import { useEffect, useState, type ReactNode } from 'react';
+import type { ReactNode } from 'react';
+import { isGatewayUnreachable } from '../../api/describe-error';
+import { useRespondingControllers } from '../../cluster/use-responding-controllers';
 import { UNKNOWN } from '../../format/numbers';
 import { Stats } from '../../ui/facts';
-import { ErrorNotice, Loading, Notice } from '../../ui/notices';
-import { useLastError } from '../../ui/query-view';
+import { Notice } from '../../ui/notices';
+import { QueryView, useLastError } from '../../ui/query-view';
+import { useHasLasted } from '../../ui/use-has-lasted';
 import { Observers, VoterRing } from './quorum-diagram';
 import { quorumMargin, replicaStatus, type ReplicaStatus } from './replica-status';
 
 const REFRESH_MS = 1_000;
-/** A call that takes this long is waiting for a leader that hangs. */
-const SLOW_CALL_MS = 2_000;
 /** How long the page expects an election to end, before it reports that the quorum has no majority. */
 const ELECTION_MS = 6_000;
 const ROLE_NAMES = Object.entries({
@@ -25,16 +26,15 @@ const ROLE_NAMES = Object.entries({
 /** The key figures and the diagram of the controller quorum. */
 export function QuorumState(): ReactNode {
   const query = useQuery(QuorumService.method.getQuorum, {}, { refetchInterval: REFRESH_MS });
-  // ListNodes needs no quorum.
   const nodes = useQuery(NodeService.method.listNodes, { pageSize: 1_000 }).data?.nodes;
   const error = useLastError(query);
-  const isLeaderless = useHasLasted(query.isFetching, SLOW_CALL_MS) || error !== null;
-  const hasFailed = useHasLasted(isLeaderless, ELECTION_MS);
-  const quorum = query.data?.quorum;
-  if (error !== null && error.code !== Code.Unavailable && error.code !== Code.DeadlineExceeded)
-    return <ErrorNotice error={error} />;
-  if (isLeaderless) return <WithoutLeader last={quorum} nodes={nodes} hasFailed={hasFailed} />;
-  return quorum === undefined ? <Loading /> : <WithLeader quorum={quorum} nodes={nodes ?? []} />;
+  // Only the gateway can report that no leader responds. A call that is slow or lost says nothing about the quorum.
+  const isLeaderless =
+    (error?.code === Code.Unavailable || error?.code === Code.DeadlineExceeded) && !isGatewayUnreachable(error);
+  if (isLeaderless) return <WithoutLeader last={query.data?.quorum} />;
+  return (
+    <QueryView query={query}>{({ quorum }) => quorum && <WithLeader quorum={quorum} nodes={nodes ?? []} />}</QueryView>
+  );
 }
 
 function WithLeader({ quorum, nodes }: { readonly quorum: Quorum; readonly nodes: readonly Node[] }): ReactNode {
@@ -72,20 +72,16 @@ function WithLeader({ quorum, nodes }: { readonly quorum: Quorum; readonly nodes
   );
 }
 
-interface WithoutLeaderProps {
-  /** The last description of the quorum since the page was opened. */
-  readonly last: Quorum | undefined;
-  readonly nodes: readonly Node[] | undefined;
-  readonly hasFailed: boolean;
-}
-
-function WithoutLeader({ last, nodes, hasFailed }: WithoutLeaderProps): ReactNode {
-  const known = last?.voters ?? nodes?.filter(({ roles }) => roles.includes('controller')) ?? [];
-  const voters = known.map(({ nodeId = 0 }): ReplicaStatus => {
-    // The list of nodes is refreshed too rarely to describe an election that has just begun.
-    if (!hasFailed || nodes === undefined)
+/** `last` is the last description of the quorum since the page was opened. */
+function WithoutLeader({ last }: { readonly last: Quorum | undefined }): ReactNode {
+  const responding = useRespondingControllers(true);
+  const hasFailed = useHasLasted(true, ELECTION_MS) && responding !== undefined;
+  const isCutOff = responding?.length === 0;
+  const ids = last?.voters.map(({ nodeId = 0 }) => nodeId) ?? responding ?? [];
+  const voters = ids.map((nodeId): ReplicaStatus => {
+    if (!hasFailed || isCutOff)
       return { nodeId, state: 'Unknown', detail: nodeId === last?.leaderId ? 'last leader' : 'voter' };
-    return nodes.some((node) => node.nodeId === nodeId)
+    return responding.includes(nodeId)
       ? { nodeId, state: 'Running', detail: 'without a leader' }
       : { nodeId, state: 'Down', detail: 'does not respond' };
   });
@@ -93,38 +89,32 @@ function WithoutLeader({ last, nodes, hasFailed }: WithoutLeaderProps): ReactNod
     <>
       <Stats
         items={{
-          'Active controller': 'None',
+          'Active controller': hasFailed && !isCutOff ? 'None' : 'Unknown',
           'Last epoch': last?.leaderEpoch ?? UNKNOWN,
           'Last high watermark': `${last?.highWatermark ?? UNKNOWN}`,
         }}
       />
       <section className="card quorum-diagram" aria-label="Diagram">
-        {hasFailed ? (
-          <Notice tone="danger" title="No active controller">
-            An election needs a majority of the voters. Start the controllers that are down, or repair the network
-            between them. {last === undefined && 'The diagram shows only the controllers that respond.'}
-          </Notice>
-        ) : (
+        {!hasFailed && (
           <Notice tone="warning" title="Waiting for an active controller">
             No leader responds. The controllers may be holding an election.
+          </Notice>
+        )}
+        {hasFailed && isCutOff && (
+          <Notice tone="warning" title="The gateway reaches no controller">
+            Either all controllers are down, or the gateway is cut off from them. To find out, run{' '}
+            <code>milena quorum describe --bootstrap-controller HOST:PORT</code> on another host.
+          </Notice>
+        )}
+        {hasFailed && !isCutOff && (
+          <Notice tone="danger" title="No active controller">
+            An election needs a majority of the voters. Start the controllers that are down, or repair the network
+            between them and to the gateway.{' '}
+            {last === undefined && 'The diagram shows only the controllers that respond.'}
           </Notice>
         )}
         {voters.length > 0 && <VoterRing voters={voters} />}
       </section>
     </>
   );
-}
-
-/** Whether a condition has held without a break for `durationMs`. */
-function useHasLasted(condition: boolean, durationMs: number): boolean {
-  const [hasLasted, setLasted] = useState(false);
-  useEffect(() => {
-    if (!condition) return undefined;
-    const timer = setTimeout(() => setLasted(true), durationMs);
-    return () => {
-      clearTimeout(timer);
-      setLasted(false);
-    };
-  }, [condition, durationMs]);
-  return condition && hasLasted;
 }

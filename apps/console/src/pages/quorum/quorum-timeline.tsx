@@ -7,7 +7,7 @@ import { Badge, Empty } from '../../ui/notices';
 import { Card } from '../../ui/page';
 import { QueryView } from '../../ui/query-view';
 import { useUrlState } from '../../ui/use-url-state';
-import { EVENT_TYPES, quorumEvents, type QuorumEvent } from './quorum-events';
+import { CAUSE_TYPES, EVENT_TYPES, quorumEvents, type QuorumEvent } from './quorum-events';
 
 const PAGE_SIZE = 500;
 const FILTERS = { all: 'All events', elections: 'Elections', fencings: 'Fencings', isr: 'ISR changes' };
@@ -25,8 +25,17 @@ export function QuorumTimeline(): ReactNode {
   const filter = Object.hasOwn(FILTERS, wanted) ? (wanted as keyof typeof FILTERS) : 'all';
   const position = useUrlState('before');
   const [before, setBefore] = position;
-  const log = useMetadataRecords({ types: EVENT_TYPES[filter], resource: '', pageSize: PAGE_SIZE, before });
+  // The fencing of one broker can change the ISRs of more partitions than a page holds.
+  const pinnedTypes = filter === 'all' ? CAUSE_TYPES : [];
+  const log = useMetadataRecords({
+    types: EVENT_TYPES[filter],
+    pinnedTypes,
+    resource: '',
+    pageSize: PAGE_SIZE,
+    before,
+  });
   const events = quorumEvents(log.records);
+  const causes = quorumEvents(log.pinned);
   const select = (next: string): void => {
     setBefore('');
     setFilter(next);
@@ -41,7 +50,7 @@ export function QuorumTimeline(): ReactNode {
     <Card title="Timeline" description="Elections, fencings and ISR changes, newest first." actions={actions}>
       <QueryView query={log.query}>
         {() =>
-          events.length === 0 ? (
+          events.length + causes.length === 0 ? (
             <Empty>
               {log.older === undefined ? 'The retained metadata log has' : 'This part of the metadata log has'} no such
               event.
@@ -54,6 +63,12 @@ export function QuorumTimeline(): ReactNode {
                   {...event}
                   mayBeCut={(index === 0 && before !== '') || (index === events.length - 1 && log.older !== undefined)}
                 />
+              ))}
+              {causes.length > 0 && (
+                <li className="quorum-omitted muted">Earlier ISR changes are omitted. “Older” shows them.</li>
+              )}
+              {causes.map((event) => (
+                <Entry key={event.record.offset} {...event} mayBeCut={false} />
               ))}
             </Timeline>
           )

@@ -49,7 +49,13 @@ export function TailedRecords({ query }: { readonly query: RecordQuery }): React
         records={records}
         status={status}
         button={<Button onPress={() => setRunning(!isRunning)}>{isRunning ? 'Stop' : 'Resume'}</Button>}
-        empty={state === 'Connecting' ? <Loading /> : <Empty>New records appear here as they are produced.</Empty>}
+        empty={
+          state === 'Connecting' ? (
+            <Loading />
+          ) : (
+            state === 'Live' && <Empty>New records appear here as they are produced.</Empty>
+          )
+        }
       />
       <Grpcurl method={RecordService.method.tailRecords} request={() => query} />
     </>
