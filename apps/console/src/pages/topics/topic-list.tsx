@@ -8,16 +8,19 @@ import { TopicLink } from '../../cluster/links';
 import { formatBytes, formatCount, formatMeasure } from '../../format/numbers';
 import { ActionButton } from '../../ui/action';
 import type { Column } from '../../ui/data-table';
-import { Checkbox, SearchField } from '../../ui/fields';
+import { Checkbox, SearchField, Select } from '../../ui/fields';
 import { ListTable } from '../../ui/list-table';
 import { Badge } from '../../ui/notices';
 import { Page } from '../../ui/page';
 import { useOrderBy } from '../../ui/use-order-by';
 import { useUrlState } from '../../ui/use-url-state';
 import { CreateTopicForm } from './topic-forms';
+import { HEALTH_FILTERS, TopicHealth } from './topic-health';
 
 /** The lag of a page of topics needs the offsets of all groups, so the list is polled less often than other views. */
 const REFRESH_MS = 10_000;
+
+const HEALTH_LABELS = Object.fromEntries(Object.entries(HEALTH_FILTERS).map(([key, [label]]) => [key, label]));
 
 const number = (title: string, sortField: string, cell: Column<Topic>['cell']): Column<Topic> => ({
   title,
@@ -38,6 +41,7 @@ const COLUMNS: readonly Column<Topic>[] = [
       </>
     ),
   },
+  { title: 'Health', cell: (topic) => <TopicHealth topic={topic} /> },
   number('Partitions', 'partition_count', ({ partitionCount }) => formatCount(partitionCount)),
   number('Replicas', 'replication_factor', ({ replicationFactor }) => replicationFactor),
 ];
@@ -56,6 +60,10 @@ export function TopicList(): ReactNode {
   const may = useMay();
   const [search, setSearch] = useUrlState('q');
   const [internal, setInternal] = useUrlState('internal');
+  const [health, setHealth] = useUrlState('health');
+  const filter = [search && `name = ${filterLiteral(`topics/*${search.trim()}*`)}`, HEALTH_FILTERS[health]?.[1]]
+    .filter(Boolean)
+    .join(' AND ');
   const showsUsage = may('DESCRIBE', 'CLUSTER');
   const [hidesLag, setHidesLag] = useState(false);
   const showsLag = showsUsage && !hidesLag;
@@ -64,10 +72,11 @@ export function TopicList(): ReactNode {
   const list = usePagedList(
     TopicService.method.listTopics,
     {
-      filter: search && `name = ${filterLiteral(`topics/*${search.trim()}*`)}`,
+      filter,
       orderBy: orderBy[0],
       includeInternal: internal !== '',
       includeSizes: showsUsage,
+      includeHealth: true,
       includeThroughput: true,
       includeLag: showsLag,
     },
@@ -84,6 +93,7 @@ export function TopicList(): ReactNode {
     <Page title="Topics" actions={create}>
       <div className="toolbar">
         <SearchField label="Search topics" value={search} onChange={setSearch} />
+        <Select label="Health" isLabelHidden options={HEALTH_LABELS} value={health} onChange={setHealth} />
         <Checkbox
           label="Internal topics"
           value={internal !== ''}
@@ -96,7 +106,7 @@ export function TopicList(): ReactNode {
         columns={columns}
         rows={({ topics }) => topics}
         rowKey={({ name }) => name}
-        empty={search === '' ? 'There are no topics that you may see.' : 'No topic matches the search.'}
+        empty={filter === '' ? 'There are no topics that you may see.' : 'No topic matches the search.'}
         orderBy={orderBy}
       />
     </Page>

@@ -8,12 +8,13 @@ import { formatBytes, formatCount, formatMeasure } from '../../format/numbers';
 import { ActionButton } from '../../ui/action';
 import { Stats } from '../../ui/facts';
 import { NotFoundPage, Page, Tabs } from '../../ui/page';
-import { QueryView } from '../../ui/query-view';
+import { QueryView, useIsStale } from '../../ui/query-view';
 import { PartitionList } from './partition-list';
 import { PartitionsByBroker } from './partitions-by-broker';
 import { RecordBrowser } from './records/record-browser';
 import { DeleteTopicForm } from './topic-forms';
 import { TopicGroups } from './topic-groups';
+import { TopicHealth } from './topic-health';
 
 const VIEWS = new Map<string | undefined, (topic: Topic) => ReactNode>([
   [undefined, (topic) => <RecordBrowser key={topic.uid} topic={topic} />],
@@ -27,6 +28,7 @@ const VIEWS = new Map<string | undefined, (topic: Topic) => ReactNode>([
 export function TopicView(props: { readonly topic: string; readonly view: string | undefined }): ReactNode {
   const may = useMay();
   const query = useQuery(TopicService.method.getTopic, { name: `topics/${props.topic}` });
+  const measured = useMeasuredTopic(props.topic, query.data !== undefined);
   const view = VIEWS.get(props.view);
   if (view === undefined) return <NotFoundPage />;
   const path = `/topics/${encodeURIComponent(props.topic)}`;
@@ -50,12 +52,17 @@ export function TopicView(props: { readonly topic: string; readonly view: string
     </ActionButton>
   );
   return (
-    <Page title={props.topic} parent={{ label: 'Topics', href: '/topics' }} actions={actions}>
+    <Page
+      title={props.topic}
+      parent={{ label: 'Topics', href: '/topics' }}
+      description={query.data?.topic && <TopicHealth topic={measured ?? query.data.topic} />}
+      actions={actions}
+    >
       <QueryView query={query}>
         {({ topic }) =>
           topic && (
             <>
-              <TopicStats topic={topic} />
+              <TopicStats topic={topic} measured={measured} />
               <Tabs links={tabs} />
               {view(topic)}
             </>
@@ -66,12 +73,18 @@ export function TopicView(props: { readonly topic: string; readonly view: string
   );
 }
 
-function TopicStats({ topic }: { readonly topic: Topic }): ReactNode {
+/** The topic with its health, size and rates, which need the brokers. Undefined while they are unknown. */
+function useMeasuredTopic(topic: string, enabled: boolean): Topic | undefined {
   const includeSizes = useMay()('DESCRIBE', 'CLUSTER');
-  const filter = `name = ${filterLiteral(topic.name)}`;
-  const request = { filter, includeInternal: true, includeSizes, includeThroughput: true };
-  const { data, isError } = useQuery(TopicService.method.listTopics, request);
-  const { sizeBytes, throughput } = (isError ? undefined : data?.topics[0]) ?? {};
+  const filter = `name = ${filterLiteral(`topics/${topic}`)}`;
+  const request = { filter, includeInternal: true, includeHealth: true, includeSizes, includeThroughput: true };
+  const query = useQuery(TopicService.method.listTopics, request, { enabled });
+  return useIsStale(query) ? undefined : query.data?.topics[0];
+}
+
+function TopicStats({ topic, measured }: { readonly topic: Topic; readonly measured: Topic | undefined }): ReactNode {
+  const includeSizes = useMay()('DESCRIBE', 'CLUSTER');
+  const { sizeBytes, throughput } = measured ?? {};
   return (
     <Stats
       items={{

@@ -11,9 +11,10 @@ import {
   metadata,
   type ResponseOf,
 } from '@milena/kafka-protocol';
-import { ACL_CODES, reportedReplicationFactor } from '@milena/metadata';
+import { ACL_CODES, reportedReplicationFactor, type TopicHealth } from '@milena/metadata';
 import { errorName, ZERO_UUID } from '@milena/model';
 import { printWarnings } from '../print-warnings';
+import { healthOfTopics } from './topic-health';
 
 /** Timeout of a topic change request, which the broker forwards to the controller. */
 const CHANGE_TIMEOUT_MS = 15_000;
@@ -75,13 +76,26 @@ export async function createTopic(name: string, options: CreateOptions): Promise
   });
 }
 
+const HEALTH_COLUMN: Column<TopicRow & { readonly health: TopicHealth['state']; readonly affectedPartitions: number }> =
+  {
+    heading: 'HEALTH',
+    cell: ({ health, affectedPartitions }) => (health === 'healthy' ? health : `${affectedPartitions} ${health}`),
+  };
+
 /** `milena topic list`. */
-export async function listTopics(options: ClusterOptions): Promise<void> {
+export async function listTopics(options: ClusterOptions & { readonly unhealthy?: true }): Promise<void> {
   await withCluster(options, async ({ any: client }) => {
     const response = await client.request(metadata, { topics: null, allowAutoTopicCreation: false });
     throwOnError('topics', response.errorCode);
-    const rows = (await topicRows(client, response.topics)).sort((left, right) => (left.name < right.name ? -1 : 1));
-    await printRows(options.output, rows, TOPIC_COLUMNS);
+    const healthOf = await healthOfTopics(client, response.topics);
+    const rows = (await topicRows(client, response.topics))
+      .map((row) => {
+        const { state = 'healthy', partitionCount = 0 } = healthOf.get(row.name) ?? {};
+        return { ...row, health: state, affectedPartitions: partitionCount };
+      })
+      .filter(({ health }) => options.unhealthy !== true || health !== 'healthy')
+      .sort((left, right) => (left.name < right.name ? -1 : 1));
+    await printRows(options.output, rows, [...TOPIC_COLUMNS, HEALTH_COLUMN]);
   });
 }
 

@@ -41,10 +41,11 @@ export function addTopic(program: MilenaCommand): void {
     .option('--config <key=value>', 'Topic config; repeatable', repeated, [])
     .option('--if-not-exists', 'Succeed if the topic already exists')
     .action(async (name: string, options: CreateOptions) => (await commands()).createTopic(name, options));
-  clusterCommand(topic, 'list', 'List topics')
+  clusterCommand(topic, 'list', 'List topics with their health')
     .example('List the topics of a remote cluster', 'milena topic list --bootstrap-server kafka-1:9092')
     .example('List the topics of the cluster in a profile', 'milena topic list --profile production')
-    .action(async (options: ClusterOptions) => (await commands()).listTopics(options));
+    .option('--unhealthy', 'List only topics with a partition that is offline, under min ISR or under-replicated')
+    .action(async (options: ClusterOptions & { unhealthy?: true }) => (await commands()).listTopics(options));
   clusterCommand(topic, 'describe', 'Show the leader, replicas and ISR of each partition')
     .example('Show the partitions of a topic', 'milena topic describe orders')
     .argument('<topic...>', 'Topic names', resourceIds('topics'))

@@ -36,7 +36,12 @@ export async function checkHealth(context: GatewayContext, call: AdminCall): Pro
   return clusterHealth({ image, reports, nodes }, [...ofQuorum, ...ofMigration, ...ofCertificates]);
 }
 
-async function queryBrokers(context: GatewayContext, image: MetadataImage, call: AdminCall): Promise<BrokerReports> {
+/** Queries the replication settings and the disks of every unfenced broker. A broker that does not respond is omitted. */
+export async function queryBrokers(
+  context: GatewayContext,
+  image: MetadataImage,
+  call: AdminCall,
+): Promise<BrokerReports> {
   const unfenced = image.brokers().filter(({ fenced }) => !fenced);
   const reports = await Promise.all(
     unfenced.map(async ({ id }) => {

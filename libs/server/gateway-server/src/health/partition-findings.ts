@@ -1,5 +1,6 @@
 import {
   awaitedBrokers,
+  hasPartitionProblem,
   isActiveBroker,
   UNCLEAN_ELECTION_HINT,
   type MetadataImage,
@@ -72,9 +73,9 @@ export type AffectedPartitions = Readonly<Record<'offline' | 'underMinIsr' | 'un
 /** Finds the partitions that are offline, below `min.insync.replicas` or under-replicated. */
 export function affectedPartitions(image: MetadataImage, reports: BrokerReports): AffectedPartitions {
   const found = { offline: new Affected(), underMinIsr: new Affected(), underReplicated: new Affected() };
-  const minIsrOfLeader = brokerMinIsr(image, reports);
+  const minIsrOfTopic = effectiveMinIsr(image, reports);
   for (const topic of image.topics()) {
-    const ofTopic = image.configValue({ type: 'TOPIC', name: topic.name }, MIN_ISR);
+    const minIsrOf = minIsrOfTopic(topic.name);
     let partition = -1;
     for (const state of topic.partitions()) {
       partition += 1;
@@ -90,16 +91,27 @@ export function affectedPartitions(image: MetadataImage, reports: BrokerReports)
       const outOfSync = replicas
         .filter((id) => !isr.includes(id) && !addingReplicas.includes(id))
         .map((brokerId) => ({ brokerId, cause: causeOf(brokerId) ?? awaited[0]?.cause }));
-      const minIsr = Math.min(ofTopic === undefined ? minIsrOfLeader(leader) : Number(ofTopic), replicas.length);
-      if (leader === NO_NODE) found.offline.add(topic.name, partition, state, awaited);
-      if (isr.length < minIsr)
+      const minIsr = Math.min(minIsrOf(leader), replicas.length);
+      if (hasPartitionProblem('offline', state, minIsr)) found.offline.add(topic.name, partition, state, awaited);
+      if (hasPartitionProblem('under-min-isr', state, minIsr))
         found.underMinIsr.add(topic.name, partition, state, blamed(outOfSync, minIsr - isr.length));
-      // As in Kafka, a replica that a reassignment is still copying does not make a partition under-replicated.
-      if (isr.length < replicas.length - addingReplicas.length)
+      if (hasPartitionProblem('under-replicated', state, minIsr))
         found.underReplicated.add(topic.name, partition, state, outOfSync);
     }
   }
   return found;
+}
+
+/** Returns a function that gives the `min.insync.replicas` that a leader applies to a topic. */
+export function effectiveMinIsr(
+  image: MetadataImage,
+  reports: BrokerReports,
+): (topic: string) => (leader: number) => number {
+  const ofLeader = brokerMinIsr(image, reports);
+  return (name) => {
+    const ofTopic = image.configValue({ type: 'TOPIC', name }, MIN_ISR);
+    return ofTopic === undefined ? ofLeader : () => Number(ofTopic);
+  };
 }
 
 /**

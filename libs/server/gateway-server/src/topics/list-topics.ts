@@ -3,19 +3,22 @@ import type { Plain } from '@milena/cluster-protocol';
 import { isInternalTopic, reportedReplicationFactor, type MetadataImage } from '@milena/metadata';
 import { success, type Failure } from '@milena/model';
 import { ThroughputSchema } from '@milena/proto/admin/throughput';
-import type { TopicService } from '@milena/proto/admin/topic';
+import { Topic_HealthSchema, type TopicService } from '@milena/proto/admin/topic';
 import type { ThroughputSample } from '@milena/proto/broker/broker_state';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import { queryThroughput, sumThroughput } from '../cluster/throughput';
 import type { GatewayContext } from '../gateway-context';
 import { highestLags } from '../groups/list-groups';
+import { enumField } from '../lists/list-field';
 import { listQuery, type ListFields } from '../lists/list-query';
 import { topicName } from '../requests/resource-name';
 import { denialOf } from '../security/denial-of';
+import { healthOfTopics, type HealthFields } from './topic-health';
 import { topicMessage } from './topic-message';
 import { NAMED_TOPICS_MAX, withSizes, type SizedTopic } from './topic-sizes';
 
-type MeasuredTopic = SizedTopic & { readonly throughput?: Plain<ThroughputSample>; readonly lag?: number };
+type MeasuredTopic = SizedTopic &
+  Partial<HealthFields> & { readonly throughput?: Plain<ThroughputSample>; readonly lag?: number };
 
 const RATE_FIELDS: ListFields<MeasuredTopic> = {
   bytes_in_per_second: { type: 'number', of: ({ throughput }) => throughput?.bytesInPerSecond },
@@ -30,11 +33,12 @@ const FIELDS: ListFields<MeasuredTopic> = {
   size_bytes: { type: 'number', of: ({ sizeBytes }) => sizeBytes },
   disk_bytes: { type: 'number', of: ({ diskBytes }) => diskBytes },
   lag: { type: 'number', of: ({ lag }) => lag },
+  health: enumField(Topic_HealthSchema, ({ health = 0 }) => health),
   ...RATE_FIELDS,
 };
 
 /**
- * Lists the topics that the caller may describe. Sizes, rates and lag are queried for all topics only if they select
+ * Lists the topics that the caller may describe. Sizes, rates, lag and health are queried for all topics only if they select
  * the page.
  */
 export async function listTopics(
@@ -42,7 +46,7 @@ export async function listTopics(
   request: AdminRequest<typeof TopicService, 'listTopics'>,
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'listTopics'> {
-  const { includeInternal, includeSizes, includeThroughput, includeLag } = request;
+  const { includeInternal, includeSizes, includeThroughput, includeLag, includeHealth } = request;
   const listing = `topics?include_internal=${includeInternal}`;
   const query = listQuery(request, { listing, fields: FIELDS, key: ({ topic }) => [topic.name] });
   if (!query.ok) return query;
@@ -59,11 +63,12 @@ export async function listTopics(
     .filter(({ name }) => (includeInternal || !isInternalTopic(name)) && call.access.may('DESCRIBE', 'TOPIC', name))
     .map((topic) => ({ topic }));
   const selectsByRate = Object.keys(RATE_FIELDS).some((field) => query.value.uses(field));
+  const selectsByHealth = query.value.uses('health');
   const all = await measure(
     context,
     image,
     visible,
-    { sizes: selectsBySize, rates: selectsByRate, lag: selectsByLag },
+    { sizes: selectsBySize, rates: selectsByRate, lag: selectsByLag, health: selectsByHealth },
     call,
   );
   if (all.lagError !== undefined) return { ok: false, error: all.lagError };
@@ -72,15 +77,20 @@ export async function listTopics(
     sizes: includeSizes && !selectsBySize,
     rates: includeThroughput && !selectsByRate,
     lag: includeLag && !selectsByLag,
+    health: includeHealth && !selectsByHealth,
   };
   const page = await measure(context, image, items, remaining, call);
-  const topics = page.topics.map(({ topic, sizeBytes, diskBytes, throughput, lag }) => ({
-    ...topicMessage(image, topic, call.access),
-    ...(sizeBytes === undefined ? {} : { sizeBytes: BigInt(sizeBytes) }),
-    ...(diskBytes === undefined ? {} : { diskBytes: BigInt(diskBytes) }),
-    ...(lag === undefined ? {} : { lag: BigInt(lag) }),
-    ...(throughput && { throughput: create(ThroughputSchema, throughput) }),
-  }));
+  const topics = page.topics.map(
+    ({ topic, sizeBytes, diskBytes, throughput, lag, health = 0, affectedPartitionCount = 0 }) => ({
+      ...topicMessage(image, topic, call.access),
+      health,
+      affectedPartitionCount,
+      ...(sizeBytes === undefined ? {} : { sizeBytes: BigInt(sizeBytes) }),
+      ...(diskBytes === undefined ? {} : { diskBytes: BigInt(diskBytes) }),
+      ...(lag === undefined ? {} : { lag: BigInt(lag) }),
+      ...(throughput && { throughput: create(ThroughputSchema, throughput) }),
+    }),
+  );
   return success({ topics, nextPageToken, unreachable: [...new Set([...all.unreachable, ...page.unreachable])] });
 }
 
@@ -89,19 +99,20 @@ async function measure(
   context: GatewayContext,
   image: MetadataImage,
   topics: readonly MeasuredTopic[],
-  wanted: { readonly sizes: boolean; readonly rates: boolean; readonly lag: boolean },
+  wanted: Readonly<Record<'sizes' | 'rates' | 'lag' | 'health', boolean>>,
   call: AdminCall,
 ): Promise<{
   readonly topics: readonly MeasuredTopic[];
   readonly unreachable: readonly string[];
   readonly lagError?: Failure;
 }> {
-  if (!wanted.sizes && !wanted.rates && !wanted.lag) return { topics, unreachable: [] };
+  if (!Object.values(wanted).includes(true)) return { topics, unreachable: [] };
   const names = topics.length > NAMED_TOPICS_MAX ? 'all' : topics.map(({ topic }) => topic.name);
-  const [sized, rates, lagged] = await Promise.all([
+  const [sized, rates, lagged, health] = await Promise.all([
     wanted.sizes ? withSizes(context, image, topics, call) : undefined,
     wanted.rates ? queryThroughput(context, image.brokers(), names, call) : undefined,
     wanted.lag ? highestLags(context, image, new Set(topics.map(({ topic }) => topic.name)), call) : undefined,
+    wanted.health ? healthOfTopics(context, image, topics, call) : undefined,
   ]);
   const { lags, unreachable = [] } = lagged?.ok === true ? lagged.value : {};
   const known = (lag = NaN) => !Number.isNaN(lag) && { lag };
@@ -110,6 +121,7 @@ async function measure(
     topics: topics.map((each, index) => ({
       ...each,
       ...sized?.topics[index],
+      ...health?.[index],
       ...known(lags?.get(each.topic.name)),
       ...(samples && { throughput: sumThroughput(samples.map((byTopic) => byTopic.get(each.topic.name))) }),
     })),
