@@ -7,7 +7,7 @@ import { comparison } from '../harness/differential/kafka-acls/comparison.mjs';
 export const title =
   'with the same ACLs, Apache Kafka and Milena allow and deny the same requests, except for the listed differences';
 export const needs = ['kcat', 'kafkaTools', 'rawClient'];
-export const tier = 'core';
+export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = [
   'libs/core/security/',

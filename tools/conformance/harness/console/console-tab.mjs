@@ -48,6 +48,11 @@ export async function openConsole(browser, baseUrl, options = {}) {
     await page.locator('h1').waitFor();
     await page.locator('.loading').first().waitFor({ state: 'detached' });
     problems.push(...(await axeFindings(page)));
+    await checkLayout();
+  }
+
+  /** The part of `check` that is fast: it neither waits for the view nor runs axe. */
+  async function checkLayout() {
     if (await page.evaluate('document.documentElement.scrollWidth > innerWidth'))
       problems.push('the page scrolls sideways');
     problems.push(...(await overflowsOnPhone(page)));
@@ -57,6 +62,7 @@ export async function openConsole(browser, baseUrl, options = {}) {
   return {
     page,
     check,
+    checkLayout,
     /** Loads a URL of the console, e.g. `/topics`, and checks the view. */
     async visit(path) {
       await page.goto(baseUrl + path.slice(1));

@@ -14,8 +14,8 @@ export const VIEWS = [
   ...['/security', '/security/users', '/security/acls', '/security/quotas', '/security/explain'],
 ];
 
-/** The texts of the elements that are green or red. The colours are those of the root, which is never stale. */
-const FIND_VERDICTS = `(() => {
+/** The colours to look for are read outside the page, where nothing is stale. */
+const FIND_COLOURED = `(() => {
   const probe = document.body.appendChild(document.createElement('i'));
   const colours = ['success', 'danger'].map((tone) => ((probe.className = 'tone-' + tone), getComputedStyle(probe).color));
   probe.remove();
@@ -23,6 +23,13 @@ const FIND_VERDICTS = `(() => {
     .filter((element) => colours.includes(getComputedStyle(element).color))
     .map((element) => element.textContent);
 })()`;
+
+/**
+ * The texts that the view shows in green or red.
+ * @param {import('playwright-core').Page} page
+ * @returns {Promise<string[]>}
+ */
+export const colouredTexts = (page) => page.evaluate(FIND_COLOURED);
 
 /**
  * Opens a view as a link does, without loading the console again, and waits until it has settled.
@@ -43,7 +50,7 @@ export async function expectNoVerdict(page) {
   const claims = text.match(
     /\bLive\b(?! tail)|(is|Cluster) (healthy|degraded|unavailable)|No active controller|failed to load/g,
   );
-  const verdicts = [...(claims ?? []), ...(await page.evaluate(FIND_VERDICTS))];
+  const verdicts = [...(claims ?? []), ...(await colouredTexts(page))];
   expect(verdicts.length === 0, `without a gateway, ${page.url()} shows: ${verdicts.join('; ')}`);
   expect(/last responded at .* \(\d+ \w+ ago\)/.test(text), `${page.url()} does not show the age of its data`);
 }
