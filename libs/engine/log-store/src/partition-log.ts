@@ -39,6 +39,7 @@ import {
   locateRecords,
   offsetForTimestamp,
   offsetOfMaxTimestamp,
+  segmentWithMaxTimestamp,
   readLog,
 } from './query-log';
 import { rollLog } from './roll-log';
@@ -127,6 +128,11 @@ export class PartitionLog {
 
   get sizeInBytes(): number {
     return this.log.segments.sizeInBytes;
+  }
+
+  /** A timestamp that no record of the log exceeds, or -1 if no record has one. It needs no disk read. */
+  get maxTimestamp(): number {
+    return segmentWithMaxTimestamp(this.log)?.maxTimestamp ?? -1;
   }
 
   /** Number of segments. It is 0 until the first append creates the partition directory. */

@@ -301,6 +301,8 @@ export class BrokerReplicas implements ReplicaManager {
   readonly listOffsets: ReplicaManager['listOffsets'] = (queries, respond) =>
     this.#queries.listOffsets(queries, respond);
   readonly producers: ReplicaManager['producers'] = (topicPartition) => this.#queries.producers(topicPartition);
+  readonly maxTimestamp: ReplicaManager['maxTimestamp'] = (topicPartition) =>
+    this.#queries.maxTimestamp(topicPartition);
   readonly endOffsetForEpoch: ReplicaManager['endOffsetForEpoch'] = (queries) =>
     this.#queries.endOffsetForEpoch(queries);
 

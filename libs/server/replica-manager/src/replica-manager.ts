@@ -42,5 +42,7 @@ export interface ReplicaManager {
   listOffsets(queries: readonly OffsetQuery[], respond: (responses: readonly OffsetQueryResult[]) => void): void;
   /** Returns the producer states of the local replica, leader or follower, or an error if there is no local replica. */
   producers(topicPartition: TopicPartition): Result<readonly ProducerEntry[]>;
+  /** Returns a timestamp that no record of a local replica exceeds, or undefined if there is no such replica. */
+  maxTimestamp(topicPartition: TopicPartition): number | undefined;
   endOffsetForEpoch(queries: readonly EpochEndQuery[]): readonly EpochEndResult[];
 }

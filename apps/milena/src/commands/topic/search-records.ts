@@ -7,6 +7,7 @@ import { timeCell } from '../time-cell';
 
 const CELL_CHARACTERS_MAX = 100;
 const PAGE_SIZE_MAX = 1_000;
+const PARTITIONS_NAMED_MAX = 20;
 
 export interface SearchOptions extends GatewayOptions {
   readonly key?: string;
@@ -27,11 +28,14 @@ const COLUMNS: readonly Column<FoundRecord>[] = [
   { heading: 'PARTITION', cell: ({ partitionIndex }) => partitionIndex },
   { heading: 'OFFSET', cell: ({ offset }) => String(offset) },
   { heading: 'TIME', cell: ({ time }) => timeCell(time) },
-  { heading: 'KEY', cell: (record) => cellOf(record, record.keyData.value) },
-  { heading: 'VALUE', cell: (record) => cellOf(record, record.valueData.value) },
+  { heading: 'KEY', cell: (record) => cellOf(record.keyData.value, record.keySizeBytes) },
+  { heading: 'VALUE', cell: (record) => cellOf(record.valueData.value, record.valueSizeBytes) },
 ];
 
-/** `milena topic search`: prints the matches, and on standard error how much was scanned. */
+/**
+ * `milena topic search`: prints the matches, and on standard error how much was scanned. If partitions were
+ * unavailable, it prints the matches of the others and then fails, because the result is incomplete.
+ */
 export async function searchRecords(topic: string, text: string | undefined, options: SearchOptions): Promise<void> {
   const { key = '', value = '', header = '', regex, count } = options;
   if (!text && key + value + header === '')
@@ -45,6 +49,7 @@ export async function searchRecords(topic: string, text: string | undefined, opt
     filter: { text: text ?? '', key, value, header, regex },
   };
   const records: FoundRecord[] = [];
+  const unavailable: number[] = [];
   const totals = { scanned: 0, skipped: 0, pageToken: '' };
   await withGateway(options, async (gateway) => {
     do {
@@ -53,6 +58,7 @@ export async function searchRecords(topic: string, text: string | undefined, opt
         .client(RecordService)
         .searchRecords({ ...request, pageSize, pageToken: totals.pageToken });
       records.push(...page.records);
+      unavailable.push(...page.unavailablePartitionIndexes);
       totals.scanned += page.scannedRecordCount;
       totals.skipped += page.skippedRecordCount;
       totals.pageToken = page.nextPageToken;
@@ -65,6 +71,17 @@ export async function searchRecords(topic: string, text: string | undefined, opt
     ...(totals.pageToken === '' ? [] : ['There may be more; raise --count to search further.']),
   ];
   process.stderr.write(`${notes.join(' ')}\n`);
+  if (unavailable.length > 0) throw incompleteSearch(topic, unavailable);
+}
+
+function incompleteSearch(topic: string, unavailable: readonly number[]): CommandFailure {
+  const more = unavailable.length - PARTITIONS_NAMED_MAX;
+  const named = unavailable.slice(0, PARTITIONS_NAMED_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '');
+  const problem = `these partitions of topic '${topic}' have no available leader: ${named}`;
+  return new CommandFailure(
+    1,
+    `the search is incomplete, because ${problem}. Run 'milena cluster health' for the cause`,
+  );
 }
 
 function startOf({ since, newest }: SearchOptions) {
@@ -72,10 +89,12 @@ function startOf({ since, newest }: SearchOptions) {
   return { case: newest === undefined ? 'offset' : 'newest', value: BigInt(newest ?? 0) } as const;
 }
 
-/** Formats a key or value as one short line. The gateway returns data with other control characters as bytes. */
-function cellOf({ contentOmitted }: FoundRecord, data: string | Uint8Array | undefined): string {
-  if (contentOmitted) return '(too large)';
+/**
+ * Formats a key or value as one short line. The gateway returns data with other control characters as bytes.
+ * `completeBytes` is 0 unless the gateway has truncated the record.
+ */
+function cellOf(data: string | Uint8Array | undefined, completeBytes: number): string {
   if (data === undefined) return '(null)';
-  if (typeof data !== 'string') return `(${data.length} bytes)`;
+  if (typeof data !== 'string') return `(${completeBytes || data.length} bytes)`;
   return data.slice(0, CELL_CHARACTERS_MAX).replace(/\s/g, ' ') + (data.length > CELL_CHARACTERS_MAX ? '...' : '');
 }

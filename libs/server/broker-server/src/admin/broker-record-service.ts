@@ -114,12 +114,15 @@ const getLogRanges: Handler<typeof brokerRecordRpcs.getLogRanges> = async (reque
   };
   const specs: OffsetSpec[] = timestamp === undefined ? ['earliest', 'latest'] : ['earliest', 'latest', timestamp];
   const found = await Promise.all(specs.map(lookUp));
-  return partitions.map((_, index) => {
+  return partitions.map((partition, index) => {
     const lookups = found.flatMap((each) => each[index] ?? []);
     const error = lookups.find((each) => each.error !== 'NONE')?.error;
     if (error !== undefined) return failed(error);
     const [start = 0, end = 0, at = -1] = lookups.map((each) => each.offset);
-    return success({ start: offset(start), end: offset(end), atTimestamp: offset(at < 0 ? end : at) });
+    const newest = broker.replicaManager.maxTimestamp({ topic, partition });
+    // A producer may set any timestamp, but the RPC carries only safe integers that are not negative.
+    const maxTimestamp = newest === undefined ? undefined : Math.max(0, Math.min(newest, Number.MAX_SAFE_INTEGER));
+    return success({ start: offset(start), end: offset(end), atTimestamp: offset(at < 0 ? end : at), maxTimestamp });
   });
 };
 

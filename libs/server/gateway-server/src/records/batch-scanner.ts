@@ -10,20 +10,26 @@ import {
   STORED_RECORDS_BYTES_MAX,
   verifyCrc,
   type BatchView,
+  type LazyRecord,
 } from '@milena/record-batch';
 import { partitionName } from '../requests/resource-name';
-import type { RecordPage } from './record-page';
 
 /** How long a scan may block the event loop, plus the time for one record. */
 const SLICE_MS = 5;
 /** How long one scan may make the others wait. */
 const TURN_MS = 500;
 
+/** Receives the records of a scan, in offset order, until it is full. */
+export interface RecordSink {
+  readonly isFull: boolean;
+  scan(partition: number, record: LazyRecord): void;
+}
+
 /** The offsets [from, upTo) of a partition to scan, and the page for their records. */
 export interface Scan extends TopicPartition {
   readonly from: number;
   readonly upTo: number;
-  readonly page: RecordPage;
+  readonly page: RecordSink;
   /** Monotonic time at which the scan stops. It still scans one record, so that it always makes progress. */
   readonly deadlineMs?: number;
 }
@@ -100,7 +106,7 @@ export class BatchScanner {
 }
 
 function skipping({ header }: BatchView): string {
-  return `start at offset ${header.nextOffset} to skip it`;
+  return `start at offset ${header.nextOffset} to skip it, or at offset ${header.baseOffset} if you read newest first`;
 }
 
 /**

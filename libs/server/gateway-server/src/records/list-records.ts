@@ -4,11 +4,14 @@ import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { requestedPage } from '../requests/paging';
 import { requestedMs } from '../requests/timestamp-field';
+import { parseBackwardCursor } from './backward-cursor';
+import { BackwardScan } from './backward-scan';
 import type { BatchScanner } from './batch-scanner';
+import { PartitionReader } from './partition-reader';
 import { readOptions } from './read-options';
 import { recordFilter, type RecordTest } from './record-filter';
 import { RecordPage, type PageLimits } from './record-page';
-import { cursorKey, parseCursor, TopicScan } from './scan-topic';
+import { parseCursor, TopicScan } from './scan-topic';
 import { TopicLeaders } from './topic-leaders';
 
 const DURATION_MS = { default: 5_000, max: 20_000 };
@@ -25,6 +28,13 @@ interface Search {
   readonly timeMs: number;
 }
 
+/** A page, and the fields that the responses of both methods have. */
+interface ReadPage {
+  readonly page: RecordPage;
+  readonly nextPageToken: string;
+  readonly unavailablePartitionIndexes: number[];
+}
+
 /** Serves ListRecords and SearchRecords, at most `admin.max.record.reads` calls at a time. */
 export class RecordLister {
   #inFlight = 0;
@@ -38,7 +48,9 @@ export class RecordLister {
     const read = await this.#limited(() =>
       this.#readPage(request, { timeMs: DURATION_MS.default, filter: undefined }, call),
     );
-    return read.ok ? success({ records: read.value.page.records, nextPageToken: read.value.nextPageToken }) : read;
+    if (!read.ok) return read;
+    const { page, ...common } = read.value;
+    return success({ ...common, records: page.records });
   }
 
   async search(request: SearchRequest, call: AdminCall): AdminResponse<typeof RecordService, 'searchRecords'> {
@@ -47,13 +59,13 @@ export class RecordLister {
       return search.ok ? this.#readPage(request, search.value, call) : search;
     });
     if (!read.ok) return read;
-    const { records, scannedRecords, scannedBytes, skippedRecords } = read.value.page;
+    const { page, ...common } = read.value;
     return success({
-      records,
-      scannedRecordCount: scannedRecords,
-      scannedBytes,
-      skippedRecordCount: skippedRecords,
-      nextPageToken: read.value.nextPageToken,
+      ...common,
+      records: page.records,
+      scannedRecordCount: page.scannedRecords,
+      scannedBytes: page.scannedBytes,
+      skippedRecordCount: page.skippedRecords,
     });
   }
 
@@ -70,23 +82,40 @@ export class RecordLister {
     request: ListRequest | SearchRequest,
     { filter, budgets, timeMs }: Search,
     call: AdminCall,
-  ): Promise<Result<{ page: RecordPage; nextPageToken: string }>> {
+  ): Promise<Result<ReadPage>> {
     const { clock } = this.context.platform;
     const deadlineMs = clock.monotonicMs() + timeMs;
-    const options = readOptions(request, { offset: 0 });
+    const isBackward = 'newestFirst' in request && request.newestFirst;
+    const options = readOptions(request, isBackward ? { newest: 0 } : { offset: 0 });
     const found = await TopicLeaders.of(this.context, request.parent, call);
     if (!found.ok) return found;
     const leaders = found.value;
     const partitions = leaders.select(request.partitionIndexes);
     if (!partitions.ok) return partitions;
-    const listing = [leaders.topic.id, request.partitionIndexes, options, 'filter' in request && request.filter];
-    const paging = requestedPage(request, JSON.stringify(listing), (key) => parseCursor(key) !== undefined);
+    const listing = [
+      leaders.topic.id,
+      request.partitionIndexes,
+      options,
+      'filter' in request ? request.filter : isBackward,
+    ];
+    const parse = (key: string) => (isBackward ? parseBackwardCursor(key, partitions.value) : parseCursor(key));
+    const paging = requestedPage(request, JSON.stringify(listing), (key) => parse(key) !== undefined);
     if (!paging.ok) return paging;
-    const page = new RecordPage({ ...budgets, records: paging.value.size }, filter);
-    const parts = { leaders, scanner: this.scanner, clock, partitions: partitions.value, page, deadlineMs };
-    const cursor = await new TopicScan({ ...options, ...parts }).run(parseCursor(paging.value.after ?? ''));
-    if (!cursor.ok) return cursor;
-    return success({ page, nextPageToken: cursor.value ? paging.value.tokenAfter(cursorKey(cursor.value)) : '' });
+    const { size, after } = paging.value;
+    const page = new RecordPage({ ...budgets, records: size }, filter);
+    const reader = new PartitionReader(leaders, this.scanner, options.readCommitted);
+    const scan = { reader, start: options.start, clock, partitions: partitions.value, page, deadlineMs };
+    const next = await (isBackward ? new BackwardScan(scan, size) : new TopicScan(scan)).run(after);
+    if (!next.ok) return next;
+    const [error] = reader.skipped.values();
+    // An empty page would look like an empty topic to a caller who reads only the records.
+    if (error !== undefined && reader.skipped.size === partitions.value.length && page.records.length === 0)
+      return { ok: false, error };
+    return success({
+      page,
+      nextPageToken: next.value === undefined ? '' : paging.value.tokenAfter(next.value),
+      unavailablePartitionIndexes: [...reader.skipped.keys()].sort((left, right) => left - right),
+    });
   }
 }
 

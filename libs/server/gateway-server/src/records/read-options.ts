@@ -7,7 +7,7 @@ import { requestedMs } from '../requests/timestamp-field';
 import { type LeaderRequestOf } from './topic-leaders';
 
 /** Size of one read from a broker. What does not fit in a page is read again for the next page, so it is small. */
-const READ_BYTES = 256 * 1024;
+export const READ_BYTES = 256 * 1024;
 
 type ReadFields = Pick<AdminRequest<typeof RecordService, 'listRecords'>, 'start' | 'isolationLevel'>;
 
@@ -45,6 +45,7 @@ export function startOffset(position: StartPosition, { start, end, atTimestamp }
 export function nextBatches(
   readCommitted: boolean,
   nextOffset: (partition: number) => number,
+  maxBytes = READ_BYTES,
 ): LeaderRequestOf<typeof brokerRecordRpcs.readBatches> {
   return {
     rpc: brokerRecordRpcs.readBatches,
@@ -52,7 +53,7 @@ export function nextBatches(
       access,
       offsets: partitions.map((partition) => ({ partition, offset: offset(nextOffset(partition)) })),
       readCommitted,
-      maxBytes: READ_BYTES,
+      maxBytes,
     }),
   };
 }

@@ -1,93 +1,8 @@
-import { brokerRecordRpcs, type Plain } from '@milena/cluster-protocol';
-import { errorCode, offset, producerId, success, timestampMs, type ErrorName } from '@milena/model';
+import { producerId, timestampMs } from '@milena/model';
 import { memoryCompressor } from '@milena/platform/testing';
-import type { AbortedTransaction } from '@milena/proto/broker/broker_records';
-import {
-  BATCH_HEADER_BYTES,
-  encodeBatch,
-  encodeTransactionMarker,
-  readBatchHeader,
-  replaceRecords,
-  stampBatch,
-  type NewRecord,
-} from '@milena/record-batch';
-import { broker, GatewayFixture, served, testUuid, topic } from '../testing/gateway-fixture';
-
-const parent = 'topics/orders';
-
-/** The result of a partition that failed, whose other fields are not set. */
-const failed = (error: ErrorName, message: string) => ({ failure: { errorCode: errorCode(error), message } }) as never;
-
-/** The log of one partition, which both brokers share. */
-class Log {
-  readonly batches: Buffer[] = [];
-  readonly aborted: Plain<AbortedTransaction>[] = [];
-  start = 0;
-  end = 0;
-
-  append(batch: Buffer): number {
-    const base = this.end;
-    stampBatch(batch, { baseOffset: offset(base), partitionLeaderEpoch: 0 });
-    this.batches.push(batch);
-    this.end = readBatchHeader(batch).nextOffset;
-    return base;
-  }
-}
-
-function batchOf(records: readonly (string | NewRecord)[], transactionOf?: number): Buffer {
-  return encodeBatch({
-    baseOffset: offset(0),
-    partitionLeaderEpoch: 0,
-    timestamp: timestampMs(1_000),
-    records: records.map((each) => (typeof each === 'string' ? { value: Buffer.from(each) } : each)),
-    ...(transactionOf !== undefined && { isTransactional: true, producerId: producerId(transactionOf) }),
-  });
-}
-
-/** A topic with two partitions, led by the brokers in `leaders`. A read returns at most three batches. */
-async function cluster() {
-  const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, 2])]);
-  const logs = [new Log(), new Log()] as const;
-  const state = { leaders: [1, 2], reads: 0 };
-  for (const id of [1, 2]) {
-    const on = <T>(partition: number, use: (log: Log) => T) =>
-      state.leaders[partition] === id ? use(logs[partition]!) : failed('NOT_LEADER_OR_FOLLOWER', 'not the leader');
-    const range = ({ start, end }: Log) => ({ start: offset(start), end: offset(end), atTimestamp: offset(end) });
-    const read = (from: number) => (log: Log) => {
-      state.reads += 1;
-      if (from < log.start) return failed('OFFSET_OUT_OF_RANGE', 'deleted');
-      const batches = log.batches.filter((batch) => readBatchHeader(batch).nextOffset > from).slice(0, 3);
-      const aborted = log.aborted.filter(({ firstOffset }) => firstOffset >= from);
-      return { batches: Buffer.concat(batches), end: offset(log.end), aborted };
-    };
-    fixture.server(
-      `broker${id}`,
-      9094,
-      served(brokerRecordRpcs.getLogRanges, ({ partitions }) =>
-        success({ results: partitions.map((each) => on(each, range)) }),
-      ),
-      served(brokerRecordRpcs.readBatches, ({ offsets }) =>
-        success({ results: offsets.map((at) => on(at.partition, read(at.offset))) }),
-      ),
-      served(brokerRecordRpcs.appendBatches, ({ batches }) =>
-        success({
-          results: batches.map((each) => on(each.partition, (log) => ({ offset: log.append(each.batch) }))),
-        }),
-      ),
-    );
-  }
-  return { fixture, logs, state };
-}
-
-const valuesOf = (page: Record<string, unknown>) =>
-  ((page['records'] ?? []) as { value: string }[]).map((r) => r.value);
-
-async function allPages(fixture: GatewayFixture, method: string, request: object) {
-  const pages = [];
-  for (let pageToken: unknown = ''; pageToken !== undefined; pageToken = pages.at(-1)?.['nextPageToken'])
-    pages.push(await fixture.call(`RecordService/${method}`, { parent, ...request, pageToken }));
-  return pages;
-}
+import { BATCH_HEADER_BYTES, encodeTransactionMarker, replaceRecords } from '@milena/record-batch';
+import { testUuid } from '../testing/gateway-fixture';
+import { allPages, batchOf, cluster, parent, valuesOf } from '../testing/record-fixture';
 
 describe('ListRecords', () => {
   it('pages through the middle of batches and across partitions', async () => {
@@ -120,7 +35,7 @@ describe('ListRecords', () => {
     expect(pages.slice(0, -1).flatMap(valuesOf).slice(0, 2)).toEqual(['a', 'b']);
   });
 
-  it('returns binary data as bytes, and omits oversized content and timestamps that JSON cannot hold', async () => {
+  it('returns binary data as bytes, and omits too many headers and timestamps that JSON cannot hold', async () => {
     const { fixture, logs } = await cluster();
     const headers = Array.from({ length: 30_000 }, () => ({ key: '', value: null }));
     logs[0].append(
@@ -132,6 +47,48 @@ describe('ListRecords', () => {
       { partitionIndex: 0, offset: '0', keyBytes: '/w==', valueBytes: '77u/', sizeBytes: 10 },
       { partitionIndex: 0, offset: '1', time: '1970-01-01T00:00:01Z', contentOmitted: true, sizeBytes: 60_008 },
     ]);
+  });
+
+  it('returns the key and the beginning of the value of a record that is too large, without splitting a character', async () => {
+    const { fixture, logs } = await cluster();
+    logs[0].append(batchOf([{ key: Buffer.from('order-1'), value: Buffer.from('주'.repeat(1_000_000)) }]));
+    const { records } = await fixture.call('RecordService/ListRecords', { parent });
+    expect(records).toMatchObject([
+      { contentOmitted: true, key: 'order-1', keySizeBytes: 7, value: '주'.repeat(5_461), valueSizeBytes: 3_000_000 },
+    ]);
+  });
+});
+
+describe.each([
+  ['ListRecords', {}],
+  ['ListRecords', { newestFirst: true }],
+  ['SearchRecords', { filter: { text: 'x' } }],
+])('%s %j with unavailable partitions', (method, request) => {
+  it('returns the records of the others, and names the offline ones without waiting for them', async () => {
+    const { fixture, logs } = await cluster([-1, 1, -1, 2]);
+    for (const [partition, log] of logs.entries()) log.append(batchOf([`x${partition}`]));
+    const startMs = fixture.time.clock.monotonicMs();
+    const pages = await allPages(fixture, method, request);
+    expect(pages.flatMap(valuesOf).sort()).toEqual(['x1', 'x3']);
+    expect(pages.map((page) => page['unavailablePartitionIndexes'])).toEqual([[0, 2]]);
+    expect(fixture.time.clock.monotonicMs() - startMs).toBeLessThan(1_000);
+  });
+
+  it('skips the rest of a partition whose leader fails between two pages', async () => {
+    const { fixture, logs, state } = await cluster();
+    for (const log of logs) log.append(batchOf(['x', 'x']));
+    const first = await fixture.call(`RecordService/${method}`, { parent, ...request, pageSize: 1 });
+    const failed = 'newestFirst' in request ? 1 : 0;
+    state.leaders[failed] = 3;
+    const pages = await allPages(fixture, method, request, first['nextPageToken']);
+    expect(pages.flatMap(valuesOf)).toEqual(['x', 'x']);
+    expect(pages.flatMap((page) => page['unavailablePartitionIndexes'] ?? [])).toEqual([failed]);
+  });
+
+  it('fails if no selected partition is available', async () => {
+    const { fixture } = await cluster([-1, 1]);
+    const { failure } = await fixture.call(`RecordService/${method}`, { parent, ...request, partitionIndexes: [0] });
+    expect(failure?.message).toBe('topics/orders/partitions/0: the partition has no leader');
   });
 });
 

@@ -1,22 +1,27 @@
 import type { Plain } from '@milena/cluster-protocol';
-import { failure, success, type Result } from '@milena/model';
+import { success, type Result } from '@milena/model';
 import type { Clock } from '@milena/platform';
 import type { LogRange } from '@milena/proto/broker/broker_records';
-import { partitionName } from '../requests/resource-name';
-import type { BatchScanner } from './batch-scanner';
-import { nextBatches, startOffset, type ReadOptions } from './read-options';
+import type { PartitionReader } from './partition-reader';
+import { startOffset, type StartPosition } from './read-options';
 import type { RecordPage } from './record-page';
-import { logRanges, PARTITIONS_PER_REQUEST, type TopicLeaders } from './topic-leaders';
+import { PARTITIONS_PER_REQUEST } from './topic-leaders';
+
+/** The offsets [next, end) that remain in a partition. */
+interface Remaining {
+  readonly next: number;
+  readonly end: number;
+}
 
 /** How far a listing has come. The partitions before `partition` are complete. */
-export interface ScanCursor {
+interface ScanCursor {
   readonly partition: number;
-  /** The offsets [next, end) that remain in the partition; undefined until the listing has reached it. */
-  readonly remaining?: { readonly next: number; readonly end: number };
+  /** Undefined until the listing has reached the partition. */
+  readonly remaining?: Remaining;
 }
 
 /** Formats a cursor as the key of a page token. */
-export function cursorKey({ partition, remaining }: ScanCursor): string {
+function cursorKey({ partition, remaining }: ScanCursor): string {
   return remaining === undefined ? `${partition}` : `${partition}:${remaining.next}:${remaining.end}`;
 }
 
@@ -27,9 +32,9 @@ export function parseCursor(key: string): ScanCursor | undefined {
   return { partition: Number(partition), ...(next && { remaining: { next: Number(next), end: Number(end) } }) };
 }
 
-export interface TopicScanOptions extends ReadOptions {
-  readonly leaders: TopicLeaders;
-  readonly scanner: BatchScanner;
+export interface TopicScanOptions {
+  readonly reader: PartitionReader;
+  readonly start: StartPosition;
   readonly clock: Clock;
   /** The partitions of the listing, in order. */
   readonly partitions: readonly number[];
@@ -48,28 +53,28 @@ export class TopicScan {
   constructor(private readonly options: TopicScanOptions) {}
 
   /**
-   * Returns the cursor of the next page, or undefined at the end. An error after some progress only ends the page, so
-   * that the caller gets the records before it; the next page then reports the error if it persists.
+   * Continues at the key of a page token, and returns the key of the next page, or undefined at the end. An unavailable
+   * partition is skipped. Another error after some progress only ends the page, so that the caller gets the records
+   * before it; the next page then reports the error if it persists.
    */
-  async run(from: ScanCursor | undefined): Promise<Result<ScanCursor | undefined>> {
-    const { page, clock, deadlineMs } = this.options;
+  async run(key: string | undefined): Promise<Result<string | undefined>> {
+    const { reader, page, clock, deadlineMs } = this.options;
+    const from = parseCursor(key ?? '');
     const partitions = this.options.partitions.filter((partition) => partition >= (from?.partition ?? 0));
     let hasProgress = false;
     const isLate = (): boolean => hasProgress && clock.monotonicMs() >= deadlineMs;
     for (const [index, partition] of partitions.entries()) {
       let remaining = partition === from?.partition ? from.remaining : undefined;
-      if (remaining === undefined) {
-        if (isLate()) return success({ partition });
-        const entered = await this.#enter(partition, partitions.slice(index, index + PARTITIONS_PER_REQUEST));
-        if (!entered.ok) return page.scannedRecords > 0 ? success({ partition }) : entered;
-        remaining = entered.value;
-      }
-      while (remaining.next < remaining.end) {
-        if (page.isFull || isLate()) return success({ partition, remaining });
-        const next: Result<number> = await this.#read(partition, remaining);
-        if (!next.ok) return page.scannedRecords > 0 ? success({ partition, remaining }) : next;
-        remaining = { next: next.value, end: remaining.end };
-        hasProgress = true;
+      while (remaining === undefined || remaining.next < remaining.end) {
+        const cursor = success(cursorKey({ partition, ...(remaining && { remaining }) }));
+        if (isLate() || (remaining !== undefined && page.isFull)) return cursor;
+        const step: Result<Remaining> = await (remaining === undefined
+          ? this.#enter(partition, partitions.slice(index, index + PARTITIONS_PER_REQUEST))
+          : this.#read(partition, remaining));
+        if (!step.ok && reader.trySkip(partition, step.error)) break;
+        if (!step.ok) return page.scannedRecords > 0 ? cursor : step;
+        hasProgress ||= remaining !== undefined;
+        remaining = step.value;
       }
       hasProgress = true;
     }
@@ -77,33 +82,21 @@ export class TopicScan {
   }
 
   /** Looks up the offsets to read in a partition, together with those of the `upcoming` partitions. */
-  async #enter(partition: number, upcoming: readonly number[]): Promise<Result<{ next: number; end: number }>> {
-    const { leaders, start, readCommitted } = this.options;
-    const request = logRanges(readCommitted, start.timestamp);
-    if (!this.#ranges.has(partition)) this.#ranges = await leaders.send(upcoming, request);
-    const known = this.#ranges.get(partition);
-    const range = known?.ok === true ? known : await leaders.sendToOne(partition, request);
+  async #enter(partition: number, upcoming: readonly number[]): Promise<Result<Remaining>> {
+    const { reader, start } = this.options;
+    if (!this.#ranges.has(partition)) this.#ranges = await reader.ranges(upcoming, start.timestamp);
+    const range = this.#ranges.get(partition);
+    if (range === undefined) throw new Error(`partition ${partition} was not looked up`);
     return range.ok ? success({ next: startOffset(start, range.value), end: range.value.end }) : range;
   }
 
-  /** Reads from the leader once, and returns the next offset, which is higher than `next`. */
-  async #read(partition: number, { next, end }: NonNullable<ScanCursor['remaining']>): Promise<Result<number>> {
-    const { leaders, scanner, readCommitted, page, deadlineMs } = this.options;
-    const at = { topic: leaders.topic.name, partition };
-    const stored = await leaders.sendToOne(
-      partition,
-      nextBatches(readCommitted, () => next),
-    );
-    if (!stored.ok && stored.error.code === 'OFFSET_OUT_OF_RANGE') {
-      // Retention has deleted the records, or an unclean leader election has truncated them.
-      const range = await leaders.sendToOne(partition, logRanges(readCommitted));
-      return range.ok ? success(range.value.start > next ? range.value.start : end) : range;
-    }
-    if (!stored.ok) return stored;
-    if (stored.value.batches.length > 0)
-      return scanner.scan(stored.value, { ...at, from: next, upTo: end, page, deadlineMs });
-    // Compaction has removed the remaining offsets, unless a new leader's high watermark is still behind.
-    if (stored.value.end >= end) return success(end);
-    return failure('OFFSET_NOT_AVAILABLE', `the leader of ${partitionName(at)} has not committed offset ${next} yet`);
+  /** Reads from the leader once, and returns the offsets that remain, which are fewer than before. */
+  async #read(partition: number, { next: from, end }: Remaining): Promise<Result<Remaining>> {
+    const { reader, page, deadlineMs } = this.options;
+    const next = await reader.read({ partition, from, upTo: end, page, deadlineMs });
+    if (next.ok) return success({ next: next.value, end });
+    if (next.error.code !== 'OFFSET_OUT_OF_RANGE') return next;
+    const range = await reader.range(partition);
+    return range.ok ? success({ next: range.value.start > from ? range.value.start : end, end }) : range;
   }
 }

@@ -7,7 +7,7 @@ import type { BatchScanner } from './batch-scanner';
 import { nextBatches, readOptions, startOffset, type ReadOptions, type StartPosition } from './read-options';
 import { recordFilter } from './record-filter';
 import { RecordPage } from './record-page';
-import { isTransient, logRanges, PARTITIONS_PER_REQUEST, TopicLeaders } from './topic-leaders';
+import { isTransient, isUnavailable, logRanges, PARTITIONS_PER_REQUEST, TopicLeaders } from './topic-leaders';
 
 /** The pause after a round in which no partition had new records. A long poll of one leader would delay the others. */
 const POLL_INTERVAL_MS = 250;
@@ -158,9 +158,9 @@ class Tail {
   }
 
   #noteOutcome(partition: number, error: Failure | undefined): void {
-    const isUnavailable = error !== undefined && error.code !== 'THROTTLING_QUOTA_EXCEEDED';
-    this.hasNews ||= isUnavailable !== this.#unavailable.has(partition);
-    if (isUnavailable) this.#unavailable.add(partition);
+    const isMissing = error !== undefined && isUnavailable(error);
+    this.hasNews ||= isMissing !== this.#unavailable.has(partition);
+    if (isMissing) this.#unavailable.add(partition);
     else this.#unavailable.delete(partition);
   }
 }

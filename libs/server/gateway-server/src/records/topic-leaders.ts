@@ -30,8 +30,13 @@ export function isTransient({ code }: Failure): boolean {
   return errorInfo(code).retriable || code === 'BROKER_NOT_AVAILABLE' || code === 'BROKER_ID_NOT_REGISTERED';
 }
 
+/** Whether a partition failed because it has no leader that can serve it at present. */
+export function isUnavailable(error: Failure): boolean {
+  return isTransient(error) && error.code !== 'THROTTLING_QUOTA_EXCEEDED';
+}
+
 /** What a leader returns for one partition. If `failure` is set, the other fields are not. */
-type PartitionResult = { readonly failure?: Plain<PartitionFailure> | undefined };
+export type PartitionResult = { readonly failure?: Plain<PartitionFailure> | undefined };
 type PartitionResults<Value> = { readonly results: readonly Value[] };
 
 /** One call to a partition leader: the RPC, and its request for some of the leader's partitions. */
@@ -142,14 +147,6 @@ export class TopicLeaders {
       if (!topic.ok) return new Map([...results, ...failed.map((partition) => [partition, topic] as const)]);
       for (const [partition, result] of await this.send(failed, request)) results.set(partition, result);
     }
-  }
-
-  /** Like `sendWithRetries`, for one partition. */
-  async sendToOne<Request, Value extends PartitionResult>(
-    partition: number,
-    request: LeaderRequest<Request, Value>,
-  ): Promise<Result<Value>> {
-    return (await this.sendWithRetries([partition], request)).get(partition) ?? this.#named(partition, NO_RESULT);
   }
 
   #named<Value>(partition: number, result: Result<Value>): Result<Value> {

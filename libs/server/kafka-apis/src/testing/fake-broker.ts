@@ -361,6 +361,7 @@ export class FakeBroker {
         this.offsetQueries.push(...queries);
         respond(queries.map((query) => ({ topicPartition: query.topicPartition, ...this.onListOffsets(query) })));
       },
+      maxTimestamp: () => undefined,
       producers: (topicPartition) => this.onProducers(topicPartition),
       endOffsetForEpoch: (queries) => {
         this.epochQueries.push(...queries);

@@ -52,6 +52,11 @@ export class PartitionQueries {
     return failure(lookup.error, `This broker has no replica of partition ${topicPartitionName(topicPartition)}.`);
   }
 
+  maxTimestamp(topicPartition: TopicPartition): number | undefined {
+    const lookup = this.hosted.find(topicPartition, undefined);
+    return lookup.found ? lookup.partition.log.maxTimestamp : undefined;
+  }
+
   endOffsetForEpoch(queries: readonly EpochEndQuery[]): readonly EpochEndResult[] {
     return queries.map((query) => {
       const lookup = this.hosted.find(query.topicPartition, undefined);
