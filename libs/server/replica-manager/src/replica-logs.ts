@@ -10,6 +10,8 @@ const EPOCH_STARTS_MAX = 16;
 export interface ReplicaLogs {
   /** Returns up to `limit` logs, sorted by topic and partition, starting after `after`. */
   list(after: TopicPartition | undefined, limit: number): readonly Plain<ReplicaLog>[];
+  /** Returns the number of logs. */
+  count(): number;
   /** Returns the state of one log with its latest leader epochs, or undefined if this broker has no such replica. */
   find(topicPartition: TopicPartition): Plain<ReplicaLog> | undefined;
 }
@@ -23,6 +25,7 @@ export function createReplicaLogs(hosted: HostedPartitions): ReplicaLogs {
       found.sort((left, right) => compareTopicPartitions(left.topicPartition, right.topicPartition));
       return found.slice(0, limit).map(logOf);
     },
+    count: () => [...hosted.all()].length,
     find(topicPartition) {
       const lookup = hosted.find(topicPartition, undefined);
       return lookup.found ? { ...logOf(lookup.partition), epochStarts: epochStartsOf(lookup.partition) } : undefined;

@@ -42,7 +42,10 @@ describe('the RPCs that are derived from a service descriptor', () => {
       { topicPartition, offset: 7, leaderEpoch: 2, metadata: 'note', shareLag: -1 },
       { topicPartition, offset: 2n ** 63n - 1n, leaderEpoch: NO_EPOCH, metadata: '' },
     ];
-    expect(rpc.decodeResponse(rpc.encodeResponse({ offsets }))).toStrictEqual({ offsets });
+    expect(rpc.decodeResponse(rpc.encodeResponse({ offsets, topicCounts: [] }))).toStrictEqual({
+      offsets,
+      topicCounts: [],
+    });
   });
 
   it('accept the sentinels of a producer without a transaction, and the size of an elastic file system', () => {

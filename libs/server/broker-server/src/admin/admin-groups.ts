@@ -9,7 +9,6 @@ import type {
   CommitGroupOffsetsRequest,
   DeleteGroupOffsetsRequest,
   DescribeGroupResponse,
-  GroupOffset,
   ListGroupOffsetsRequest,
   ListGroupOffsetsResponse,
   ListGroupsRequest,
@@ -41,7 +40,7 @@ export async function listGroups(
     .filter(({ key }) => after === '' || Buffer.compare(key, Buffer.from(after)) > 0)
     .sort((left, right) => Buffer.compare(left.key, right.key));
   const page = behind.slice(0, limit).map(({ key: _key, ...group }) => group);
-  return success({ errorCode: errorCode(listed.error), groups: page });
+  return success({ errorCode: errorCode(listed.error), groups: page, totalCount: listed.groups.length });
 }
 
 /** Describes a group of any type. Returns GROUP_ID_NOT_FOUND if the group does not exist. */
@@ -115,8 +114,7 @@ export async function listGroupOffsets(
   // Describe first: an offset fetch does not distinguish an unknown group from a group without offsets.
   const described = await describeGroup(broker, request.groupId);
   if (!described.ok) return described;
-  const offsets = await offsetsOf(broker, request);
-  return offsets.ok ? success({ offsets: offsets.value }) : offsets;
+  return offsetsOf(broker, request);
 }
 
 /** Returns all offsets of the first of `groupIds`, without their metadata strings. */
@@ -130,7 +128,7 @@ export async function batchGetGroupOffsets(
   let count = 0;
   for (const groupId of groupIds) {
     const found = await offsetsOf(broker, { groupId, limit: Infinity });
-    const offsets = found.ok ? found.value.map((each) => ({ ...each, metadata: '' })) : [];
+    const offsets = found.ok ? found.value.offsets.map((each) => ({ ...each, metadata: '' })) : [];
     groups.push({ ...outcomeToWire(found), offsets });
     count += offsets.length;
     if (count >= BATCH.offsetsMax || clock.monotonicMs() >= deadline) break;
@@ -141,29 +139,35 @@ export async function batchGetGroupOffsets(
 async function offsetsOf(
   broker: Broker,
   request: Plain<ListGroupOffsetsRequest>,
-): Promise<Result<readonly Plain<GroupOffset>[]>> {
+): Promise<Result<Plain<ListGroupOffsetsResponse>>> {
   const { groups } = broker;
   const { groupId, after, limit } = request;
   const share = await groups.describeShareGroup(groupId);
-  if (share.error === 'NONE') return listShareOffsets(broker, share, request);
+  if (share.error === 'NONE') {
+    const listed = await listShareOffsets(broker, share, request);
+    return listed.ok ? success({ offsets: listed.value, topicCounts: [] }) : listed;
+  }
   const { error, topics } = await groups.fetchOffsets({ groupId });
   if (error !== 'NONE') return groupFailure(error, groupId);
+  const isCommitted = (each: { error: string; offset: number | bigint }): boolean =>
+    each.error === 'NONE' && each.offset >= 0;
   const offsets = topics
     .flatMap(({ topic, partitions }) =>
       partitions.map((committed) => ({ ...committed, topicPartition: { topic, partition: committed.partition } })),
     )
-    .filter((each) => each.error === 'NONE' && each.offset >= 0)
+    .filter(isCommitted)
     .filter(({ topicPartition }) => after === undefined || compareTopicPartitions(topicPartition, after) > 0)
     .sort((left, right) => compareTopicPartitions(left.topicPartition, right.topicPartition))
     .slice(0, limit);
-  return success(
-    offsets.map(({ topicPartition, offset, leaderEpoch, metadata }) => ({
+  return success({
+    offsets: offsets.map(({ topicPartition, offset, leaderEpoch, metadata }) => ({
       topicPartition,
       offset,
       leaderEpoch,
       metadata,
     })),
-  );
+    topicCounts: topics.map(({ topic, partitions }) => ({ topic, count: partitions.filter(isCommitted).length })),
+  });
 }
 
 /** Commits offsets without being a group member, as Kafka's admin client does. The group must be empty. */

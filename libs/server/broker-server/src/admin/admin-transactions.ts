@@ -18,11 +18,11 @@ export function listTransactions(
 ) {
   const isWanted = transactionFilter(request, nowMs);
   const isVisible = visibleTo(request.viewer, image);
-  const transactions = coordinators
+  const matching = coordinators
     .list()
-    .transactions.filter(
-      ({ transactionalId: id, transaction }) => id > request.after && isWanted(transaction) && isVisible(id),
-    )
+    .transactions.filter(({ transactionalId, transaction }) => isWanted(transaction) && isVisible(transactionalId));
+  const transactions = matching
+    .filter(({ transactionalId }) => transactionalId > request.after)
     .sort((left, right) => (left.transactionalId < right.transactionalId ? -1 : 1))
     .slice(0, request.limit)
     .map(({ transactionalId, transaction }) => ({
@@ -30,7 +30,11 @@ export function listTransactions(
       ...(!request.withPartitions && { partitions: [] }),
     }));
   const indexes = [...Array(image.topicByName(TRANSACTION_TOPIC)?.partitionCount ?? 0).keys()];
-  return success({ transactions, loadedPartitions: indexes.filter((index) => coordinators.hasLoaded(index)) });
+  return success({
+    transactions,
+    totalCount: matching.length,
+    loadedPartitions: indexes.filter((index) => coordinators.hasLoaded(index)),
+  });
 }
 
 export function describeTransaction(

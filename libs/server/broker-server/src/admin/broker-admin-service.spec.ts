@@ -55,7 +55,7 @@ function administered(scripted: Partial<GroupCoordinators>) {
       groups,
       shares: fakeShares({ groups: { heartbeat: unused, deleteGroups: (ids) => groups.deleteGroups(ids) } }),
     },
-    replicaLogs: { list: unused, find: unused },
+    replicaLogs: { list: unused, count: unused, find: unused },
     strays: { list: unused, delete: unused },
     throughput: unused,
     scrubber: { corruptRanges: unused, readChecksums: unused, discardCorrupt: unused },
@@ -88,6 +88,7 @@ describe('BrokerAdminService: logs and configs', () => {
       lastEpoch: 0,
     };
     expect(await callBroker(fixture, 1, brokerAdminRpcs.listReplicaLogs, { limit: 10 })).toEqual({
+      totalCount: 1,
       logs: [{ ...log, isLeader: true }],
     });
     expect(await callBroker(fixture, 2, brokerAdminRpcs.describeReplicaLogs, { partitions: [partition] })).toEqual({
@@ -141,6 +142,7 @@ describe('BrokerAdminService: logs and configs', () => {
       logs: [],
     });
     expect(await callBroker(fixture, 1, brokerAdminRpcs.listReplicaLogs, { after: partition, limit: 10 })).toEqual({
+      totalCount: 1,
       logs: [],
     });
     const before = { topic: 'a', partition: 3 };

@@ -78,7 +78,8 @@ export function serveBrokerAdmin(
     getTopicSizes: ({ topics }) => success({ topics: topicSizes(replicaLogs, topics) }),
     getThroughput: (request) => success(throughput(request)),
     findOffsets: (request) => findOffsets(broker.replicaManager, request),
-    listReplicaLogs: (request) => success({ logs: replicaLogs.list(request.after, bounded(request).limit) }),
+    listReplicaLogs: (request) =>
+      success({ logs: replicaLogs.list(request.after, bounded(request).limit), totalCount: replicaLogs.count() }),
     describeReplicaLogs: ({ partitions }) =>
       success({ logs: partitions.slice(0, PARTITIONS_MAX).flatMap((partition) => replicaLogs.find(partition) ?? []) }),
     readChecksums: (request) => scrubber.readChecksums(request),

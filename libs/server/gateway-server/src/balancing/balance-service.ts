@@ -33,7 +33,11 @@ export function balanceService(context: GatewayContext, planner: Planner): reado
         targetReplicaIds: [...move.to],
         sizeBytes: BigInt(move.bytes),
       }));
-      return success({ moves, nextPageToken: end < all.value.length ? page.value.tokenAfter(String(end - 1)) : '' });
+      return success({
+        moves,
+        totalSize: all.value.length,
+        nextPageToken: end < all.value.length ? page.value.tokenAfter(String(end - 1)) : '',
+      });
     },
     async executeBalance({ name, validateOnly, ...fields }, call) {
       const limits = moveLimits(fields);

@@ -58,14 +58,16 @@ async function listBrokers(
   context: GatewayContext,
   request: QueryFields & ReadFields,
   call: AdminCall,
-): Promise<Result<{ brokers: BrokerMessage[]; nextPageToken: string }>> {
+): Promise<Result<{ brokers: BrokerMessage[]; nextPageToken: string; totalSize: number }>> {
   const query = listQuery(request, { listing: 'brokers', fields: FIELDS, key: ({ brokerId = 0 }) => [brokerId] });
   if (!query.ok) return query;
   const metadata = await context.read(request, call);
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
-  const { items, nextPageToken } = query.value.page(image.brokers().map((broker) => brokerMessage(image, broker)));
-  return success({ brokers: [...items], nextPageToken });
+  const { items, nextPageToken, totalSize } = query.value.page(
+    image.brokers().map((broker) => brokerMessage(image, broker)),
+  );
+  return success({ brokers: [...items], nextPageToken, totalSize });
 }
 
 async function getBroker(

@@ -24,7 +24,9 @@ export async function listFromBrokers<Item>(
   { collection, rpc, fields, key }: BrokerListing<Item>,
   request: QueryFields & { readonly parent: string },
   call: AdminCall,
-): Promise<Result<{ items: readonly OfBroker<Item>[]; nextPageToken: string; unreachable: string[] }>> {
+): Promise<
+  Result<{ items: readonly OfBroker<Item>[]; nextPageToken: string; totalSize: number; unreachable: string[] }>
+> {
   const { parent } = request;
   const only = parent === 'brokers/-' ? undefined : nodeIdIn(parent);
   const query = listQuery(request, {
@@ -44,11 +46,11 @@ export async function listFromBrokers<Item>(
   );
   const first = responses[0]?.response;
   if (only !== undefined && first?.ok === false) return first;
-  const { items, nextPageToken } = query.value.page(
+  const { items, nextPageToken, totalSize } = query.value.page(
     responses.flatMap(({ brokerId, response }) =>
       response.ok ? response.value.directories.map((each) => ({ ...each, brokerId })) : [],
     ),
   );
   const unreachable = responses.filter(({ response }) => !response.ok).map(({ brokerId }) => brokerName(brokerId));
-  return success({ items, nextPageToken, unreachable });
+  return success({ items, nextPageToken, totalSize, unreachable });
 }

@@ -36,11 +36,11 @@ export async function listLogDirectories(
     call,
   );
   if (!page.ok) return page;
-  const { items, nextPageToken, unreachable } = page.value;
+  const { items, nextPageToken, totalSize, unreachable } = page.value;
   const logDirectories = items.map(({ totalBytes, freeBytes, sizeBytes, ...directory }) => ({
     ...directory,
     ...(totalBytes !== undefined && { totalBytes: BigInt(totalBytes), freeBytes: BigInt(freeBytes ?? 0) }),
     sizeBytes: BigInt(sizeBytes),
   }));
-  return success({ logDirectories, nextPageToken, unreachable });
+  return success({ logDirectories, nextPageToken, totalSize, unreachable });
 }

@@ -27,6 +27,7 @@ export async function listReplicaLogs(
   const { needed } = query.value;
   const limit = Math.min(needed.limit, LOGS_PER_REQUEST);
   const logs: Plain<ReplicaLog>[] = [];
+  let totalCount: number | undefined;
   while (logs.length < needed.limit) {
     const after = logs.at(-1)?.topicPartition ?? needed.after;
     const response = await context.callBroker(
@@ -36,10 +37,11 @@ export async function listReplicaLogs(
       call,
     );
     if (!response.ok) return response;
+    totalCount = response.value.totalCount;
     logs.push(...response.value.logs);
     if (response.value.logs.length < limit) break;
   }
-  const { items, nextPageToken } = query.value.page(logs);
+  const { items, nextPageToken, totalSize } = query.value.page(logs);
   const replicaLogs = items.map(({ topicPartition, isLeader, ...log }) => ({
     ...partitionFields(topicPartition),
     logStartOffset: BigInt(log.logStartOffset),
@@ -48,5 +50,5 @@ export async function listReplicaLogs(
     sizeBytes: BigInt(log.sizeBytes),
     leader: isLeader,
   }));
-  return success({ replicaLogs, nextPageToken });
+  return success({ replicaLogs, nextPageToken, totalSize: query.value.range === undefined ? totalSize : totalCount });
 }

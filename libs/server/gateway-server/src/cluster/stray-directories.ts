@@ -27,8 +27,8 @@ export async function listStrayDirectories(
   const listing = { collection: 'strayDirectories', rpc: brokerAdminRpcs.listStrayDirectories, fields: FIELDS, key };
   const page = await listFromBrokers(context, listing, request, call);
   if (!page.ok) return page;
-  const { items, nextPageToken, unreachable } = page.value;
-  return success({ strayDirectories: items.map(strayMessage), nextPageToken, unreachable });
+  const { items, nextPageToken, totalSize, unreachable } = page.value;
+  return success({ strayDirectories: items.map(strayMessage), nextPageToken, totalSize, unreachable });
 }
 
 /** Deletes stray directories of one broker. The broker accepts only names from its own list. */

@@ -46,12 +46,12 @@ export async function listConfigs(
   const { image, end } = metadata.value;
   const all = await read(image, request.readConsistency === ReadConsistency.STALE ? ZERO_OFFSET : end);
   if (!all.ok) return all;
-  const { items, nextPageToken } = query.value.page(all.value.configs);
+  const { items, nextPageToken, totalSize } = query.value.page(all.value.configs);
   const configs = items.map((config) => {
     const { readOnly, sensitive, documentation, synonyms } = config;
     return { ...valueMessage(config), readOnly, sensitive, documentation, synonyms: synonyms.map(valueMessage) };
   });
-  return success({ configs, nextPageToken });
+  return success({ configs, nextPageToken, totalSize });
 }
 
 function valueMessage(config: Plain<ConfigSynonym>) {

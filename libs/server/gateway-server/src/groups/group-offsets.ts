@@ -8,6 +8,7 @@ import type { GatewayContext } from '../gateway-context';
 import type { QueryFields } from '../lists/list-query';
 import { partitionFields, partitionQuery } from '../lists/partition-query';
 import { partitionKey } from '../partition-key';
+import { totalOf } from '../requests/paging';
 import { groupName, resourceId } from '../requests/resource-name';
 import { callCoordinator } from './call-coordinator';
 import { lagOf, logEnds, type LogEnds } from './offset-lag';
@@ -35,27 +36,35 @@ export async function listGroupOffsets(
   if (!query.ok) return query;
   const visible = await visibleOffsets(context, { groupId, ...query.value.needed }, call);
   if (!visible.ok) return visible;
+  const { offsets: listed, totalCount } = visible.value;
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
-  const endsOfAll = query.value.uses('lag') ? await logEnds(context, image, visible.value, call) : undefined;
-  const { items, nextPageToken } = query.value.page(
-    endsOfAll === undefined ? visible.value : visible.value.map((item) => ({ ...item, lag: lagOf(item, endsOfAll) })),
+  const endsOfAll = query.value.uses('lag') ? await logEnds(context, image, listed, call) : undefined;
+  const { items, nextPageToken, totalSize } = query.value.page(
+    endsOfAll === undefined ? listed : listed.map((item) => ({ ...item, lag: lagOf(item, endsOfAll) })),
   );
   const ends = endsOfAll ?? (await logEnds(context, image, items, call));
   const offsets = items.map((item) => offsetMessage(item, ends));
-  return success({ offsets, nextPageToken, unreachable: [...ends.unreachable] });
+  const isComplete = query.value.range === undefined || (fields.pageToken === '' && nextPageToken === '');
+  return success({
+    offsets,
+    nextPageToken,
+    totalSize: isComplete ? totalSize : totalCount,
+    unreachable: [...ends.unreachable],
+  });
 }
 
 /**
  * Returns at least `limit` offsets of topics that the caller may describe, or all if there are fewer. Offsets are
- * filtered before pagination, because a page token contains a topic name.
+ * filtered before pagination, because a page token contains a topic name. `totalCount` counts all such offsets, if the
+ * coordinator reports their number.
  */
 export async function visibleOffsets(
   context: GatewayContext,
   first: { readonly groupId: string; readonly after?: TopicPartition; readonly limit: number },
   call: AdminCall,
-): Promise<Result<readonly Plain<GroupOffset>[]>> {
+): Promise<Result<{ readonly offsets: readonly Plain<GroupOffset>[]; readonly totalCount: number | undefined }>> {
   const { groupId } = first;
   const isVisible = ({ topicPartition }: Plain<GroupOffset>) =>
     call.access.may('DESCRIBE', 'TOPIC', topicPartition.topic);
@@ -64,10 +73,13 @@ export async function visibleOffsets(
   for (let count = 0; count < REQUESTS_MAX; count += 1) {
     const response = await callCoordinator(context, groupId, brokerAdminRpcs.listGroupOffsets, request, call);
     if (!response.ok) return response;
-    const { offsets } = response.value.response;
+    const { offsets, topicCounts } = response.value.response;
     visible.push(...offsets.filter(isVisible));
     const last = offsets.at(-1);
-    if (last === undefined || offsets.length < request.limit || visible.length >= first.limit) return success(visible);
+    if (last === undefined || offsets.length < request.limit || visible.length >= first.limit) {
+      const counts = topicCounts.map((each) => (call.access.may('DESCRIBE', 'TOPIC', each.topic) ? each.count : 0));
+      return success({ offsets: visible, totalCount: counts.length === 0 ? undefined : totalOf(counts) });
+    }
     const after = isVisible(last) ? last.topicPartition : { ...last.topicPartition, partition: LAST_PARTITION };
     request = { groupId, after, limit: OFFSETS_PER_REQUEST };
   }

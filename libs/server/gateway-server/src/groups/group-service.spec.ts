@@ -101,7 +101,7 @@ describe('GroupService', () => {
 
   it('lists no groups in a cluster that has never had one', async () => {
     const fixture = await GatewayFixture.with([broker(1)]);
-    expect(await fixture.call('GroupService/ListGroups')).toEqual({});
+    expect(await fixture.call('GroupService/ListGroups')).toEqual({ totalSize: 0 });
     const { failure: failed } = await fixture.call('GroupService/GetGroup', { name: 'groups/a' });
     expect(failed).toMatchObject({ code: 'GROUP_ID_NOT_FOUND', about: { group: 'groups/a' } });
   });
@@ -211,7 +211,7 @@ describe('GroupService', () => {
       'broker1',
       9094,
       served(brokerAdminRpcs.listGroupOffsets, () =>
-        success({ offsets: [gone, committed(0, 5, 4), committed(1, 6, NO_EPOCH)] }),
+        success({ offsets: [gone, committed(0, 5, 4), committed(1, 6, NO_EPOCH)], topicCounts: [] }),
       ),
       served(brokerAdminRpcs.describeReplicaLogs, ({ partitions }) =>
         success({
@@ -229,6 +229,7 @@ describe('GroupService', () => {
     );
     fixture.network.join('broker2');
     expect(await fixture.call('GroupService/ListGroupOffsets', { parent: `groups/${atOne}` })).toEqual({
+      totalSize: 3,
       offsets: [
         { topic: 'topics/deleted', partitionIndex: 0, committedOffset: '3' },
         {
@@ -284,7 +285,7 @@ describe('the offsets of a group', () => {
       9094,
       ...ofLeader,
       empty,
-      served(brokerAdminRpcs.listGroupOffsets, () => success({ offsets })),
+      served(brokerAdminRpcs.listGroupOffsets, () => success({ offsets, topicCounts: [] })),
       served(brokerAdminRpcs.commitGroupOffsets, note),
       served(brokerAdminRpcs.deleteGroupOffsets, note),
     );
@@ -463,7 +464,7 @@ it.each([
     fixture.server(
       'broker1',
       9094,
-      served(brokerAdminRpcs.listGroupOffsets, () => success({ offsets: [committed] })),
+      served(brokerAdminRpcs.listGroupOffsets, () => success({ offsets: [committed], topicCounts: [] })),
     );
     const request = { name: `groups/${atOne}`, allTopics: true, target: { case: 'shift', value: 0n } };
     expect((await fixture.call('GroupService/ResetGroupOffsets', request)).failure?.code).toBe(code);
@@ -503,16 +504,18 @@ describe('topics that the caller may not describe', () => {
     }));
     const handler = served(brokerAdminRpcs.listGroupOffsets, ({ after, limit }) => {
       const rest = offsets.filter(({ topicPartition }) => topicPartition.topic > (after?.topic ?? ''));
-      return success({ error: 'NONE', offsets: rest.slice(0, limit) });
+      const topicCounts = offsets.map(({ topicPartition }) => ({ topic: topicPartition.topic, count: 1 }));
+      return success({ offsets: rest.slice(0, limit), topicCounts });
     });
     fixture.server('broker1', 9094, handler);
     const list = (pageToken: unknown) =>
       fixture.call('GroupService/ListGroupOffsets', { parent: `groups/${atOne}`, pageSize: 1, pageToken });
     const first = await list('');
     expect(Buffer.from(String(first['nextPageToken']), 'base64url').toString()).toContain('audit');
-    expect(first).toMatchObject({ offsets: [{ topic: 'topics/audit' }] });
+    expect(first).toMatchObject({ offsets: [{ topic: 'topics/audit' }], totalSize: 2 });
     expect(await list(first['nextPageToken'])).toEqual({
       offsets: [{ topic: 'topics/visits', partitionIndex: 0, committedOffset: '1' }],
+      totalSize: 2,
     });
   });
 });

@@ -6,6 +6,7 @@ import type { ListGroupsRequest } from '@milena/proto/broker/broker_admin';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { enumField, listQuery, type ListFields } from '../lists/list-query';
+import { totalOf } from '../requests/paging';
 import { brokerName, groupName, partitionName, resourceId } from '../requests/resource-name';
 import { withLag, type GroupListing, type ListedGroup } from './group-lag';
 import { groupStateMessage, groupStateName, groupTypeMessage } from './group-state';
@@ -48,7 +49,7 @@ export async function listGroups(
   const selectsByLag = topics !== undefined || query.value.uses('lag');
   const all = selectsByLag ? await withLag(context, image, listed, call, topics) : success(listed);
   if (!all.ok) return all;
-  const { items, nextPageToken } = query.value.page(
+  const { items, nextPageToken, totalSize } = query.value.page(
     all.value.groups.filter(({ topicLags }) => !topics || topicLags?.size),
   );
   const selected = { ...all.value, groups: items };
@@ -57,6 +58,7 @@ export async function listGroups(
   return success({
     groups: page.value.groups.map((group) => groupMessage(group, call)),
     nextPageToken,
+    totalSize: range === undefined ? totalSize : listed.totalCount,
     unreachable: [...page.value.unreachable],
   });
 }
@@ -83,13 +85,14 @@ async function groupsOfCoordinators(
   image: MetadataImage,
   request: Plain<ListGroupsRequest>,
   call: AdminCall,
-): Promise<GroupListing> {
+): Promise<GroupListing & { readonly totalCount: number | undefined }> {
   const { coordinators, leaderless } = coordinatorsOf(image);
   const limit = Math.min(request.limit, GROUPS_PER_REQUEST);
   const listings = await Promise.all(
     coordinators.map(async (coordinatorId) => {
       const groups: ListedGroup[] = [];
       let isComplete = true;
+      let totalCount: number | undefined = 0;
       while (groups.length < request.limit) {
         const after = groups.at(-1)?.groupId ?? request.after;
         const response = await context.callBroker(
@@ -99,15 +102,17 @@ async function groupsOfCoordinators(
           call,
         );
         isComplete &&= response.ok && response.value.errorCode === errorCode('NONE');
+        if (response.ok) totalCount = response.value.totalCount;
         const found = response.ok ? response.value.groups : [];
         groups.push(...found.map((group) => ({ ...group, coordinatorId })));
         if (found.length < limit) break;
       }
-      return { groups, unreachable: isComplete ? [] : [brokerName(coordinatorId)] };
+      return { groups, totalCount, unreachable: isComplete ? [] : [brokerName(coordinatorId)] };
     }),
   );
   return {
     groups: listings.flatMap(({ groups }) => groups),
+    totalCount: totalOf(listings.map(({ totalCount }) => totalCount)),
     unreachable: [...listings.flatMap(({ unreachable }) => unreachable), ...leaderless],
   };
 }

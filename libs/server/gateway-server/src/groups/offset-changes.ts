@@ -62,11 +62,15 @@ async function selectCommitted(
   if (denial !== undefined) return denial;
   const visible = await visibleOffsets(context, { groupId, limit: COMMITTED_MAX + 1 }, call);
   if (!visible.ok) return visible;
-  if (visible.value.length > COMMITTED_MAX)
+  if (visible.value.offsets.length > COMMITTED_MAX)
     return failure('POLICY_VIOLATION', `${request.name} has too many offsets for shift and all_topics`);
-  const committed = new Map(visible.value.map((each) => [partitionKey(each.topicPartition), BigInt(each.offset)]));
+  const committed = new Map(
+    visible.value.offsets.map((each) => [partitionKey(each.topicPartition), BigInt(each.offset)]),
+  );
   const topics = new Set(
-    request.allTopics ? visible.value.map(({ topicPartition }) => topicName(topicPartition.topic)) : [request.topic],
+    request.allTopics
+      ? visible.value.offsets.map(({ topicPartition }) => topicName(topicPartition.topic))
+      : [request.topic],
   );
   if (topics.size > TOPICS_MAX)
     return failure('POLICY_VIOLATION', `${request.name} has more than ${TOPICS_MAX} topics; reset them one by one`);

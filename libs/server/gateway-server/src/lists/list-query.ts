@@ -29,8 +29,15 @@ export interface ListQuery<Item> {
    * follows `after`, so a list that comes from brokers need not be read in full.
    */
   readonly range: { readonly after: Position | undefined; readonly limit: number } | undefined;
-  /** Filters and sorts all items of the list, which may be in any order, and returns the requested page. */
-  page(items: Iterable<Item>): { readonly items: readonly Item[]; readonly nextPageToken: string };
+  /**
+   * Filters and sorts all items of the list, which may be in any order, and returns the requested page. `totalSize`
+   * counts the items that match the filter, so it is the size of the list only if `items` were not limited by `range`.
+   */
+  page(items: Iterable<Item>): {
+    readonly items: readonly Item[];
+    readonly nextPageToken: string;
+    readonly totalSize: number;
+  };
 }
 
 /** The position of an item in a sorted list: its values of the `order_by` fields, null if unknown, then its key. */
@@ -76,13 +83,13 @@ export function listQuery<Item>(
     range: isPlain ? { after, limit: page.value.size + 1 } : undefined,
     uses: (name) => filter.value.names.includes(name) || order.some((field) => field.name === name),
     page(all) {
-      const sorted = [...all]
-        .filter(filter.value.matches)
+      const matching = [...all].filter(filter.value.matches);
+      const sorted = matching
         .map((item) => ({ item, position: [...order.map(({ of }) => of(item) ?? null), ...key(item)] }))
         .filter(({ position }) => after === undefined || compare(position, after) > 0)
         .sort((left, right) => compare(left.position, right.position));
       const { items, nextPageToken } = pageOf(sorted, page.value, ({ position }) => JSON.stringify(position));
-      return { items: items.map(({ item }) => item), nextPageToken };
+      return { items: items.map(({ item }) => item), nextPageToken, totalSize: matching.length };
     },
   });
 }

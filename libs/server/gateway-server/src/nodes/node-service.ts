@@ -31,9 +31,9 @@ export function nodeService(context: GatewayContext): readonly AdminMethod[] {
       const metadata = context.metadata();
       if (!metadata.ok) return metadata;
       const { nodes, unreachable } = await context.nodes.list(call);
-      const { items, nextPageToken } = query.value.page(nodes);
+      const { items, nextPageToken, totalSize } = query.value.page(nodes);
       const names = unreachable.map(({ nodeId }) => nodeName(nodeId));
-      return success({ nodes: items.map(nodeMessage), nextPageToken, unreachable: names });
+      return success({ nodes: items.map(nodeMessage), nextPageToken, totalSize, unreachable: names });
     },
     async getNode({ name }, call) {
       const id = nodeIdIn(name);

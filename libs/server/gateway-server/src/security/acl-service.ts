@@ -41,8 +41,8 @@ export function aclService(context: GatewayContext): readonly AdminMethod[] {
       if (!metadata.ok) return metadata;
       const query = listQuery(request, { listing: 'acls', fields: FIELDS, key: (acl) => [aclKey(acl)] });
       if (!query.ok) return query;
-      const { items, nextPageToken } = query.value.page(metadata.value.image.acls.values());
-      return success({ acls: [...items], nextPageToken });
+      const { items, nextPageToken, totalSize } = query.value.page(metadata.value.image.acls.values());
+      return success({ acls: [...items], nextPageToken, totalSize });
     },
     async createAcl(request, call) {
       const acl = wanted(request.acl, call);

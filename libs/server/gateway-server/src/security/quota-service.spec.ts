@@ -7,6 +7,7 @@ const withQuota = () =>
 
 it('lists a default entity', async () => {
   expect(await (await withQuota()).call('QuotaService/ListQuotas')).toEqual({
+    totalSize: 1,
     quotas: [{ entity: { defaultUser: true, clientId: 'app' }, limits: { producer_byte_rate: 5 } }],
   });
 });

@@ -30,13 +30,14 @@ export function quotaService(context: GatewayContext): readonly AdminMethod[] {
       if (!query.ok) return query;
       const metadata = await context.read(request, call);
       if (!metadata.ok) return metadata;
-      const { items, nextPageToken } = query.value.page(metadata.value.image.clientQuotas());
+      const { items, nextPageToken, totalSize } = query.value.page(metadata.value.image.clientQuotas());
       return success({
         quotas: items.map(({ entity, limits }) => ({
           entity: entityMessage(entity),
           limits: Object.fromEntries(limits),
         })),
         nextPageToken,
+        totalSize,
       });
     },
     async setQuota({ entity: given, limits, validateOnly }, call) {

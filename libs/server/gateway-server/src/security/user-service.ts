@@ -35,8 +35,8 @@ export function userService(context: GatewayContext): readonly AdminMethod[] {
       if (!metadata.ok) return metadata;
       const { image } = metadata.value;
       const names = new Set(Array.from(image.scramCredentials(), ({ user }) => user));
-      const { items, nextPageToken } = query.value.page([...names].map((user) => userIn(image, user)));
-      return success({ users: items.map(userMessage), nextPageToken });
+      const { items, nextPageToken, totalSize } = query.value.page([...names].map((user) => userIn(image, user)));
+      return success({ users: items.map(userMessage), nextPageToken, totalSize });
     },
     async getUser(request, call) {
       const found = existing(await readUser(context, request, call));

@@ -21,7 +21,7 @@ export async function listReassignments(
   context: GatewayContext,
   { parent, ...fields }: PageFields & ReadFields & { readonly parent: string },
   call: AdminCall,
-): Promise<Result<{ reassignments: ReassignmentMessage[]; nextPageToken: string }>> {
+): Promise<Result<{ reassignments: ReassignmentMessage[]; nextPageToken: string; totalSize: number }>> {
   const metadata = await context.read(fields, call);
   if (!metadata.ok) return metadata;
   const topics = topicsOf(metadata.value.image, parent);
@@ -34,6 +34,7 @@ export async function listReassignments(
   return success({
     reassignments: items.map(({ topicPartition, state }) => reassignmentMessage(topicPartition, state)),
     nextPageToken,
+    totalSize: [...reassigningPartitions(topics.value, undefined)].length,
   });
 }
 

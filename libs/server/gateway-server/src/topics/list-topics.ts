@@ -72,7 +72,7 @@ export async function listTopics(
     call,
   );
   if (all.lagError !== undefined) return { ok: false, error: all.lagError };
-  const { items, nextPageToken } = query.value.page(all.topics);
+  const { items, nextPageToken, totalSize } = query.value.page(all.topics);
   const remaining = {
     sizes: includeSizes && !selectsBySize,
     rates: includeThroughput && !selectsByRate,
@@ -91,7 +91,8 @@ export async function listTopics(
       ...(throughput && { throughput: create(ThroughputSchema, throughput) }),
     }),
   );
-  return success({ topics, nextPageToken, unreachable: [...new Set([...all.unreachable, ...page.unreachable])] });
+  const unreachable = [...new Set([...all.unreachable, ...page.unreachable])];
+  return success({ topics, nextPageToken, totalSize, unreachable });
 }
 
 /** Adds the wanted measures to `topics`. They are queried in parallel, so the timeouts of a hung broker overlap. */

@@ -51,9 +51,9 @@ export async function listTopicConfigs(
   if (!query.ok) return query;
   const configs = await topicConfigs(context, { name: parent, ...fields }, call);
   if (!configs.ok) return configs;
-  const { items, nextPageToken } = query.value.page(configs.value);
+  const { items, nextPageToken, totalSize } = query.value.page(configs.value);
   const topic = parent.slice(topicName('').length);
-  return success({ configs: items.map((config) => configMessage(topic, config)), nextPageToken });
+  return success({ configs: items.map((config) => configMessage(topic, config)), nextPageToken, totalSize });
 }
 
 /**

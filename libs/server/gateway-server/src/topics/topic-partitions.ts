@@ -36,7 +36,7 @@ export async function listPartitions(
   if (!topic.ok) return topic;
   const query = listQuery(fields, { listing: `${parent}/partitions`, fields: FIELDS, key: ({ index }) => [index] });
   if (!query.ok) return query;
-  const { items, nextPageToken } = query.value.page(
+  const { items, nextPageToken, totalSize } = query.value.page(
     [...topic.value.partitions()].map((state, index) => ({ index, state })),
   );
   const requested = items.map(({ index, state }) => ({
@@ -51,7 +51,7 @@ export async function listPartitions(
     const log = logs.get(partitionKey(topicPartition));
     return partitionMessage(topicPartition, state, log && { ...log, sizeBytes: showsSizes ? log.sizeBytes : 0 });
   });
-  return success({ partitions, nextPageToken, unreachable });
+  return success({ partitions, nextPageToken, totalSize, unreachable });
 }
 
 export interface PartitionWithLeader {

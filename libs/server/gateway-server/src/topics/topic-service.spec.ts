@@ -58,6 +58,7 @@ describe('TopicService, reads', () => {
     const partition = { leaderEpoch: 5, partitionEpoch: 7, replicaIds: [1, 2] };
     const name = (index: number) => `topics/orders/partitions/${index}`;
     expect(await fixture.call('TopicService/ListPartitions', { parent: 'topics/orders', includeLogs: true })).toEqual({
+      totalSize: 3,
       partitions: [
         {
           name: name(0),

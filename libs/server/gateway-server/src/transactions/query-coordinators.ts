@@ -4,6 +4,7 @@ import { NO_NODE } from '@milena/model';
 import type { ListTransactionsRequest } from '@milena/proto/broker/transaction_admin';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { totalOf } from '../requests/paging';
 import { brokerName, partitionName } from '../requests/resource-name';
 
 /**
@@ -36,5 +37,6 @@ export async function queryCoordinators(
       response.ok ? response.value.transactions.map((each) => ({ ...each, coordinatorId })) : [],
     )
     .sort((left, right) => (left.transactionalId < right.transactionalId ? -1 : 1));
-  return { transactions, unreachable: [...new Set(unreachable)] };
+  const totalCount = totalOf([...responses.values()].map((response) => (response.ok ? response.value.totalCount : 0)));
+  return { transactions, totalCount, unreachable: [...new Set(unreachable)] };
 }

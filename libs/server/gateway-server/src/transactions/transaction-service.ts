@@ -49,11 +49,12 @@ async function listTransactions(
   const viewer = restriction && { ...restriction.caller, allowsWithoutAcl: restriction.rules.allowsWithoutAcl };
   const position = { after: page.value.after ?? '', limit: page.value.size + 1 };
   const query = { ...filters, ...position, withPartitions: false, ...(viewer && { viewer }) };
-  const { transactions, unreachable } = await queryCoordinators(context, metadata.value.image, query, call);
+  const { transactions, totalCount, unreachable } = await queryCoordinators(context, metadata.value.image, query, call);
   const { items, nextPageToken } = pageOf(transactions, page.value, ({ transactionalId }) => transactionalId);
   return success({
     transactions: items.map((each) => transactionMessage(each, call.access)),
     nextPageToken,
+    totalSize: totalCount,
     unreachable,
   });
 }

@@ -55,7 +55,8 @@ export async function listSessions(
   if (!metadata.ok) return metadata;
   const { znodes } = metadata.value.image;
   const after = Number(page.value.after ?? -1);
-  const later = [...znodes.sessions()].filter(({ id }) => id > after).sort((left, right) => left.id - right.id);
+  const all = [...znodes.sessions()];
+  const later = all.filter(({ id }) => id > after).sort((left, right) => left.id - right.id);
   const { items, nextPageToken } = pageOf(later, page.value, ({ id }) => `${id}`);
   const attached = items.map(({ id, attachment }) => ({ sessionId: id, attachment }));
   const { responses, unreachable } = await callShims(context, nodeRpcs.listShimClients, { sessions: attached }, call);
@@ -73,7 +74,7 @@ export async function listSessions(
       clientAddress: connected?.value.addresses[index] ?? '',
     };
   });
-  return success({ sessions, nextPageToken, unreachable });
+  return success({ sessions, nextPageToken, totalSize: all.length, unreachable });
 }
 
 /** ListWatches: merges the first watches of every shim. The shims filter, so no page token reveals a hidden path. */

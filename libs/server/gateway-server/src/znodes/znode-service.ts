@@ -68,7 +68,7 @@ export function znodeService(context: GatewayContext): readonly AdminMethod[] {
         const child = new ClientZnode(znodes.value, path);
         return mayRead(child.acl, viewer) ? { path, stat: statMessage(child) } : { path };
       });
-      return success({ znodes: children, nextPageToken });
+      return success({ znodes: children, nextPageToken, totalSize: names.length });
     },
     listSessions: (request, call) => listSessions(context, request, call),
     listWatches: (request, call) => listWatches(context, request, call),

@@ -299,7 +299,7 @@ export class FakeBroker {
         meter: noMeter,
       },
       replicaManager: this.#replicaManager(),
-      replicaLogs: { list: () => [], find: () => undefined },
+      replicaLogs: { list: () => [], count: () => 0, find: () => undefined },
       logDirectories: {
         describe: () => this.logDirectories,
         condition: () => ({ isAnyFull: false, offlineCount: 0 }),

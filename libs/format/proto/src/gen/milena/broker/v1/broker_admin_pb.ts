@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/broker/v1/broker_admin.proto.
  */
 export const file_milena_broker_v1_broker_admin: GenFile = /*@__PURE__*/
-  fileDesc("CiNtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9hZG1pbi5wcm90bxIQbWlsZW5hLmJyb2tlci52MSJBChFMaXN0R3JvdXBzUmVxdWVzdBINCgVhZnRlchgBIAEoCRINCgVsaW1pdBgCIAEoBRIOCgZzdGF0ZXMYAyADKAkiVwoSTGlzdEdyb3Vwc1Jlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESLQoGZ3JvdXBzGAIgAygLMh0ubWlsZW5hLmJyb2tlci52MS5MaXN0ZWRHcm91cCJpCgtMaXN0ZWRHcm91cBIQCghncm91cF9pZBgBIAEoCRIVCg1wcm90b2NvbF90eXBlGAIgASgJEg0KBXN0YXRlGAMgASgJEgwKBHR5cGUYBCABKAkSFAoMbWVtYmVyX2NvdW50GAUgASgFIigKFERlc2NyaWJlR3JvdXBSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgJIpIBChVEZXNjcmliZUdyb3VwUmVzcG9uc2USDQoFc3RhdGUYASABKAkSFQoNcHJvdG9jb2xfdHlwZRgCIAEoCRIVCg1wcm90b2NvbF9uYW1lGAMgASgJEi4KB21lbWJlcnMYBCADKAsyHS5taWxlbmEuYnJva2VyLnYxLkdyb3VwTWVtYmVyEgwKBHR5cGUYBSABKAkipAEKC0dyb3VwTWVtYmVyEhEKCW1lbWJlcl9pZBgBIAEoCRIeChFncm91cF9pbnN0YW5jZV9pZBgCIAEoCUgAiAEBEhEKCWNsaWVudF9pZBgDIAEoCRITCgtjbGllbnRfaG9zdBgEIAEoCRIQCghtZXRhZGF0YRgFIAEoDBISCgphc3NpZ25tZW50GAYgASgMQhQKEl9ncm91cF9pbnN0YW5jZV9pZCImChJEZWxldGVHcm91cFJlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkiFQoTRGVsZXRlR3JvdXBSZXNwb25zZSJpChdMaXN0R3JvdXBPZmZzZXRzUmVxdWVzdBIQCghncm91cF9pZBgBIAEoCRItCgVhZnRlchgCIAEoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5Eg0KBWxpbWl0GAMgASgFIjAKDFBhcnRpdGlvbktleRINCgV0b3BpYxgBIAEoCRIRCglwYXJ0aXRpb24YAiABKAUiSgoYTGlzdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEi4KB29mZnNldHMYASADKAsyHS5taWxlbmEuYnJva2VyLnYxLkdyb3VwT2Zmc2V0IqQBCgtHcm91cE9mZnNldBI3Cg90b3BpY19wYXJ0aXRpb24YASABKAsyHi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbktleRIOCgZvZmZzZXQYAiABKAMSFAoMbGVhZGVyX2Vwb2NoGAMgASgREhAKCG1ldGFkYXRhGAQgASgJEhYKCXNoYXJlX2xhZxgFIAEoEkgAiAEBQgwKCl9zaGFyZV9sYWciMAobQmF0Y2hHZXRHcm91cE9mZnNldHNSZXF1ZXN0EhEKCWdyb3VwX2lkcxgBIAMoCSJQChxCYXRjaEdldEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEjAKBmdyb3VwcxgBIAMoCzIgLm1pbGVuYS5icm9rZXIudjEuT2Zmc2V0c09mR3JvdXAiawoOT2Zmc2V0c09mR3JvdXASEgoKZXJyb3JfY29kZRgBIAEoERIVCg1lcnJvcl9tZXNzYWdlGAIgASgJEi4KB29mZnNldHMYAyADKAsyHS5taWxlbmEuYnJva2VyLnYxLkdyb3VwT2Zmc2V0InAKGUNvbW1pdEdyb3VwT2Zmc2V0c1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSDQoFdG9waWMYAiABKAkSMgoHb2Zmc2V0cxgDIAMoCzIhLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uT2Zmc2V0IjQKD1BhcnRpdGlvbk9mZnNldBIRCglwYXJ0aXRpb24YASABKAUSDgoGb2Zmc2V0GAIgASgDIhwKGkNvbW1pdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlIlAKGURlbGV0ZUdyb3VwT2Zmc2V0c1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSDQoFdG9waWMYAiABKAkSEgoKcGFydGl0aW9ucxgDIAMoBSIcChpEZWxldGVHcm91cE9mZnNldHNSZXNwb25zZSJKChJGaW5kT2Zmc2V0c1JlcXVlc3QSDQoFdG9waWMYASABKAkSEgoKcGFydGl0aW9ucxgCIAMoBRIRCgl0aW1lc3RhbXAYAyABKAMiSQoTRmluZE9mZnNldHNSZXNwb25zZRIyCgdvZmZzZXRzGAEgAygLMiEubWlsZW5hLmJyb2tlci52MS5QYXJ0aXRpb25PZmZzZXQiVgoWTGlzdFJlcGxpY2FMb2dzUmVxdWVzdBItCgVhZnRlchgBIAEoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5Eg0KBWxpbWl0GAIgASgFIkUKF0xpc3RSZXBsaWNhTG9nc1Jlc3BvbnNlEioKBGxvZ3MYASADKAsyHC5taWxlbmEuYnJva2VyLnYxLlJlcGxpY2FMb2ciUAoaRGVzY3JpYmVSZXBsaWNhTG9nc1JlcXVlc3QSMgoKcGFydGl0aW9ucxgBIAMoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5IkkKG0Rlc2NyaWJlUmVwbGljYUxvZ3NSZXNwb25zZRIqCgRsb2dzGAEgAygLMhwubWlsZW5hLmJyb2tlci52MS5SZXBsaWNhTG9nIpgCCgpSZXBsaWNhTG9nEjcKD3RvcGljX3BhcnRpdGlvbhgBIAEoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5EhgKEGxvZ19zdGFydF9vZmZzZXQYAiABKAMSFgoObG9nX2VuZF9vZmZzZXQYAyABKAMSFgoOaGlnaF93YXRlcm1hcmsYBCABKAMSEgoKc2l6ZV9ieXRlcxgFIAEoAxIRCglpc19sZWFkZXIYBiABKAgSFwoKbGFzdF9lcG9jaBgHIAEoEUgAiAEBEjIKDGVwb2NoX3N0YXJ0cxgJIAMoCzIcLm1pbGVuYS5icm9rZXIudjEuRXBvY2hTdGFydEINCgtfbGFzdF9lcG9jaEoECAgQCSIxCgpFcG9jaFN0YXJ0Eg0KBWVwb2NoGAEgASgFEhQKDHN0YXJ0X29mZnNldBgCIAEoAyI+ChdMaXN0VG9waWNDb25maWdzUmVxdWVzdBINCgV0b3BpYxgBIAEoCRIUCgxtZXRhZGF0YV9lbmQYAiABKAMiTwoYTGlzdFRvcGljQ29uZmlnc1Jlc3BvbnNlEjMKB2NvbmZpZ3MYASADKAsyIi5taWxlbmEuYnJva2VyLnYxLlRvcGljQ29uZmlnVmFsdWUiTQoQVG9waWNDb25maWdWYWx1ZRILCgNrZXkYASABKAkSEgoFdmFsdWUYAiABKAlIAIgBARIOCgZzb3VyY2UYAyABKAVCCAoGX3ZhbHVlIh0KG0dldFJlcGxpY2F0aW9uQ29uZmlnUmVxdWVzdCL8AgocR2V0UmVwbGljYXRpb25Db25maWdSZXNwb25zZRIbChNtaW5faW5zeW5jX3JlcGxpY2FzGAEgASgFEiIKGm9mZnNldHNfcmVwbGljYXRpb25fZmFjdG9yGAIgASgFEiwKJHRyYW5zYWN0aW9uX3N0YXRlX3JlcGxpY2F0aW9uX2ZhY3RvchgDIAEoBRImCh5zaGFyZV9zdGF0ZV9yZXBsaWNhdGlvbl9mYWN0b3IYBCABKAUSEAoIaXNfcmVhZHkYBSABKAgSHgoWaGFzX2Z1bGxfbG9nX2RpcmVjdG9yeRgGIAEoCBIjChtvZmZsaW5lX2xvZ19kaXJlY3RvcnlfY291bnQYByABKAUSOgoQY29ycnVwdF9yZXBsaWNhcxgIIAMoCzIgLm1pbGVuYS5icm9rZXIudjEuQ29ycnVwdFJlcGxpY2ESHQoVc3RyYXlfZGlyZWN0b3J5X2NvdW50GAkgASgFEhMKC3N0cmF5X2J5dGVzGAogASgDIksKDkNvcnJ1cHRSZXBsaWNhEg0KBXRvcGljGAEgASgJEhEKCXBhcnRpdGlvbhgCIAEoBRIXCg9pc191bnJlcGFpcmFibGUYAyABKAgy6hAKEkJyb2tlckFkbWluU2VydmljZRJXCgpMaXN0R3JvdXBzEiMubWlsZW5hLmJyb2tlci52MS5MaXN0R3JvdXBzUmVxdWVzdBokLm1pbGVuYS5icm9rZXIudjEuTGlzdEdyb3Vwc1Jlc3BvbnNlEmAKDURlc2NyaWJlR3JvdXASJi5taWxlbmEuYnJva2VyLnYxLkRlc2NyaWJlR3JvdXBSZXF1ZXN0GicubWlsZW5hLmJyb2tlci52MS5EZXNjcmliZUdyb3VwUmVzcG9uc2USWgoLRGVsZXRlR3JvdXASJC5taWxlbmEuYnJva2VyLnYxLkRlbGV0ZUdyb3VwUmVxdWVzdBolLm1pbGVuYS5icm9rZXIudjEuRGVsZXRlR3JvdXBSZXNwb25zZRJpChBMaXN0R3JvdXBPZmZzZXRzEikubWlsZW5hLmJyb2tlci52MS5MaXN0R3JvdXBPZmZzZXRzUmVxdWVzdBoqLm1pbGVuYS5icm9rZXIudjEuTGlzdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEnUKFEJhdGNoR2V0R3JvdXBPZmZzZXRzEi0ubWlsZW5hLmJyb2tlci52MS5CYXRjaEdldEdyb3VwT2Zmc2V0c1JlcXVlc3QaLi5taWxlbmEuYnJva2VyLnYxLkJhdGNoR2V0R3JvdXBPZmZzZXRzUmVzcG9uc2USWgoLTGlzdENvbmZpZ3MSJC5taWxlbmEuYnJva2VyLnYxLkxpc3RDb25maWdzUmVxdWVzdBolLm1pbGVuYS5icm9rZXIudjEuTGlzdENvbmZpZ3NSZXNwb25zZRJvChJMaXN0TG9nRGlyZWN0b3JpZXMSKy5taWxlbmEuYnJva2VyLnYxLkxpc3RMb2dEaXJlY3Rvcmllc1JlcXVlc3QaLC5taWxlbmEuYnJva2VyLnYxLkxpc3RMb2dEaXJlY3Rvcmllc1Jlc3BvbnNlEnUKFExpc3RTdHJheURpcmVjdG9yaWVzEi0ubWlsZW5hLmJyb2tlci52MS5MaXN0U3RyYXlEaXJlY3Rvcmllc1JlcXVlc3QaLi5taWxlbmEuYnJva2VyLnYxLkxpc3RTdHJheURpcmVjdG9yaWVzUmVzcG9uc2USewoWRGVsZXRlU3RyYXlEaXJlY3RvcmllcxIvLm1pbGVuYS5icm9rZXIudjEuRGVsZXRlU3RyYXlEaXJlY3Rvcmllc1JlcXVlc3QaMC5taWxlbmEuYnJva2VyLnYxLkRlbGV0ZVN0cmF5RGlyZWN0b3JpZXNSZXNwb25zZRJgCg1HZXRUb3BpY1NpemVzEiYubWlsZW5hLmJyb2tlci52MS5HZXRUb3BpY1NpemVzUmVxdWVzdBonLm1pbGVuYS5icm9rZXIudjEuR2V0VG9waWNTaXplc1Jlc3BvbnNlEmAKDUdldFRocm91Z2hwdXQSJi5taWxlbmEuYnJva2VyLnYxLkdldFRocm91Z2hwdXRSZXF1ZXN0GicubWlsZW5hLmJyb2tlci52MS5HZXRUaHJvdWdocHV0UmVzcG9uc2USbwoSQ29tbWl0R3JvdXBPZmZzZXRzEisubWlsZW5hLmJyb2tlci52MS5Db21taXRHcm91cE9mZnNldHNSZXF1ZXN0GiwubWlsZW5hLmJyb2tlci52MS5Db21taXRHcm91cE9mZnNldHNSZXNwb25zZRJvChJEZWxldGVHcm91cE9mZnNldHMSKy5taWxlbmEuYnJva2VyLnYxLkRlbGV0ZUdyb3VwT2Zmc2V0c1JlcXVlc3QaLC5taWxlbmEuYnJva2VyLnYxLkRlbGV0ZUdyb3VwT2Zmc2V0c1Jlc3BvbnNlEloKC0ZpbmRPZmZzZXRzEiQubWlsZW5hLmJyb2tlci52MS5GaW5kT2Zmc2V0c1JlcXVlc3QaJS5taWxlbmEuYnJva2VyLnYxLkZpbmRPZmZzZXRzUmVzcG9uc2USZgoPTGlzdFJlcGxpY2FMb2dzEigubWlsZW5hLmJyb2tlci52MS5MaXN0UmVwbGljYUxvZ3NSZXF1ZXN0GikubWlsZW5hLmJyb2tlci52MS5MaXN0UmVwbGljYUxvZ3NSZXNwb25zZRJyChNEZXNjcmliZVJlcGxpY2FMb2dzEiwubWlsZW5hLmJyb2tlci52MS5EZXNjcmliZVJlcGxpY2FMb2dzUmVxdWVzdBotLm1pbGVuYS5icm9rZXIudjEuRGVzY3JpYmVSZXBsaWNhTG9nc1Jlc3BvbnNlEmAKDVJlYWRDaGVja3N1bXMSJi5taWxlbmEuYnJva2VyLnYxLlJlYWRDaGVja3N1bXNSZXF1ZXN0GicubWlsZW5hLmJyb2tlci52MS5SZWFkQ2hlY2tzdW1zUmVzcG9uc2USeAoVRGlzY2FyZENvcnJ1cHRSZWNvcmRzEi4ubWlsZW5hLmJyb2tlci52MS5EaXNjYXJkQ29ycnVwdFJlY29yZHNSZXF1ZXN0Gi8ubWlsZW5hLmJyb2tlci52MS5EaXNjYXJkQ29ycnVwdFJlY29yZHNSZXNwb25zZRJpChBMaXN0VG9waWNDb25maWdzEikubWlsZW5hLmJyb2tlci52MS5MaXN0VG9waWNDb25maWdzUmVxdWVzdBoqLm1pbGVuYS5icm9rZXIudjEuTGlzdFRvcGljQ29uZmlnc1Jlc3BvbnNlEnUKFEdldFJlcGxpY2F0aW9uQ29uZmlnEi0ubWlsZW5hLmJyb2tlci52MS5HZXRSZXBsaWNhdGlvbkNvbmZpZ1JlcXVlc3QaLi5taWxlbmEuYnJva2VyLnYxLkdldFJlcGxpY2F0aW9uQ29uZmlnUmVzcG9uc2ViBnByb3RvMw", [file_milena_broker_v1_broker_state, file_milena_broker_v1_replica_checksums]);
+  fileDesc("CiNtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9hZG1pbi5wcm90bxIQbWlsZW5hLmJyb2tlci52MSJBChFMaXN0R3JvdXBzUmVxdWVzdBINCgVhZnRlchgBIAEoCRINCgVsaW1pdBgCIAEoBRIOCgZzdGF0ZXMYAyADKAkigQEKEkxpc3RHcm91cHNSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREi0KBmdyb3VwcxgCIAMoCzIdLm1pbGVuYS5icm9rZXIudjEuTGlzdGVkR3JvdXASGAoLdG90YWxfY291bnQYAyABKAVIAIgBAUIOCgxfdG90YWxfY291bnQiaQoLTGlzdGVkR3JvdXASEAoIZ3JvdXBfaWQYASABKAkSFQoNcHJvdG9jb2xfdHlwZRgCIAEoCRINCgVzdGF0ZRgDIAEoCRIMCgR0eXBlGAQgASgJEhQKDG1lbWJlcl9jb3VudBgFIAEoBSIoChREZXNjcmliZUdyb3VwUmVxdWVzdBIQCghncm91cF9pZBgBIAEoCSKSAQoVRGVzY3JpYmVHcm91cFJlc3BvbnNlEg0KBXN0YXRlGAEgASgJEhUKDXByb3RvY29sX3R5cGUYAiABKAkSFQoNcHJvdG9jb2xfbmFtZRgDIAEoCRIuCgdtZW1iZXJzGAQgAygLMh0ubWlsZW5hLmJyb2tlci52MS5Hcm91cE1lbWJlchIMCgR0eXBlGAUgASgJIqQBCgtHcm91cE1lbWJlchIRCgltZW1iZXJfaWQYASABKAkSHgoRZ3JvdXBfaW5zdGFuY2VfaWQYAiABKAlIAIgBARIRCgljbGllbnRfaWQYAyABKAkSEwoLY2xpZW50X2hvc3QYBCABKAkSEAoIbWV0YWRhdGEYBSABKAwSEgoKYXNzaWdubWVudBgGIAEoDEIUChJfZ3JvdXBfaW5zdGFuY2VfaWQiJgoSRGVsZXRlR3JvdXBSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgJIhUKE0RlbGV0ZUdyb3VwUmVzcG9uc2UiaQoXTGlzdEdyb3VwT2Zmc2V0c1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSLQoFYWZ0ZXIYAiABKAsyHi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbktleRINCgVsaW1pdBgDIAEoBSIwCgxQYXJ0aXRpb25LZXkSDQoFdG9waWMYASABKAkSEQoJcGFydGl0aW9uGAIgASgFIoQBChhMaXN0R3JvdXBPZmZzZXRzUmVzcG9uc2USLgoHb2Zmc2V0cxgBIAMoCzIdLm1pbGVuYS5icm9rZXIudjEuR3JvdXBPZmZzZXQSOAoMdG9waWNfY291bnRzGAIgAygLMiIubWlsZW5hLmJyb2tlci52MS5Ub3BpY09mZnNldENvdW50IjAKEFRvcGljT2Zmc2V0Q291bnQSDQoFdG9waWMYASABKAkSDQoFY291bnQYAiABKAUipAEKC0dyb3VwT2Zmc2V0EjcKD3RvcGljX3BhcnRpdGlvbhgBIAEoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5Eg4KBm9mZnNldBgCIAEoAxIUCgxsZWFkZXJfZXBvY2gYAyABKBESEAoIbWV0YWRhdGEYBCABKAkSFgoJc2hhcmVfbGFnGAUgASgSSACIAQFCDAoKX3NoYXJlX2xhZyIwChtCYXRjaEdldEdyb3VwT2Zmc2V0c1JlcXVlc3QSEQoJZ3JvdXBfaWRzGAEgAygJIlAKHEJhdGNoR2V0R3JvdXBPZmZzZXRzUmVzcG9uc2USMAoGZ3JvdXBzGAEgAygLMiAubWlsZW5hLmJyb2tlci52MS5PZmZzZXRzT2ZHcm91cCJrCg5PZmZzZXRzT2ZHcm91cBISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkSLgoHb2Zmc2V0cxgDIAMoCzIdLm1pbGVuYS5icm9rZXIudjEuR3JvdXBPZmZzZXQicAoZQ29tbWl0R3JvdXBPZmZzZXRzUmVxdWVzdBIQCghncm91cF9pZBgBIAEoCRINCgV0b3BpYxgCIAEoCRIyCgdvZmZzZXRzGAMgAygLMiEubWlsZW5hLmJyb2tlci52MS5QYXJ0aXRpb25PZmZzZXQiNAoPUGFydGl0aW9uT2Zmc2V0EhEKCXBhcnRpdGlvbhgBIAEoBRIOCgZvZmZzZXQYAiABKAMiHAoaQ29tbWl0R3JvdXBPZmZzZXRzUmVzcG9uc2UiUAoZRGVsZXRlR3JvdXBPZmZzZXRzUmVxdWVzdBIQCghncm91cF9pZBgBIAEoCRINCgV0b3BpYxgCIAEoCRISCgpwYXJ0aXRpb25zGAMgAygFIhwKGkRlbGV0ZUdyb3VwT2Zmc2V0c1Jlc3BvbnNlIkoKEkZpbmRPZmZzZXRzUmVxdWVzdBINCgV0b3BpYxgBIAEoCRISCgpwYXJ0aXRpb25zGAIgAygFEhEKCXRpbWVzdGFtcBgDIAEoAyJJChNGaW5kT2Zmc2V0c1Jlc3BvbnNlEjIKB29mZnNldHMYASADKAsyIS5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbk9mZnNldCJWChZMaXN0UmVwbGljYUxvZ3NSZXF1ZXN0Ei0KBWFmdGVyGAEgASgLMh4ubWlsZW5hLmJyb2tlci52MS5QYXJ0aXRpb25LZXkSDQoFbGltaXQYAiABKAUibwoXTGlzdFJlcGxpY2FMb2dzUmVzcG9uc2USKgoEbG9ncxgBIAMoCzIcLm1pbGVuYS5icm9rZXIudjEuUmVwbGljYUxvZxIYCgt0b3RhbF9jb3VudBgCIAEoBUgAiAEBQg4KDF90b3RhbF9jb3VudCJQChpEZXNjcmliZVJlcGxpY2FMb2dzUmVxdWVzdBIyCgpwYXJ0aXRpb25zGAEgAygLMh4ubWlsZW5hLmJyb2tlci52MS5QYXJ0aXRpb25LZXkiSQobRGVzY3JpYmVSZXBsaWNhTG9nc1Jlc3BvbnNlEioKBGxvZ3MYASADKAsyHC5taWxlbmEuYnJva2VyLnYxLlJlcGxpY2FMb2cimAIKClJlcGxpY2FMb2cSNwoPdG9waWNfcGFydGl0aW9uGAEgASgLMh4ubWlsZW5hLmJyb2tlci52MS5QYXJ0aXRpb25LZXkSGAoQbG9nX3N0YXJ0X29mZnNldBgCIAEoAxIWCg5sb2dfZW5kX29mZnNldBgDIAEoAxIWCg5oaWdoX3dhdGVybWFyaxgEIAEoAxISCgpzaXplX2J5dGVzGAUgASgDEhEKCWlzX2xlYWRlchgGIAEoCBIXCgpsYXN0X2Vwb2NoGAcgASgRSACIAQESMgoMZXBvY2hfc3RhcnRzGAkgAygLMhwubWlsZW5hLmJyb2tlci52MS5FcG9jaFN0YXJ0Qg0KC19sYXN0X2Vwb2NoSgQICBAJIjEKCkVwb2NoU3RhcnQSDQoFZXBvY2gYASABKAUSFAoMc3RhcnRfb2Zmc2V0GAIgASgDIj4KF0xpc3RUb3BpY0NvbmZpZ3NSZXF1ZXN0Eg0KBXRvcGljGAEgASgJEhQKDG1ldGFkYXRhX2VuZBgCIAEoAyJPChhMaXN0VG9waWNDb25maWdzUmVzcG9uc2USMwoHY29uZmlncxgBIAMoCzIiLm1pbGVuYS5icm9rZXIudjEuVG9waWNDb25maWdWYWx1ZSJNChBUb3BpY0NvbmZpZ1ZhbHVlEgsKA2tleRgBIAEoCRISCgV2YWx1ZRgCIAEoCUgAiAEBEg4KBnNvdXJjZRgDIAEoBUIICgZfdmFsdWUiHQobR2V0UmVwbGljYXRpb25Db25maWdSZXF1ZXN0IvwCChxHZXRSZXBsaWNhdGlvbkNvbmZpZ1Jlc3BvbnNlEhsKE21pbl9pbnN5bmNfcmVwbGljYXMYASABKAUSIgoab2Zmc2V0c19yZXBsaWNhdGlvbl9mYWN0b3IYAiABKAUSLAokdHJhbnNhY3Rpb25fc3RhdGVfcmVwbGljYXRpb25fZmFjdG9yGAMgASgFEiYKHnNoYXJlX3N0YXRlX3JlcGxpY2F0aW9uX2ZhY3RvchgEIAEoBRIQCghpc19yZWFkeRgFIAEoCBIeChZoYXNfZnVsbF9sb2dfZGlyZWN0b3J5GAYgASgIEiMKG29mZmxpbmVfbG9nX2RpcmVjdG9yeV9jb3VudBgHIAEoBRI6ChBjb3JydXB0X3JlcGxpY2FzGAggAygLMiAubWlsZW5hLmJyb2tlci52MS5Db3JydXB0UmVwbGljYRIdChVzdHJheV9kaXJlY3RvcnlfY291bnQYCSABKAUSEwoLc3RyYXlfYnl0ZXMYCiABKAMiSwoOQ29ycnVwdFJlcGxpY2ESDQoFdG9waWMYASABKAkSEQoJcGFydGl0aW9uGAIgASgFEhcKD2lzX3VucmVwYWlyYWJsZRgDIAEoCDLqEAoSQnJva2VyQWRtaW5TZXJ2aWNlElcKCkxpc3RHcm91cHMSIy5taWxlbmEuYnJva2VyLnYxLkxpc3RHcm91cHNSZXF1ZXN0GiQubWlsZW5hLmJyb2tlci52MS5MaXN0R3JvdXBzUmVzcG9uc2USYAoNRGVzY3JpYmVHcm91cBImLm1pbGVuYS5icm9rZXIudjEuRGVzY3JpYmVHcm91cFJlcXVlc3QaJy5taWxlbmEuYnJva2VyLnYxLkRlc2NyaWJlR3JvdXBSZXNwb25zZRJaCgtEZWxldGVHcm91cBIkLm1pbGVuYS5icm9rZXIudjEuRGVsZXRlR3JvdXBSZXF1ZXN0GiUubWlsZW5hLmJyb2tlci52MS5EZWxldGVHcm91cFJlc3BvbnNlEmkKEExpc3RHcm91cE9mZnNldHMSKS5taWxlbmEuYnJva2VyLnYxLkxpc3RHcm91cE9mZnNldHNSZXF1ZXN0GioubWlsZW5hLmJyb2tlci52MS5MaXN0R3JvdXBPZmZzZXRzUmVzcG9uc2USdQoUQmF0Y2hHZXRHcm91cE9mZnNldHMSLS5taWxlbmEuYnJva2VyLnYxLkJhdGNoR2V0R3JvdXBPZmZzZXRzUmVxdWVzdBouLm1pbGVuYS5icm9rZXIudjEuQmF0Y2hHZXRHcm91cE9mZnNldHNSZXNwb25zZRJaCgtMaXN0Q29uZmlncxIkLm1pbGVuYS5icm9rZXIudjEuTGlzdENvbmZpZ3NSZXF1ZXN0GiUubWlsZW5hLmJyb2tlci52MS5MaXN0Q29uZmlnc1Jlc3BvbnNlEm8KEkxpc3RMb2dEaXJlY3RvcmllcxIrLm1pbGVuYS5icm9rZXIudjEuTGlzdExvZ0RpcmVjdG9yaWVzUmVxdWVzdBosLm1pbGVuYS5icm9rZXIudjEuTGlzdExvZ0RpcmVjdG9yaWVzUmVzcG9uc2USdQoUTGlzdFN0cmF5RGlyZWN0b3JpZXMSLS5taWxlbmEuYnJva2VyLnYxLkxpc3RTdHJheURpcmVjdG9yaWVzUmVxdWVzdBouLm1pbGVuYS5icm9rZXIudjEuTGlzdFN0cmF5RGlyZWN0b3JpZXNSZXNwb25zZRJ7ChZEZWxldGVTdHJheURpcmVjdG9yaWVzEi8ubWlsZW5hLmJyb2tlci52MS5EZWxldGVTdHJheURpcmVjdG9yaWVzUmVxdWVzdBowLm1pbGVuYS5icm9rZXIudjEuRGVsZXRlU3RyYXlEaXJlY3Rvcmllc1Jlc3BvbnNlEmAKDUdldFRvcGljU2l6ZXMSJi5taWxlbmEuYnJva2VyLnYxLkdldFRvcGljU2l6ZXNSZXF1ZXN0GicubWlsZW5hLmJyb2tlci52MS5HZXRUb3BpY1NpemVzUmVzcG9uc2USYAoNR2V0VGhyb3VnaHB1dBImLm1pbGVuYS5icm9rZXIudjEuR2V0VGhyb3VnaHB1dFJlcXVlc3QaJy5taWxlbmEuYnJva2VyLnYxLkdldFRocm91Z2hwdXRSZXNwb25zZRJvChJDb21taXRHcm91cE9mZnNldHMSKy5taWxlbmEuYnJva2VyLnYxLkNvbW1pdEdyb3VwT2Zmc2V0c1JlcXVlc3QaLC5taWxlbmEuYnJva2VyLnYxLkNvbW1pdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEm8KEkRlbGV0ZUdyb3VwT2Zmc2V0cxIrLm1pbGVuYS5icm9rZXIudjEuRGVsZXRlR3JvdXBPZmZzZXRzUmVxdWVzdBosLm1pbGVuYS5icm9rZXIudjEuRGVsZXRlR3JvdXBPZmZzZXRzUmVzcG9uc2USWgoLRmluZE9mZnNldHMSJC5taWxlbmEuYnJva2VyLnYxLkZpbmRPZmZzZXRzUmVxdWVzdBolLm1pbGVuYS5icm9rZXIudjEuRmluZE9mZnNldHNSZXNwb25zZRJmCg9MaXN0UmVwbGljYUxvZ3MSKC5taWxlbmEuYnJva2VyLnYxLkxpc3RSZXBsaWNhTG9nc1JlcXVlc3QaKS5taWxlbmEuYnJva2VyLnYxLkxpc3RSZXBsaWNhTG9nc1Jlc3BvbnNlEnIKE0Rlc2NyaWJlUmVwbGljYUxvZ3MSLC5taWxlbmEuYnJva2VyLnYxLkRlc2NyaWJlUmVwbGljYUxvZ3NSZXF1ZXN0Gi0ubWlsZW5hLmJyb2tlci52MS5EZXNjcmliZVJlcGxpY2FMb2dzUmVzcG9uc2USYAoNUmVhZENoZWNrc3VtcxImLm1pbGVuYS5icm9rZXIudjEuUmVhZENoZWNrc3Vtc1JlcXVlc3QaJy5taWxlbmEuYnJva2VyLnYxLlJlYWRDaGVja3N1bXNSZXNwb25zZRJ4ChVEaXNjYXJkQ29ycnVwdFJlY29yZHMSLi5taWxlbmEuYnJva2VyLnYxLkRpc2NhcmRDb3JydXB0UmVjb3Jkc1JlcXVlc3QaLy5taWxlbmEuYnJva2VyLnYxLkRpc2NhcmRDb3JydXB0UmVjb3Jkc1Jlc3BvbnNlEmkKEExpc3RUb3BpY0NvbmZpZ3MSKS5taWxlbmEuYnJva2VyLnYxLkxpc3RUb3BpY0NvbmZpZ3NSZXF1ZXN0GioubWlsZW5hLmJyb2tlci52MS5MaXN0VG9waWNDb25maWdzUmVzcG9uc2USdQoUR2V0UmVwbGljYXRpb25Db25maWcSLS5taWxlbmEuYnJva2VyLnYxLkdldFJlcGxpY2F0aW9uQ29uZmlnUmVxdWVzdBouLm1pbGVuYS5icm9rZXIudjEuR2V0UmVwbGljYXRpb25Db25maWdSZXNwb25zZWIGcHJvdG8z", [file_milena_broker_v1_broker_state, file_milena_broker_v1_replica_checksums]);
 
 /**
  * Request for one page of the groups that the broker coordinates.
@@ -73,6 +73,13 @@ export type ListGroupsResponse = Message<"milena.broker.v1.ListGroupsResponse"> 
    * @generated from field: repeated milena.broker.v1.ListedGroup groups = 2;
    */
   groups: ListedGroup[];
+
+  /**
+   * Number of groups in the requested states, whatever `after` and `limit` are; unset if unknown.
+   *
+   * @generated from field: optional int32 total_count = 3;
+   */
+  totalCount?: number | undefined;
 };
 
 /**
@@ -368,6 +375,13 @@ export type ListGroupOffsetsResponse = Message<"milena.broker.v1.ListGroupOffset
    * @generated from field: repeated milena.broker.v1.GroupOffset offsets = 1;
    */
   offsets: GroupOffset[];
+
+  /**
+   * The number of offsets in each topic, whatever `after` and `limit` are; empty if unknown.
+   *
+   * @generated from field: repeated milena.broker.v1.TopicOffsetCount topic_counts = 2;
+   */
+  topicCounts: TopicOffsetCount[];
 };
 
 /**
@@ -376,6 +390,34 @@ export type ListGroupOffsetsResponse = Message<"milena.broker.v1.ListGroupOffset
  */
 export const ListGroupOffsetsResponseSchema: GenMessage<ListGroupOffsetsResponse> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_broker_admin, 10);
+
+/**
+ * The number of offsets that a group has committed in a topic.
+ *
+ * @generated from message milena.broker.v1.TopicOffsetCount
+ */
+export type TopicOffsetCount = Message<"milena.broker.v1.TopicOffsetCount"> & {
+  /**
+   * Topic name.
+   *
+   * @generated from field: string topic = 1;
+   */
+  topic: string;
+
+  /**
+   * Number of partitions with a committed offset.
+   *
+   * @generated from field: int32 count = 2;
+   */
+  count: number;
+};
+
+/**
+ * Describes the message milena.broker.v1.TopicOffsetCount.
+ * Use `create(TopicOffsetCountSchema)` to create a new message.
+ */
+export const TopicOffsetCountSchema: GenMessage<TopicOffsetCount> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_admin, 11);
 
 /**
  * A committed offset.
@@ -424,7 +466,7 @@ export type GroupOffset = Message<"milena.broker.v1.GroupOffset"> & {
  * Use `create(GroupOffsetSchema)` to create a new message.
  */
 export const GroupOffsetSchema: GenMessage<GroupOffset> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 11);
+  messageDesc(file_milena_broker_v1_broker_admin, 12);
 
 /**
  * Request for the offsets of several groups.
@@ -445,7 +487,7 @@ export type BatchGetGroupOffsetsRequest = Message<"milena.broker.v1.BatchGetGrou
  * Use `create(BatchGetGroupOffsetsRequestSchema)` to create a new message.
  */
 export const BatchGetGroupOffsetsRequestSchema: GenMessage<BatchGetGroupOffsetsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 12);
+  messageDesc(file_milena_broker_v1_broker_admin, 13);
 
 /**
  * The offsets of the first groups of the request.
@@ -466,7 +508,7 @@ export type BatchGetGroupOffsetsResponse = Message<"milena.broker.v1.BatchGetGro
  * Use `create(BatchGetGroupOffsetsResponseSchema)` to create a new message.
  */
 export const BatchGetGroupOffsetsResponseSchema: GenMessage<BatchGetGroupOffsetsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 13);
+  messageDesc(file_milena_broker_v1_broker_admin, 14);
 
 /**
  * All offsets of one group.
@@ -501,7 +543,7 @@ export type OffsetsOfGroup = Message<"milena.broker.v1.OffsetsOfGroup"> & {
  * Use `create(OffsetsOfGroupSchema)` to create a new message.
  */
 export const OffsetsOfGroupSchema: GenMessage<OffsetsOfGroup> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 14);
+  messageDesc(file_milena_broker_v1_broker_admin, 15);
 
 /**
  * Request to commit offsets of one topic on behalf of a group.
@@ -536,7 +578,7 @@ export type CommitGroupOffsetsRequest = Message<"milena.broker.v1.CommitGroupOff
  * Use `create(CommitGroupOffsetsRequestSchema)` to create a new message.
  */
 export const CommitGroupOffsetsRequestSchema: GenMessage<CommitGroupOffsetsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 15);
+  messageDesc(file_milena_broker_v1_broker_admin, 16);
 
 /**
  * An offset in one partition. The enclosing request names the topic.
@@ -564,7 +606,7 @@ export type PartitionOffset = Message<"milena.broker.v1.PartitionOffset"> & {
  * Use `create(PartitionOffsetSchema)` to create a new message.
  */
 export const PartitionOffsetSchema: GenMessage<PartitionOffset> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 16);
+  messageDesc(file_milena_broker_v1_broker_admin, 17);
 
 /**
  * Confirms that the offsets were committed.
@@ -579,7 +621,7 @@ export type CommitGroupOffsetsResponse = Message<"milena.broker.v1.CommitGroupOf
  * Use `create(CommitGroupOffsetsResponseSchema)` to create a new message.
  */
 export const CommitGroupOffsetsResponseSchema: GenMessage<CommitGroupOffsetsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 17);
+  messageDesc(file_milena_broker_v1_broker_admin, 18);
 
 /**
  * Request to delete a group's committed offsets for a topic.
@@ -614,7 +656,7 @@ export type DeleteGroupOffsetsRequest = Message<"milena.broker.v1.DeleteGroupOff
  * Use `create(DeleteGroupOffsetsRequestSchema)` to create a new message.
  */
 export const DeleteGroupOffsetsRequestSchema: GenMessage<DeleteGroupOffsetsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 18);
+  messageDesc(file_milena_broker_v1_broker_admin, 19);
 
 /**
  * Confirms that the offsets were deleted.
@@ -629,7 +671,7 @@ export type DeleteGroupOffsetsResponse = Message<"milena.broker.v1.DeleteGroupOf
  * Use `create(DeleteGroupOffsetsResponseSchema)` to create a new message.
  */
 export const DeleteGroupOffsetsResponseSchema: GenMessage<DeleteGroupOffsetsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 19);
+  messageDesc(file_milena_broker_v1_broker_admin, 20);
 
 /**
  * Request to look up offsets by timestamp in partitions of a topic.
@@ -664,7 +706,7 @@ export type FindOffsetsRequest = Message<"milena.broker.v1.FindOffsetsRequest"> 
  * Use `create(FindOffsetsRequestSchema)` to create a new message.
  */
 export const FindOffsetsRequestSchema: GenMessage<FindOffsetsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 20);
+  messageDesc(file_milena_broker_v1_broker_admin, 21);
 
 /**
  * The offsets found for a timestamp.
@@ -686,7 +728,7 @@ export type FindOffsetsResponse = Message<"milena.broker.v1.FindOffsetsResponse"
  * Use `create(FindOffsetsResponseSchema)` to create a new message.
  */
 export const FindOffsetsResponseSchema: GenMessage<FindOffsetsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 21);
+  messageDesc(file_milena_broker_v1_broker_admin, 22);
 
 /**
  * Request for one page of the broker's replica logs.
@@ -714,7 +756,7 @@ export type ListReplicaLogsRequest = Message<"milena.broker.v1.ListReplicaLogsRe
  * Use `create(ListReplicaLogsRequestSchema)` to create a new message.
  */
 export const ListReplicaLogsRequestSchema: GenMessage<ListReplicaLogsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 22);
+  messageDesc(file_milena_broker_v1_broker_admin, 23);
 
 /**
  * One page of the broker's replica logs.
@@ -728,6 +770,13 @@ export type ListReplicaLogsResponse = Message<"milena.broker.v1.ListReplicaLogsR
    * @generated from field: repeated milena.broker.v1.ReplicaLog logs = 1;
    */
   logs: ReplicaLog[];
+
+  /**
+   * Number of replica logs, whatever `after` and `limit` are; unset if unknown.
+   *
+   * @generated from field: optional int32 total_count = 2;
+   */
+  totalCount?: number | undefined;
 };
 
 /**
@@ -735,7 +784,7 @@ export type ListReplicaLogsResponse = Message<"milena.broker.v1.ListReplicaLogsR
  * Use `create(ListReplicaLogsResponseSchema)` to create a new message.
  */
 export const ListReplicaLogsResponseSchema: GenMessage<ListReplicaLogsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 23);
+  messageDesc(file_milena_broker_v1_broker_admin, 24);
 
 /**
  * Request to describe the logs of specific partitions.
@@ -756,7 +805,7 @@ export type DescribeReplicaLogsRequest = Message<"milena.broker.v1.DescribeRepli
  * Use `create(DescribeReplicaLogsRequestSchema)` to create a new message.
  */
 export const DescribeReplicaLogsRequestSchema: GenMessage<DescribeReplicaLogsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 24);
+  messageDesc(file_milena_broker_v1_broker_admin, 25);
 
 /**
  * The logs of the requested partitions that have a replica on this broker.
@@ -777,7 +826,7 @@ export type DescribeReplicaLogsResponse = Message<"milena.broker.v1.DescribeRepl
  * Use `create(DescribeReplicaLogsResponseSchema)` to create a new message.
  */
 export const DescribeReplicaLogsResponseSchema: GenMessage<DescribeReplicaLogsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 25);
+  messageDesc(file_milena_broker_v1_broker_admin, 26);
 
 /**
  * Offsets and size of the log of one partition replica.
@@ -847,7 +896,7 @@ export type ReplicaLog = Message<"milena.broker.v1.ReplicaLog"> & {
  * Use `create(ReplicaLogSchema)` to create a new message.
  */
 export const ReplicaLogSchema: GenMessage<ReplicaLog> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 26);
+  messageDesc(file_milena_broker_v1_broker_admin, 27);
 
 /**
  * The offset at which the records of a leader epoch begin in a log (KIP-101).
@@ -875,7 +924,7 @@ export type EpochStart = Message<"milena.broker.v1.EpochStart"> & {
  * Use `create(EpochStartSchema)` to create a new message.
  */
 export const EpochStartSchema: GenMessage<EpochStart> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 27);
+  messageDesc(file_milena_broker_v1_broker_admin, 28);
 
 /**
  * Request for the configs of a topic.
@@ -904,7 +953,7 @@ export type ListTopicConfigsRequest = Message<"milena.broker.v1.ListTopicConfigs
  * Use `create(ListTopicConfigsRequestSchema)` to create a new message.
  */
 export const ListTopicConfigsRequestSchema: GenMessage<ListTopicConfigsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 28);
+  messageDesc(file_milena_broker_v1_broker_admin, 29);
 
 /**
  * The configuration of a topic.
@@ -925,7 +974,7 @@ export type ListTopicConfigsResponse = Message<"milena.broker.v1.ListTopicConfig
  * Use `create(ListTopicConfigsResponseSchema)` to create a new message.
  */
 export const ListTopicConfigsResponseSchema: GenMessage<ListTopicConfigsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 29);
+  messageDesc(file_milena_broker_v1_broker_admin, 30);
 
 /**
  * A topic config with its effective value.
@@ -960,7 +1009,7 @@ export type TopicConfigValue = Message<"milena.broker.v1.TopicConfigValue"> & {
  * Use `create(TopicConfigValueSchema)` to create a new message.
  */
 export const TopicConfigValueSchema: GenMessage<TopicConfigValue> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 30);
+  messageDesc(file_milena_broker_v1_broker_admin, 31);
 
 /**
  * Requests the replication settings of a broker.
@@ -975,7 +1024,7 @@ export type GetReplicationConfigRequest = Message<"milena.broker.v1.GetReplicati
  * Use `create(GetReplicationConfigRequestSchema)` to create a new message.
  */
 export const GetReplicationConfigRequestSchema: GenMessage<GetReplicationConfigRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 31);
+  messageDesc(file_milena_broker_v1_broker_admin, 32);
 
 /**
  * The replication settings in a broker's own configuration, without dynamic configs.
@@ -1059,7 +1108,7 @@ export type GetReplicationConfigResponse = Message<"milena.broker.v1.GetReplicat
  * Use `create(GetReplicationConfigResponseSchema)` to create a new message.
  */
 export const GetReplicationConfigResponseSchema: GenMessage<GetReplicationConfigResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 32);
+  messageDesc(file_milena_broker_v1_broker_admin, 33);
 
 /**
  * A replica with corrupt data that has not been repaired yet.
@@ -1094,7 +1143,7 @@ export type CorruptReplica = Message<"milena.broker.v1.CorruptReplica"> & {
  * Use `create(CorruptReplicaSchema)` to create a new message.
  */
 export const CorruptReplicaSchema: GenMessage<CorruptReplica> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 33);
+  messageDesc(file_milena_broker_v1_broker_admin, 34);
 
 /**
  * Served by every broker on its inter-broker listener. An error that affects the entire request, such as
