@@ -105,6 +105,8 @@ async function compareReads(context) {
       `key-${index} is in two partitions`,
     );
   expectSame('all records', await gatewayRows(context), all);
+  const backwards = await gatewayRows(context, { newestFirst: true });
+  expectSame('all records, newest first', backwards.toSorted(byPlace), all);
   const variants = [
     [{ isolationLevel: 'ISOLATION_LEVEL_READ_UNCOMMITTED' }, '-X', 'isolation.level=read_uncommitted'],
     [{ start: { newest: 7 } }, '-o', '-7'],

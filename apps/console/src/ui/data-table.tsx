@@ -9,6 +9,7 @@ import {
   type SortDescriptor,
 } from 'react-aria-components';
 import type { Paging } from '../api/use-paged-list';
+import { formatCount } from '../format/numbers';
 import { Button } from './button';
 import { Empty } from './notices';
 
@@ -92,16 +93,20 @@ export function DataTable<T>({ label, columns, rows, rowKey, empty, paging, orde
     <>
       {rows.length === 0 ? <Empty>{empty}</Empty> : table}
       {paging && <Pager {...paging} />}
+      {paging && !paging.previous && !paging.next && paging.total !== undefined && rows.length > 0 && (
+        <p className="row pager muted">{formatCount(rows.length)} in total</p>
+      )}
     </>
   );
 }
 
-/** The buttons that turn the pages of a list. A list with one page has none. */
-export function Pager({ page, previous, next }: Paging): ReactNode {
+/** The position in a list, and the buttons that turn its pages. A list with one page has neither. */
+export function Pager({ skipped, shown, total, previous, next }: Paging): ReactNode {
   if (previous === undefined && next === undefined) return null;
+  const range = shown === 0 ? '0' : `${formatCount(skipped + 1)}–${formatCount(skipped + shown)}`;
   return (
     <div className="row pager">
-      <span className="muted">Page {page}</span>
+      <span className="muted">{total === undefined ? range : `${range} of ${formatCount(total)}`}</span>
       <Button isDisabled={previous === undefined} onPress={() => previous?.()}>
         Previous
       </Button>

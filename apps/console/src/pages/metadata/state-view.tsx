@@ -71,7 +71,7 @@ export function StateView(): ReactNode {
       ) : (
         // The previous rows belong to another point in time, or to other columns.
         <HistoryView query={query}>
-          {(state) => (query.isPlaceholderData && paging.page === 1 ? <Loading /> : table(state))}
+          {(state) => (query.isPlaceholderData && paging.previous === undefined ? <Loading /> : table(state))}
         </HistoryView>
       )}
     </>

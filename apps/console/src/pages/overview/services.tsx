@@ -65,7 +65,7 @@ export function Services(): ReactNode {
             label="Services"
             columns={COLUMNS}
             rows={[
-              ...(paging.page === 1 ? unreachable : []).map((name) => ({ id: Number(name.split('/')[1]) })),
+              ...(paging.previous === undefined ? unreachable : []).map((name) => ({ id: Number(name.split('/')[1]) })),
               ...nodes.map((node) => ({ id: node.nodeId ?? 0, node, listedMs: query.dataUpdatedAt })),
             ]}
             rowKey={({ id }) => id}

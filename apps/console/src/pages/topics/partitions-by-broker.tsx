@@ -36,7 +36,7 @@ export function PartitionsByBroker({ topic }: { readonly topic: Topic }): ReactN
             rows={byBroker(partitions)}
             rowKey={([id]) => id}
             empty="The topic has no partitions."
-            paging={paging}
+            {...(topic.partitionCount > PAGE_SIZE && { paging })}
           />
           <p className="row muted">
             <Badge tone="info">★ leader</Badge> <Badge>in-sync follower</Badge>

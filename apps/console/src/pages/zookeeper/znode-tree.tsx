@@ -78,10 +78,10 @@ function Children({ path, opened }: ItemProps): ReactNode {
       ? note('Loading…', <span className="loading">Loading…</span>)
       : note(describeError(query.error).title);
   const { znodes } = query.data;
-  const hasPages = paging.page > 1 || paging.next !== undefined;
+  const hasPages = paging.previous !== undefined || paging.next !== undefined;
   return (
     <>
-      {hasPages && note(`Page ${paging.page}`, <Pager {...paging} />)}
+      {hasPages && note('Pages', <Pager {...paging} />)}
       {!hasPages && znodes.length === 0 && note('No znodes yet')}
       {znodes.map((child) => (
         <Item key={child.path} path={child.path} stat={child.stat} opened={opened} />

@@ -1,4 +1,4 @@
-// The frame around the pages: navigation by keyboard, both themes, and an unknown address.
+// The frame around the pages: navigation by keyboard, both themes, the menu on a phone, and an unknown address.
 import { expect } from '../../process.mjs';
 
 /** @param {import('../run-scenarios.mjs').Scenario} scenario */
@@ -16,4 +16,12 @@ export async function run({ page, visit, check }) {
     await link.and(page.locator('[aria-current=page]')).waitFor();
     await check();
   }
+
+  await page.setViewportSize({ width: 400, height: 800 });
+  const navigation = page.getByRole('navigation', { name: 'Main' });
+  await page.getByRole('button', { name: 'Menu' }).click();
+  await check();
+  await navigation.getByRole('link', { name: 'Brokers' }).click();
+  await page.getByRole('grid', { name: 'Brokers' }).waitFor();
+  await navigation.waitFor({ state: 'hidden' });
 }

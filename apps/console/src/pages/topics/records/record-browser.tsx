@@ -7,12 +7,20 @@ import { Checkbox, SearchField, Select } from '../../../ui/fields';
 import { Empty, Notice } from '../../../ui/notices';
 import { useUrlState } from '../../../ui/use-url-state';
 import { DeleteRecordsForm, ProduceForm } from './record-forms';
-import { recordQuery, type RecordFields, type RecordQuery } from './record-query';
+import { isBackward, recordQuery, type RecordFields, type RecordQuery } from './record-query';
 import { ScannedRecords } from './scanned-records';
 import { TailedRecords } from './tailed-records';
 import { TimeInput } from './time-input';
 
-const POSITIONS = { oldest: 'Oldest', offset: 'From offset', time: 'From time', live: 'Live tail' };
+const POSITIONS = {
+  newest: 'Newest',
+  oldest: 'Oldest',
+  offset: 'From offset',
+  'before-offset': 'Before offset',
+  time: 'From time',
+  'before-time': 'Before time',
+  live: 'Live tail',
+};
 const SCOPES = { text: 'Anywhere', key: 'In keys', value: 'In values', header: 'In headers' };
 const HOUR_MS = 3_600_000;
 
@@ -69,11 +77,14 @@ function useRecordFields(): { fields: RecordFields; position: ReactNode; search:
   const [scope, setScope] = useUrlState('in', 'text');
   const [regex, setRegex] = useUrlState('regex');
   const [uncommitted, setUncommitted] = useUrlState('uncommitted');
-  // A search reads forwards, and one that covered only the newest records would miss the others.
-  const positions: Record<string, string> = search === '' ? { newest: 'Newest', ...POSITIONS } : POSITIONS;
+  // A search reads only forwards.
+  const positions = Object.fromEntries(
+    Object.entries(POSITIONS).filter(([each]) => search === '' || !isBackward(each)),
+  );
   const from = Object.hasOwn(positions, chosen) ? chosen : 'oldest';
   const choose = (next: string): void => {
-    if (next === 'time' && time === '') setTime(new Date(Date.now() - HOUR_MS).toISOString().replace(/\.\d+/, ''));
+    if (next.endsWith('time') && time === '')
+      setTime(new Date(Date.now() - HOUR_MS).toISOString().replace(/\.\d+/, ''));
     setFrom(next);
   };
   const isRegex = regex !== '';
@@ -83,8 +94,8 @@ function useRecordFields(): { fields: RecordFields; position: ReactNode; search:
     position: (
       <>
         <Select label="Start" isLabelHidden options={positions} value={from} onChange={choose} />
-        {from === 'offset' && <SearchField label="Offset" value={offset} onChange={setOffset} />}
-        {from === 'time' && <TimeInput label="Time" initial={time} onChange={setTime} />}
+        {from.endsWith('offset') && <SearchField label="Offset" value={offset} onChange={setOffset} />}
+        {from.endsWith('time') && <TimeInput label="Time" initial={time} onChange={setTime} />}
         <SearchField label="Partitions, e.g. 0, 2" value={partition} onChange={setPartition} />
       </>
     ),

@@ -18,3 +18,9 @@ export function preview(data: string | Uint8Array): string {
   const start = isText ? escapeHidden(data.slice(0, PREVIEW_CHARACTERS)) : formatHex(data.subarray(0, PREVIEW_BYTES));
   return data.length > (isText ? PREVIEW_CHARACTERS : PREVIEW_BYTES) ? `${start}…` : start;
 }
+
+/** Whether `data` is only the beginning of a key or value, given the record's `key_size_bytes` or `value_size_bytes`. */
+export function isTruncated(data: RecordData, completeBytes: number): boolean {
+  if (data === undefined || completeBytes === 0) return false;
+  return (typeof data === 'string' ? new TextEncoder().encode(data) : data).length < completeBytes;
+}

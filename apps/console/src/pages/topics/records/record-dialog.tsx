@@ -10,7 +10,7 @@ import { Facts } from '../../../ui/facts';
 import { Empty, Notice } from '../../../ui/notices';
 import { QueryView } from '../../../ui/query-view';
 import { useUrlState } from '../../../ui/use-url-state';
-import { positionOf, preview, type RecordData } from './record-data';
+import { isTruncated, positionOf, preview, type RecordData } from './record-data';
 
 const HEADERS_SHOWN_MAX = 100;
 
@@ -78,8 +78,17 @@ function RecordDetail({ record }: { readonly record: KafkaRecord }): ReactNode {
       <>
         {facts}
         <Notice tone="warning">
-          The admin API omits the content of a record above 2 MiB. Read it with a Kafka client.
+          The admin API returns only the first 16 KiB of the key and the value of a record above 2 MiB, and no headers.
+          Read the complete record with a Kafka client, such as <code>milena consume</code>.
         </Notice>
+        <DataBytes
+          label={isTruncated(keyData.value, record.keySizeBytes) ? 'Beginning of the key' : 'Key'}
+          data={keyData.value}
+        />
+        <DataBytes
+          label={isTruncated(valueData.value, record.valueSizeBytes) ? 'Beginning of the value' : 'Value'}
+          data={valueData.value}
+        />
       </>
     );
   }

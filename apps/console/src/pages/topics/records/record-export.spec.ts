@@ -13,13 +13,24 @@ describe('export of records', () => {
     ]);
   });
 
-  it('tells null, empty, binary and omitted data apart in CSV', () => {
+  it('tells null, empty, binary and truncated data apart in CSV', () => {
     const binary = record({ keyData: { case: 'keyBytes', value: Uint8Array.of(0, 255) } });
-    const lines = toCsv([withValue(''), binary, record({ contentOmitted: true }), withValue('a,"b"')]);
+    const lines = toCsv([
+      withValue(''),
+      binary,
+      record({
+        contentOmitted: true,
+        keyData: { case: 'key', value: '주' },
+        keySizeBytes: 3,
+        valueData: { case: 'value', value: 'v' },
+        valueSizeBytes: 3_000_000,
+      }),
+      withValue('a,"b"'),
+    ]);
     expect(lines.slice(1).map((line) => line.replace('"0","9223372036854775807","",', ''))).toEqual([
       '"","null","","text","[]"\r\n',
       '"AP8=","base64","","null","[]"\r\n',
-      '"","omitted","","omitted","[]"\r\n',
+      '"주","text","v","text-truncated","[]"\r\n',
       '"","null","a,""b""","text","[]"\r\n',
     ]);
   });

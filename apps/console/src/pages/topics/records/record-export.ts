@@ -2,33 +2,37 @@ import { toJson, toJsonString } from '@bufbuild/protobuf';
 import { base64Encode } from '@bufbuild/protobuf/wire';
 import { timestampDate } from '@bufbuild/protobuf/wkt';
 import { RecordHeaderSchema, RecordSchema, type Record as KafkaRecord } from '@milena/proto/admin/record';
-import type { RecordData } from './record-data';
+import { isTruncated, type RecordData } from './record-data';
 
 /** What a spreadsheet may evaluate (OWASP, "CSV Injection"), including the full-width forms of the signs. */
 const FORMULA = /^(?:[\t\r\n]|\s*[=+\-@\uff1d\uff0b\uff0d\uff20])/;
 const JSON_OPTIONS = { useProtoFieldName: true };
 const CSV_HEADER = ['partition_index', 'offset', 'time', 'key', 'key_encoding', 'value', 'value_encoding', 'headers'];
 
-/** One line per record, in the JSON form of the admin API. It is lossless. */
+/** One line per record, in the JSON form of the admin API. It is lossless, except with `content_omitted`. */
 export function toJsonLines(records: readonly KafkaRecord[]): string[] {
   return records.map((record) => `${toJsonString(RecordSchema, record, JSON_OPTIONS)}\n`);
 }
 
 /** The lines of a CSV file (RFC 4180). A field that looks like a formula gets a leading apostrophe. */
 export function toCsv(records: readonly KafkaRecord[]): string[] {
-  const rows = records.map(({ partitionIndex, offset, time, keyData, valueData, headers, contentOmitted }) => [
-    `${partitionIndex}`,
-    `${offset}`,
-    time === undefined ? '' : timestampDate(time).toISOString(),
-    ...[keyData, valueData].flatMap(({ value }) => (contentOmitted ? ['', 'omitted'] : withEncoding(value))),
-    JSON.stringify(headers.map((header) => toJson(RecordHeaderSchema, header, JSON_OPTIONS))),
-  ]);
+  const rows = records.map(
+    ({ partitionIndex, offset, time, keyData, valueData, headers, keySizeBytes, valueSizeBytes }) => [
+      `${partitionIndex}`,
+      `${offset}`,
+      time === undefined ? '' : timestampDate(time).toISOString(),
+      ...withEncoding(keyData.value, keySizeBytes),
+      ...withEncoding(valueData.value, valueSizeBytes),
+      JSON.stringify(headers.map((header) => toJson(RecordHeaderSchema, header, JSON_OPTIONS))),
+    ],
+  );
   return [CSV_HEADER, ...rows].map((fields) => `${fields.map(csvField).join(',')}\r\n`);
 }
 
-function withEncoding(data: RecordData): readonly string[] {
+function withEncoding(data: RecordData, completeBytes: number): readonly string[] {
   if (data === undefined) return ['', 'null'];
-  return typeof data === 'string' ? [data, 'text'] : [base64Encode(data), 'base64'];
+  const suffix = isTruncated(data, completeBytes) ? '-truncated' : '';
+  return typeof data === 'string' ? [data, `text${suffix}`] : [base64Encode(data), `base64${suffix}`];
 }
 
 function csvField(text: string): string {

@@ -4,12 +4,14 @@ import type { Record as KafkaRecord } from '@milena/proto/admin/record';
 export const RECORDS_MAX = 500;
 export const BYTES_MAX = 16 * 1024 * 1024;
 const OBJECT_BYTES = 100;
+/** The most that the gateway returns of a record with `content_omitted`. */
+const TRUNCATED_BYTES = 32 * 1024;
 
 /** Estimates the memory that records take. */
 export function heldBytes(records: readonly KafkaRecord[]): number {
   return records.reduce(
     (sum, { contentOmitted, sizeBytes, headers }) =>
-      sum + (contentOmitted ? 0 : sizeBytes) + OBJECT_BYTES * (1 + headers.length),
+      sum + (contentOmitted ? TRUNCATED_BYTES : sizeBytes) + OBJECT_BYTES * (1 + headers.length),
     0,
   );
 }

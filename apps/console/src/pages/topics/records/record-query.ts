@@ -4,11 +4,10 @@ import type { Topic } from '@milena/proto/admin/topic';
 import { parseInt64 } from '../../../format/numbers';
 import { parsePartitions } from '../../../format/partitions';
 import { parseTime } from '../../../format/time';
-import { RECORDS_MAX } from './record-limits';
 
 /** What the user has entered, as it is in the URL. */
 export interface RecordFields {
-  /** `newest`, `oldest`, `offset`, `time` or `live`. */
+  /** `newest`, `oldest`, `offset`, `before-offset`, `time`, `before-time` or `live`. */
   readonly from: string;
   readonly offset: string;
   /** An ISO 8601 time. */
@@ -21,12 +20,13 @@ export interface RecordFields {
   readonly isUncommitted: boolean;
 }
 
-/** The fields that ListRecords, SearchRecords and TailRecords share. */
+/** The fields that ListRecords, SearchRecords and TailRecords share, and those that select the method. */
 export interface RecordQuery {
   readonly parent: string;
   readonly partitionIndexes: number[];
   readonly isolationLevel: IsolationLevel;
   readonly start: MessageInitShape<typeof RecordPositionSchema>;
+  readonly newestFirst?: true;
   readonly filter?: MessageInitShape<typeof RecordFilterSchema>;
 }
 
@@ -38,21 +38,21 @@ export function recordQuery({ name, partitionCount }: Topic, fields: RecordField
     parent: name,
     partitionIndexes,
     isolationLevel: fields.isUncommitted ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED,
-    start: startOf(fields, partitionIndexes.length || partitionCount),
+    start: startOf(fields),
+    ...(isBackward(fields.from) && { newestFirst: true }),
     ...(fields.search !== '' && { filter: { [scope]: fields.search, regex: fields.isRegex } }),
   };
 }
 
-/** How many offsets at the end of each partition fill the view. At least two, as the last may be a transaction marker. */
-export function newestOffsets(partitionCount: number): number {
-  return Math.max(2, Math.min(100, Math.floor(RECORDS_MAX / partitionCount)));
+/** Whether a value of `RecordFields.from` reads the newest records first. */
+export function isBackward(from: string): boolean {
+  return from === 'newest' || from.startsWith('before-');
 }
 
-function startOf({ from, offset, time }: RecordFields, partitionCount: number): RecordQuery['start'] {
-  if (from === 'newest') return { position: { case: 'newest', value: BigInt(newestOffsets(partitionCount)) } };
-  if (from === 'live') return { position: { case: 'newest', value: 0n } };
-  if (from === 'time') return { position: { case: 'time', value: parseTime(time) } };
-  const value = from === 'offset' ? parseInt64('The offset', offset || '0') : 0n;
+function startOf({ from, offset, time }: RecordFields): RecordQuery['start'] {
+  if (from === 'newest' || from === 'live') return { position: { case: 'newest', value: 0n } };
+  if (from.endsWith('time')) return { position: { case: 'time', value: parseTime(time) } };
+  const value = from.endsWith('offset') ? parseInt64('The offset', offset || '0') : 0n;
   if (value < 0n) throw new Error('The offset must not be negative.');
   return { position: { case: 'offset', value } };
 }

@@ -1,10 +1,11 @@
 import type { Record as KafkaRecord } from '@milena/proto/admin/record';
 import type { ReactNode } from 'react';
-import { useLocalPages } from '../../../api/use-local-pages';
-import { plural } from '../../../format/numbers';
+import { useLocalPages, type ListWindow } from '../../../api/use-local-pages';
+import { formatBytes, plural } from '../../../format/numbers';
+import { formatPartitions } from '../../../format/partitions';
 import { formatTime } from '../../../format/time';
 import { Button } from '../../../ui/button';
-import { DataTable, type Column } from '../../../ui/data-table';
+import { DataTable, Pager, type Column } from '../../../ui/data-table';
 import { download } from '../../../ui/download';
 import { Notice } from '../../../ui/notices';
 import { useUrlState } from '../../../ui/use-url-state';
@@ -13,6 +14,7 @@ import { DataPreview, RecordDialog } from './record-dialog';
 import { toCsv, toJsonLines } from './record-export';
 
 const PAGE_SIZE = 25;
+const PARTITIONS_NAMED_MAX = 20;
 
 interface RecordTableProps {
   /** The resource name of the topic. */
@@ -23,12 +25,14 @@ interface RecordTableProps {
   readonly button: ReactNode;
   /** What replaces a table without records. */
   readonly empty: ReactNode;
+  /** Set if `records` are a part of a longer listing. */
+  readonly window?: ListWindow;
 }
 
 /** The records that the browser holds, page by page, with their export. The URL names the record that is open. */
-export function RecordTable({ parent, records, status, button, empty }: RecordTableProps): ReactNode {
+export function RecordTable({ parent, records, status, button, empty, window }: RecordTableProps): ReactNode {
   const [opened, open] = useUrlState('record', '', { isStep: true });
-  const page = useLocalPages(records, PAGE_SIZE);
+  const page = useLocalPages(records, PAGE_SIZE, window);
   const exportButton = (label: string, extension: string, lines: typeof toCsv): ReactNode => (
     <Button
       variant="quiet"
@@ -49,7 +53,10 @@ export function RecordTable({ parent, records, status, button, empty }: RecordTa
         </div>
       </div>
       {records.length === 0 ? (
-        empty
+        <>
+          {empty}
+          <Pager {...page.paging} />
+        </>
       ) : (
         // Rows are keyed by their place, so that a tail updates them in place and the keyboard focus stays.
         <DataTable label="Records" columns={columns(open)} rowKey={(_record, index) => index} empty={null} {...page} />
@@ -74,7 +81,8 @@ function columns(open: (position: string) => void): readonly Column<KafkaRecord>
     (field: 'keyData' | 'valueData') =>
     (record: KafkaRecord): ReactNode => (
       <div className="record-preview" onClick={() => open(positionOf(record))}>
-        {record.contentOmitted ? <i className="muted">too large</i> : <DataPreview data={record[field].value} />}
+        {record.contentOmitted && field === 'valueData' && <i className="muted">{formatBytes(record.sizeBytes)} </i>}
+        <DataPreview data={record[field].value} />
       </div>
     );
   return [
@@ -106,5 +114,23 @@ export function UntestedNotice({ count }: { readonly count: number }): ReactNode
         The search left out {plural(count, 'record')} that it could not test because of size.
       </Notice>
     )
+  );
+}
+
+/** Warns of the `unavailable_partition_indexes` of a response. `children` is a sentence that states the consequence. */
+export function UnavailableNotice({
+  partitions,
+  children,
+}: {
+  readonly partitions: readonly number[];
+  readonly children: ReactNode;
+}): ReactNode {
+  if (partitions.length === 0) return null;
+  const named = formatPartitions(partitions.toSorted((left, right) => left - right).slice(0, PARTITIONS_NAMED_MAX));
+  return (
+    <Notice tone="warning">
+      No leader is available for {plural(partitions.length, 'partition')}: {named}
+      {partitions.length > PARTITIONS_NAMED_MAX && ' and more'}. {children}
+    </Notice>
   );
 }

@@ -1,6 +1,6 @@
 import type { Record as KafkaRecord, TailRecordsResponse } from '@milena/proto/admin/record';
 import { BYTES_MAX, heldBytes, RECORDS_MAX } from './record-limits';
-import { newestOffsets, type RecordQuery } from './record-query';
+import type { RecordQuery } from './record-query';
 
 /** A tail that receives more than this in one window jumps to the end of the topic instead of falling behind. */
 export const WINDOW_MS = 1_000;
@@ -85,4 +85,9 @@ export class TailBuffer {
 function bounded(records: readonly KafkaRecord[]): readonly KafkaRecord[] {
   let bytes = 0;
   return records.slice(0, RECORDS_MAX).filter((record) => (bytes += heldBytes([record])) <= BYTES_MAX);
+}
+
+/** How many offsets at the end of each partition fill the view. At least two, as the last may be a transaction marker. */
+function newestOffsets(partitionCount: number): number {
+  return Math.max(2, Math.min(100, Math.floor(RECORDS_MAX / partitionCount)));
 }

@@ -6,11 +6,10 @@ import { Button } from '../../../ui/button';
 import { Grpcurl } from '../../../ui/grpcurl';
 import { Badge, Empty, ErrorNotice, Loading, Notice } from '../../../ui/notices';
 import type { RecordQuery } from './record-query';
-import { RecordTable, UntestedNotice } from './record-table';
+import { RecordTable, UnavailableNotice, UntestedNotice } from './record-table';
 import { TailBuffer, WINDOW_MS, type TailView } from './tail-buffer';
 
 const RENDER_INTERVAL_MS = 500;
-const PARTITIONS_NAMED_MAX = 10;
 
 /** The records of a live tail. They stay when the tail is stopped, and it resumes where it stopped. */
 export function TailedRecords({ query }: { readonly query: RecordQuery }): ReactNode {
@@ -36,13 +35,7 @@ export function TailedRecords({ query }: { readonly query: RecordQuery }): React
           receive fewer records.
         </Notice>
       )}
-      {unavailable.length > 0 && (
-        <Notice tone="warning">
-          The tail is waiting for the leader of {plural(unavailable.length, 'partition')}:{' '}
-          {unavailable.slice(0, PARTITIONS_NAMED_MAX).join(', ')}
-          {unavailable.length > PARTITIONS_NAMED_MAX ? ' and more.' : '.'}
-        </Notice>
-      )}
+      <UnavailableNotice partitions={unavailable}>The tail continues there when a leader is elected.</UnavailableNotice>
       <UntestedNotice count={view?.untested ?? 0} />
       <RecordTable
         parent={query.parent}

@@ -2,6 +2,7 @@ import { createClient, type Transport } from '@connectrpc/connect';
 import { useTransport } from '@connectrpc/connect-query';
 import { RecordService, type Record as KafkaRecord } from '@milena/proto/admin/record';
 import { useEffect, useState } from 'react';
+import type { ListWindow } from '../../../api/use-local-pages';
 import { BYTES_MAX, heldBytes, RECORDS_MAX } from './record-limits';
 import type { RecordQuery } from './record-query';
 
@@ -19,6 +20,8 @@ export interface RecordScan {
   readonly scannedRecordCount: number;
   readonly scannedBytes: number;
   readonly skippedRecordCount: number;
+  /** The partitions that this and the earlier pages have skipped. */
+  readonly unavailablePartitions: readonly number[];
   /** Number of earlier records that made way for those in `records`. */
   readonly dropped: number;
   readonly pageToken: string;
@@ -31,15 +34,28 @@ const START: RecordScan = {
   scannedRecordCount: 0,
   scannedBytes: 0,
   skippedRecordCount: 0,
+  unavailablePartitions: [],
   dropped: 0,
   pageToken: '',
   calls: 0,
 };
 
+interface ScanControls {
+  readonly scan: RecordScan;
+  readonly stop: () => void;
+  readonly resume: () => void;
+  /** Replaces the records with those before or after them. */
+  readonly window: ListWindow;
+}
+
 /** Lists or searches records, call by call, until the view is full. `query` must not change: remount with a new key. */
-export function useRecordScan(query: RecordQuery): { scan: RecordScan; stop: () => void; resume: () => void } {
+export function useRecordScan(query: RecordQuery): ScanControls {
   const transport = useTransport();
   const [scan, setScan] = useState(START);
+  // The states from which the windows so far are read again. The first window retains its records: it has no page
+  // token, so reading it again would start at newer records.
+  const [windows, setWindows] = useState<readonly RecordScan[]>([]);
+  const [isReturning, setReturning] = useState(false);
   useEffect(() => {
     if (scan.state !== 'running') return undefined;
     const stopping = new AbortController();
@@ -48,12 +64,26 @@ export function useRecordScan(query: RecordQuery): { scan: RecordScan; stop: () 
       .then((next) => stopping.signal.aborted || setScan(next));
     return () => stopping.abort();
   }, [transport, scan]);
-  const emptied = { records: [], dropped: scan.dropped + scan.records.length };
+  const enter = (visited: readonly RecordScan[]): void => {
+    setReturning(visited.length < windows.length);
+    setWindows(visited);
+    setScan(visited.at(-1) ?? START);
+  };
+  const next = (): void => {
+    const dropped = scan.dropped + scan.records.length;
+    enter([...(scan.dropped === 0 ? [scan] : windows), { ...scan, records: [], dropped, state: 'running', calls: 0 }]);
+  };
   return {
     scan,
     stop: () => setScan({ ...scan, state: 'paused' }),
-    resume: () =>
-      setScan({ ...scan, ...(scan.state === 'full' && emptied), state: 'running', error: undefined, calls: 0 }),
+    resume: () => setScan({ ...scan, state: 'running', error: undefined, calls: 0 }),
+    window: {
+      skipped: scan.dropped,
+      isLast: scan.state === 'complete',
+      startsAtEnd: isReturning,
+      previous: windows.length > 1 ? () => enter(windows.slice(0, -1)) : undefined,
+      next: scan.state === 'full' ? next : undefined,
+    },
   };
 }
 
@@ -83,6 +113,7 @@ async function readPage(
     scannedRecordCount: scan.scannedRecordCount + page.scannedRecordCount,
     scannedBytes: scan.scannedBytes + page.scannedBytes,
     skippedRecordCount: scan.skippedRecordCount + page.skippedRecordCount,
+    unavailablePartitions: [...scan.unavailablePartitions, ...page.unavailablePartitionIndexes],
     dropped: scan.dropped,
     pageToken: page.nextPageToken,
     calls: scan.calls + 1,
