@@ -6,7 +6,7 @@ import { useState, type ReactNode } from 'react';
 import { filterLiteral } from '../api/filter-literal';
 import { isSecretName } from '../api/grpcurl-command';
 import { usePagedList } from '../api/use-paged-list';
-import { configHint } from '../format/config-hint';
+import { configHint, configText, describeTyped, parseConfigValue } from '../format/config-value';
 import { useMay } from '../caller/caller';
 import type { ResourceType } from '../caller/permissions';
 import { ActionButton, ActionForm } from '../ui/action';
@@ -151,14 +151,14 @@ function valueCell({ key, value, sensitive }: ConfigRow): ReactNode {
   const hint = configHint(key, value);
   return (
     <>
-      <code>{value}</code> {hint !== '' && <span className="muted">({hint})</span>}
+      <code title={value}>{configText(key, value)}</code> {hint !== '' && <span className="muted">({hint})</span>}
     </>
   );
 }
 
 function SetConfigForm({ kind, id, config }: ConfigTableProps & { readonly config?: ConfigRow }): ReactNode {
   const [key, setKey] = useState(config?.key ?? '');
-  const [value, setValue] = useState(config?.value ?? '');
+  const [value, setValue] = useState(configText(key, config?.value ?? ''));
   return (
     <ConfigForm kind={kind} id={id} configKey={key.trim()} value={value}>
       {config === undefined && <TextField label="Config" value={key} onChange={setKey} isRequired autoFocus />}
@@ -170,7 +170,7 @@ function SetConfigForm({ kind, id, config }: ConfigTableProps & { readonly confi
       <TextField
         label="Value"
         type={config?.sensitive || isSecretName(key.trim()) ? 'password' : 'text'}
-        description={[configHint(key, value), config?.accepts && `Accepts ${config.accepts}`]
+        description={[describeTyped(key.trim(), value), config?.accepts && `Accepts ${config.accepts}`]
           .filter(Boolean)
           .join(' · ')}
         value={value}
@@ -189,12 +189,13 @@ interface ConfigFormProps extends ConfigTableProps {
 }
 
 function ConfigForm({ kind, id, configKey, value, children }: ConfigFormProps): ReactNode {
-  const change = value === undefined ? { delete: [configKey] } : { set: { [configKey]: value } };
+  const change = () =>
+    value === undefined ? { delete: [configKey] } : { set: { [configKey]: parseConfigValue(configKey, value) } };
   const mayDeleteRecords = RETENTION_KEY.test(configKey);
   return (
     <ActionForm<Kind['update']['input'], Kind['update']['output']>
       method={KINDS[kind].update}
-      request={() => ({ name: `${kind}/${id}`, ...change })}
+      request={() => ({ name: `${kind}/${id}`, ...change() })}
       submitLabel={value === undefined ? 'Reset' : 'Save'}
       {...(mayDeleteRecords && { confirmName: kind === 'topics' ? id : configKey })}
     >

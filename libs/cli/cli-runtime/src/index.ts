@@ -10,7 +10,7 @@ export {
   prepareConnections,
 } from './definitions/connection-options';
 export { isoTime, pointInTime } from './definitions/iso-time';
-export { keyValues } from './definitions/key-value';
+export { configValues, keyValues } from './definitions/key-value';
 export { MilenaCommand } from './definitions/milena-command';
 export {
   count,

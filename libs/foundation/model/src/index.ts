@@ -59,6 +59,7 @@ export { unknownGroupWarning } from './unknown-group-warning';
 export { MILENA_VERSION } from './version';
 export { isSameList } from './is-same-list';
 export { LOG_LEVELS, parseLogLevel, type LogLevel } from './log-level';
+export { parseQuantity, quantitySyntax, unitOfKey, withoutUnit } from './quantity';
 export { sizeText } from './size-text';
 export { addToSet } from './add-to-set';
 export { groupPartition } from './coordinator/group-partition';

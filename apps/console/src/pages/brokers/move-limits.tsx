@@ -1,8 +1,7 @@
 import { useState, type ReactNode } from 'react';
 import { parseInt32 } from '../../format/numbers';
+import { parseQuantity, quantitySyntax } from '../../format/quantity';
 import { TextField } from '../../ui/fields';
-
-const MIB = 1_048_576n;
 
 /** The form fields that limit replica moves. `limits` returns their values for a request, and throws if one is invalid. */
 export function useMoveLimits(): {
@@ -15,8 +14,8 @@ export function useMoveLimits(): {
     fields: (
       <div className="columns">
         <TextField
-          label="Throttle in MiB/s"
-          description="What each broker may copy."
+          label="Throttle"
+          description="What each broker may copy, such as 50 MiB/s."
           placeholder="Default"
           value={throttle}
           onChange={setThrottle}
@@ -31,8 +30,16 @@ export function useMoveLimits(): {
       </div>
     ),
     limits: () => ({
-      throttleBytesPerSecond: BigInt(parseInt32('The throttle', throttle || '0')) * MIB,
+      throttleBytesPerSecond: parseThrottle(throttle),
       maxConcurrentMoves: parseInt32('The number of concurrent moves', moves || '0'),
     }),
   };
+}
+
+/** Blank text is 0, the default. A unit is required, because `50` would nearly stop the moves. */
+function parseThrottle(text: string): bigint {
+  if (text.trim() === '') return 0n;
+  const rate = text.includes('B') ? parseQuantity(text, 'B/s') : undefined;
+  if (rate === undefined) throw new Error(`The throttle must be ${quantitySyntax('B/s')}.`);
+  return rate;
 }

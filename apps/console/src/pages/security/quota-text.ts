@@ -1,5 +1,5 @@
 import type { QuotaEntity } from '@milena/proto/admin/quota';
-import { formatBytes } from '../../format/numbers';
+import { configText } from '../../format/config-value';
 
 /** The unit of each quota key. */
 export const QUOTA_UNITS: Readonly<Record<string, string>> = {
@@ -27,5 +27,6 @@ export function describeEntity(entity: EntityFields): string {
 
 /** A limit with its unit. */
 export function describeLimit(key: string, limit: number): string {
-  return key.endsWith('byte_rate') ? `${formatBytes(limit)}/s` : `${limit} ${QUOTA_UNITS[key] ?? ''}`;
+  const text = configText(key, `${limit}`);
+  return text === `${limit}` ? `${limit} ${QUOTA_UNITS[key] ?? ''}` : text;
 }

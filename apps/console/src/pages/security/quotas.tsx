@@ -3,6 +3,8 @@ import { useState, type ReactNode } from 'react';
 import { filterLiteral } from '../../api/filter-literal';
 import { usePagedList } from '../../api/use-paged-list';
 import { useMay } from '../../caller/caller';
+import { configText } from '../../format/config-value';
+import { unitOfKey, withoutUnit } from '../../format/quantity';
 import { ActionButton, ActionForm } from '../../ui/action';
 import type { Column } from '../../ui/data-table';
 import { SearchField, Select, TextField } from '../../ui/fields';
@@ -74,7 +76,7 @@ function LimitActions({ limit: { entity, key, value } }: { readonly limit: Limit
   return (
     <>
       <ActionButton label="Edit" title="Edit quota" variant="quiet" isAllowed={isAllowed}>
-        <LimitForm entity={entity} quotaKey={key} initial={`${value}`}>
+        <LimitForm entity={entity} quotaKey={key} initial={configText(key, `${value}`)}>
           {subject}
         </LimitForm>
       </ActionButton>
@@ -143,17 +145,18 @@ interface LimitFormProps {
 
 function LimitForm({ entity, quotaKey, initial, children }: LimitFormProps): ReactNode {
   const [text, setText] = useState(initial);
-  const limit = Number(text);
+  const plain = withoutUnit(quotaKey, text);
+  const limit = 'error' in plain ? NaN : Number(plain.value);
   const isValid = limit > 0 && Number.isFinite(limit);
   const request = () => {
-    if (!isValid) throw new Error('Limit must be a positive number.');
+    if (!isValid) throw new Error('error' in plain ? `${plain.error}.` : 'Limit must be a positive number.');
     return { entity, limits: { [quotaKey]: limit } };
   };
   return (
     <ActionForm method={QuotaService.method.setQuota} request={request} submitLabel="Set quota">
       {children}
       <TextField
-        label={`Limit in ${QUOTA_UNITS[quotaKey] ?? 'units'}`}
+        label={unitOfKey(quotaKey) ? 'Limit, such as 10 MiB/s' : `Limit in ${QUOTA_UNITS[quotaKey] ?? 'units'}`}
         description={
           isValid
             ? `${describeLimit(quotaKey, limit)} on each broker, for ${describeEntity(entity)}.`

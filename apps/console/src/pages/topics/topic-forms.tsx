@@ -3,6 +3,7 @@ import { TopicService, type Topic } from '@milena/proto/admin/topic';
 import { useState, type ReactNode } from 'react';
 import { flushSync } from 'react-dom';
 import { Link, useLocation } from 'wouter';
+import { parseConfigValue } from '../../format/config-value';
 import { formatBytes, parseInt32, plural } from '../../format/numbers';
 import { ActionForm } from '../../ui/action';
 import { TextField } from '../../ui/fields';
@@ -23,7 +24,7 @@ export function CreateTopicForm(): ReactNode {
       configs: Object.fromEntries(
         parseAssignments(configs).map(([key, value]) => {
           if (value === undefined) throw new Error(`The config ${key} has no value: write ${key}=VALUE.`);
-          return [key, value.trim()];
+          return [key, parseConfigValue(key, value.trim())];
         }),
       ),
     },
@@ -42,7 +43,7 @@ export function CreateTopicForm(): ReactNode {
       </div>
       <TextField
         label="Configs"
-        description="Optional. One key=value per line."
+        description="Optional. One key=value per line, such as retention.ms=7d or retention.bytes=1 GiB."
         placeholder="cleanup.policy=compact"
         rows={3}
         value={configs}

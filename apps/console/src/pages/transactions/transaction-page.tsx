@@ -5,7 +5,8 @@ import type { ReactNode } from 'react';
 import { useLocalPages } from '../../api/use-local-pages';
 import { useMay } from '../../caller/caller';
 import { CoordinatorLink } from '../../cluster/links';
-import { formatAge, formatDuration, formatTime } from '../../format/time';
+import { quantityText } from '../../format/quantity';
+import { formatAge, formatTime } from '../../format/time';
 import { DataTable } from '../../ui/data-table';
 import { Facts } from '../../ui/facts';
 import { Empty } from '../../ui/notices';
@@ -31,7 +32,7 @@ export function TransactionPage({ id }: { readonly id: string }): ReactNode {
                       Started:
                         transaction.startTime &&
                         `${formatTime(transaction.startTime)} (${formatAge(transaction.startTime)})`,
-                      Timeout: transaction.timeout && formatDuration(durationMs(transaction.timeout)),
+                      Timeout: transaction.timeout && quantityText(BigInt(durationMs(transaction.timeout)), 'ms'),
                       'Producer id': `${transaction.producerId}`,
                       'Producer epoch': transaction.producerEpoch,
                       Coordinator: <CoordinatorLink id={transaction.coordinatorId} />,

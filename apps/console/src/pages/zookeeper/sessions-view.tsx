@@ -3,6 +3,7 @@ import { ZnodeService, type ZnodeSession } from '@milena/proto/admin/znode';
 import type { ReactNode } from 'react';
 import { usePagedList } from '../../api/use-paged-list';
 import { formatCount, UNKNOWN } from '../../format/numbers';
+import { quantityText } from '../../format/quantity';
 import type { Column } from '../../ui/data-table';
 import { ListTable } from '../../ui/list-table';
 import { Badge } from '../../ui/notices';
@@ -48,7 +49,11 @@ export function SessionsView(): ReactNode {
     },
     { title: 'Client', cell: ({ clientAddress }) => clientAddress || <Badge tone="warning">Not connected</Badge> },
     { title: 'Shim', cell: ({ shimId }) => shimId ?? UNKNOWN },
-    { title: 'Timeout', kind: 'number', cell: ({ timeout }) => `${formatCount(timeout && durationMs(timeout))} ms` },
+    {
+      title: 'Timeout',
+      kind: 'number',
+      cell: ({ timeout }) => timeout && quantityText(BigInt(durationMs(timeout)), 'ms'),
+    },
     {
       title: 'Ephemeral znodes',
       kind: 'text',

@@ -1,5 +1,6 @@
-import { count, nonNegativeInteger } from '@milena/cli-runtime';
+import { count } from '@milena/cli-runtime';
 import { InvalidArgumentError, type Command } from 'commander';
+import { byteRate } from '../byte-rate';
 
 /** The options `--throttle`, in bytes per second, and `--max-moves`. */
 export interface LimitOptions {
@@ -15,13 +16,17 @@ export function limitFields({ throttle = 0, maxMoves = 0 }: LimitOptions) {
 /** Adds the options of `LimitOptions`. */
 export function addLimitOptions(command: Command): Command {
   return command
-    .option('--throttle <bytes per second>', 'Limit the copying on each broker to this rate', positiveRate)
+    .option(
+      '--throttle <bytes per second>',
+      'Limit the copying on each broker to this rate, such as 50MiB',
+      positiveRate,
+    )
     .option('--max-moves <count>', 'Move at most this many partitions at the same time', count);
 }
 
 /** The API reads 0 as the default rate, which is not what someone who types `--throttle 0` expects. */
 function positiveRate(text: string): number {
-  const rate = nonNegativeInteger(text);
+  const rate = byteRate(text);
   if (rate === 0) throw new InvalidArgumentError('It must be at least 1.');
   return rate;
 }

@@ -1,4 +1,4 @@
-import { CommandFailure, keyValues, printRows, type Column } from '@milena/cli-runtime';
+import { CommandFailure, configValues, printRows, type Column } from '@milena/cli-runtime';
 import {
   throwOnError,
   valueOrThrow,
@@ -97,7 +97,7 @@ export async function setConfig(
   options: ConfigSetOptions,
 ): Promise<void> {
   const changes = [
-    ...keyValues(settings, 'setting').map((each) => ({ ...each, change: 'set' as const })),
+    ...configValues(settings, 'setting').map((each) => ({ ...each, change: 'set' as const })),
     ...options.delete.map((key) => ({ name: key, value: null, change: 'delete' as const })),
   ];
   if (changes.length === 0) throw new CommandFailure(2, 'nothing to change: specify key=value or --delete key');

@@ -29,7 +29,7 @@ export function addConfig(program: MilenaCommand): void {
     )
     .addArgument(resource())
     .argument('<name>', 'Topic name, group id, broker id, or "default" for the defaults of all brokers')
-    .argument('[key=value...]', 'Config values to set')
+    .argument('[key=value...]', 'Config values to set; a duration or a size may have a unit, such as 7d or 1GiB')
     .option('--delete <key>', 'Reset a key to its default; repeatable', repeated, [])
     .option('--dry-run', 'Validate the change without applying it')
     .action(async (kind: ConfigResource, name: string, settings: string[], options: ConfigSetOptions) =>

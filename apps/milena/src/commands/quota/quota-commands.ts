@@ -1,4 +1,4 @@
-import { CommandFailure, keyValues, type GatewayOptions } from '@milena/cli-runtime';
+import { CommandFailure, configValues, type GatewayOptions } from '@milena/cli-runtime';
 import { printMessage, printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { QuotaSchema, QuotaService } from '@milena/proto/admin/quota';
 import type { ListOptions } from '../list-options';
@@ -43,7 +43,7 @@ export async function listQuotas(options: ListOptions): Promise<void> {
 
 /** `milena quota set`. */
 export async function setQuota(pairs: readonly string[], options: QuotaOptions): Promise<void> {
-  const limits = keyValues(pairs, 'limit').map(({ name, value }) => {
+  const limits = configValues(pairs, 'limit').map(({ name, value }) => {
     if (!(Number(value) > 0)) throw new CommandFailure(2, `${name}=${value}: the limit must be a positive number`);
     return [name, Number(value)] as const;
   });

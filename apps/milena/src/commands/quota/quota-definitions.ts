@@ -17,7 +17,7 @@ export function addQuota(program: MilenaCommand): void {
   );
   addEntityOptions(
     adminCommand(quota, 'set', 'Set limits of a user, a client id, both, or an IP address')
-      .example('Limit a user to 1 MiB/s per broker', 'milena quota set --user alice producer_byte_rate=1048576')
+      .example('Limit a user to 1 MiB/s per broker', 'milena quota set --user alice producer_byte_rate=1MiB')
       .example(
         'Limit the new connections of every address',
         'milena quota set --default-ip connection_creation_rate=50',

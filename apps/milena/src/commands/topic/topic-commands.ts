@@ -1,4 +1,4 @@
-import { CommandFailure, keyValues, printRows, type Column } from '@milena/cli-runtime';
+import { CommandFailure, configValues, printRows, type Column } from '@milena/cli-runtime';
 import { throwOnError, withCluster, type ClusterOptions, type KafkaClient } from '@milena/cli-runtime/kafka';
 import { checkConfigChanges } from '@milena/config-schema';
 import {
@@ -47,7 +47,7 @@ const TOPIC_COLUMNS: readonly Column<TopicRow>[] = [
 
 /** `milena topic create <name>`. */
 export async function createTopic(name: string, options: CreateOptions): Promise<void> {
-  const configs = keyValues(options.config, '--config');
+  const configs = configValues(options.config, '--config');
   const { partitions: numPartitions = -1, replicationFactor = -1 } = options;
   const topics = [{ name, numPartitions, replicationFactor, assignments: [], configs }];
   await withCluster(options, async ({ any: client }) => {

@@ -13,6 +13,7 @@ import {
 } from '@milena/cli-runtime';
 import type { ClusterOptions } from '@milena/cli-runtime/kafka';
 import { Option } from 'commander';
+import { byteRate } from '../byte-rate';
 import { addLimitOptions } from '../balancing/limit-options';
 import { addListOptions, type ListOptions } from '../list-options';
 import type { DeleteRecordsOptions } from './delete-records';
@@ -38,7 +39,7 @@ export function addTopic(program: MilenaCommand): void {
       "Replicas per partition (default: the broker's default.replication.factor)",
       count,
     )
-    .option('--config <key=value>', 'Topic config; repeatable', repeated, [])
+    .option('--config <key=value>', 'Topic config, such as retention.ms=7d; repeatable', repeated, [])
     .option('--if-not-exists', 'Succeed if the topic already exists')
     .action(async (name: string, options: CreateOptions) => (await commands()).createTopic(name, options));
   clusterCommand(topic, 'list', 'List topics with their health')
@@ -82,8 +83,11 @@ function addPlacement(topic: MilenaCommand): void {
     .option('--cancel', 'Cancel the reassignments of the given partitions, or of the whole topic')
     .option('--keep-replication-factor', 'Reject a reassignment that changes the replication factor')
     .addOption(
-      new Option('--throttle <bytes>', "Bytes per second and broker for the topic's reassignments, until they end")
-        .argParser(nonNegativeInteger)
+      new Option(
+        '--throttle <bytes>',
+        "Bytes per second and broker for the topic's reassignments, until they end, such as 50MiB",
+      )
+        .argParser(byteRate)
         .conflicts('cancel'),
     )
     .option('--wait', "Wait until the topic's reassignments have completed")

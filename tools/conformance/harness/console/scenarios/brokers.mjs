@@ -39,7 +39,7 @@ async function views({ page, visit, check, openDialog }) {
   await visit(`/brokers/1/replicas?search=${TOPIC}&leaders=true`);
   await page.getByRole('row').filter({ hasText: '5000' }).nth(2).waitFor();
   await visit('/brokers/1/configs?config=reassignment');
-  await page.getByRole('row', { name: THROTTLE }).getByText('1024').waitFor();
+  await page.getByRole('row', { name: THROTTLE }).getByText('1 KiB/s').waitFor();
 }
 
 /** @param {Scenario} scenario */
@@ -68,7 +68,7 @@ async function balance({ page, visit, check, openDialog, submitDialog, admin }) 
   await page.getByText('Cancelled', { exact: true }).waitFor();
 
   await admin('BrokerService/UpdateBrokerConfigs', { name: 'brokers/default', delete: [THROTTLE] });
-  await (await openDialog('Execute plan')).getByLabel('Throttle').fill('50');
+  await (await openDialog('Execute plan')).getByLabel('Throttle').fill('50 MiB/s');
   await submitDialog();
   await page.getByText('Completed', { exact: true }).waitFor();
   await page.getByText('The cluster is balanced.').waitFor();

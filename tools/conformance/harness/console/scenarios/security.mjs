@@ -86,12 +86,12 @@ async function manageQuota({ page, visit, check, openDialog, submitDialog }) {
   const dialog = await openDialog('Set quota');
   await dialog.getByLabel('Applies to').selectOption('both');
   await dialog.getByLabel('User name').fill(user);
-  await dialog.getByLabel('Limit in').fill('1048576');
+  await dialog.getByLabel('Limit, such').fill('1 MiB/s');
   await check();
   await submitDialog();
   await tableRow(page, [entity, 'producer_byte_rate', '1 MiB/s']).waitFor();
 
-  await (await openDialog('Edit')).getByLabel('Limit in').fill('2048');
+  await (await openDialog('Edit')).getByLabel('Limit, such').fill('2048');
   await submitDialog();
   await tableRow(page, [entity, 'producer_byte_rate', '2 KiB/s']).waitFor();
 

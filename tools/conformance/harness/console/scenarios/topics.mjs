@@ -17,6 +17,7 @@ export async function run(scenario) {
   await dialog.getByLabel('Name').fill(TOPIC);
   await dialog.getByLabel('Partitions').fill('2');
   await dialog.getByLabel('Replication factor').fill('2');
+  await dialog.getByLabel('Configs').fill('retention.bytes=1.5 GiB');
   await submitDialog();
   await page.getByText('There are no records at this position.').waitFor();
 
@@ -34,7 +35,7 @@ async function listTopics({ page, visit, withFailedRequests }) {
   const link = page.getByRole('link', { name: TOPIC });
   const lagColumn = page.getByRole('columnheader', { name: 'Highest lag' });
   await visit(`/topics?q=${TOPIC}&order=no_such_field`);
-  await Promise.all([link.waitFor(), lagColumn.waitFor()]);
+  await Promise.all([link.waitFor(), lagColumn.waitFor(), page.getByText('1 in total').waitFor()]);
   // A real gateway rejects `include_lag` only in a cluster with very many committed offsets.
   const rejection = { status: 400, json: { code: 'failed_precondition', message: 'Too many offsets.' } };
   await page.route('**/ListTopics', (route) => route.fulfill(rejection), { times: 1 });
@@ -161,15 +162,23 @@ async function changeTopic({ page, admin, cluster, check, openDialog, submitDial
 
   await openView('Configs');
   await openDialog('Edit retention.ms');
-  await dialog.getByLabel('Value').fill('7200000');
+  const shown = await dialog.getByLabel('Value').inputValue();
+  expect(shown === '7d', `the form shows the default retention as ${shown}`);
+  await dialog.getByLabel('Value').fill('120min');
   await dialog.getByLabel('to confirm').fill(TOPIC);
   await submitDialog();
-  await page.getByRole('gridcell', { name: '7200000 (2 h)' }).waitFor();
+  await page.getByRole('gridcell', { name: '2h', exact: true }).waitFor();
+  const { configs } = await admin('TopicService/ListTopicConfigs', {
+    parent: `topics/${TOPIC}`,
+    filter: 'source = topic',
+  });
+  const stored = configs.map(({ key, value }) => `${key}=${value}`).join();
+  expect(stored === 'retention.bytes=1610612736,retention.ms=7200000', `the topic has ${stored}`);
   await check();
   await openDialog('Reset retention.ms');
   await dialog.getByLabel('to confirm').fill(TOPIC);
   await submitDialog();
-  await page.getByRole('gridcell', { name: '7200000 (2 h)' }).waitFor({ state: 'detached' });
+  await page.getByRole('gridcell', { name: '2h', exact: true }).waitFor({ state: 'detached' });
 }
 
 /** @param {Scenario} scenario */
