@@ -55,7 +55,7 @@ function Content({ label, bytes }: BytesViewProps & { readonly bytes: Uint8Array
           ))}
         </ToggleButtonGroup>
       </div>
-      <pre role="group" aria-label={label} tabIndex={0}>
+      <pre className={format === 'Hex' ? 'hex-dump' : undefined} role="group" aria-label={label} tabIndex={0}>
         {shown}
       </pre>
       {isCut && <p className="muted">Only the beginning is shown. Download the data to see all of it.</p>}

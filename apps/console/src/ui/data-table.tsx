@@ -18,8 +18,11 @@ export interface Column<T> {
   /** Unique in its table. */
   readonly title: string;
   readonly cell: (row: T) => ReactNode;
-  /** `number` is right-aligned. `actions` is right-aligned and hides the title. `text` may wrap anywhere. */
-  readonly kind?: 'number' | 'actions' | 'text';
+  /**
+   * `number` is right-aligned. `actions` is right-aligned and hides the title. `text` may wrap anywhere. A `name`, such
+   * as `Broker 1`, needs no title on a card.
+   */
+  readonly kind?: 'number' | 'actions' | 'text' | 'name';
   /** The field of the list's `order_by` that sorts by this column. */
   readonly sortField?: string;
 }

@@ -36,7 +36,7 @@ function loadColumn(title: string, text: (load: BrokerLoad) => string): Column<B
 }
 
 const LOAD_COLUMNS: readonly Column<BrokerLoadChange>[] = [
-  { title: 'Broker', cell: ({ brokerId }) => <ResourceLink name={`brokers/${brokerId}`} /> },
+  { title: 'Broker', kind: 'name', cell: ({ brokerId }) => <ResourceLink name={`brokers/${brokerId}`} /> },
   { title: 'Rack', cell: ({ rack }) => rack || UNKNOWN },
   loadColumn('Replicas', ({ replicaCount }) => formatCount(replicaCount)),
   loadColumn('Preferred leaders', ({ preferredLeaderCount }) => formatCount(preferredLeaderCount)),

@@ -21,7 +21,7 @@ interface BrokerRow extends Broker {
 }
 
 const COLUMNS: readonly Column<BrokerRow>[] = [
-  { title: 'Broker', sortField: 'broker_id', cell: ({ name }) => <ResourceLink name={name} /> },
+  { title: 'Broker', kind: 'name', sortField: 'broker_id', cell: ({ name }) => <ResourceLink name={name} /> },
   { title: 'State', sortField: 'state', cell: (broker) => <BrokerBadges broker={broker} /> },
   { title: 'Rack', sortField: 'rack', cell: ({ rack }) => rack || UNKNOWN },
   { title: 'Replicas', kind: 'number', sortField: 'replica_count', cell: (row) => formatCount(row.replicaCount) },

@@ -31,15 +31,19 @@ function listed(fields: object) {
     ...fields,
   };
   const result = listTransactions(coordinators, request, { image: emptyImage, nowMs: 1 });
-  return result.ok ? result.value.transactions.map(({ transactionalId }) => transactionalId) : result;
+  if (!result.ok) return result;
+  return {
+    ids: result.value.transactions.map(({ transactionalId }) => transactionalId),
+    total: result.value.totalCount,
+  };
 }
 
 it('returns the first ids after the previous page', () => {
-  expect(listed({})).toEqual(['b', 'c']);
+  expect(listed({})).toEqual({ ids: ['b', 'c'], total: 4 });
 });
 
-it('returns only the ids that the viewer may describe', () => {
+it('returns and counts only the ids that the viewer may describe', () => {
   const viewer = { principal: 'User:alice', host: '127.0.0.1' };
-  expect(listed({ viewer: { ...viewer, allowsWithoutAcl: false } })).toEqual([]);
-  expect(listed({ viewer: { ...viewer, allowsWithoutAcl: true } })).toEqual(['b', 'c']);
+  expect(listed({ viewer: { ...viewer, allowsWithoutAcl: false } })).toEqual({ ids: [], total: 0 });
+  expect(listed({ viewer: { ...viewer, allowsWithoutAcl: true } })).toEqual({ ids: ['b', 'c'], total: 4 });
 });

@@ -236,7 +236,7 @@ describe('BrokerAdminService: groups', () => {
     const first = await call(brokerAdminRpcs.listGroups, { after: '', limit: 3, states: [] });
     expect(first).toMatchObject({ errorCode: 0, groups: [{ groupId: 'a' }, { groupId: 'b' }, { groupId: '\uffff' }] });
     const second = await call(brokerAdminRpcs.listGroups, { after: '\uffff', limit: 3, states: [] });
-    expect(second).toMatchObject({ groups: [{ groupId: '\u{1f600}' }] });
+    expect(second).toMatchObject({ groups: [{ groupId: '\u{1f600}' }], totalCount: 4 });
   });
 
   it('passes on the state filter and reports that the coordinator is still loading', async () => {

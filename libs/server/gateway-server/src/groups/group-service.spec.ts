@@ -36,7 +36,11 @@ describe('GroupService', () => {
           state: 'Empty',
           memberCount: 0,
         }));
-        return success({ errorCode: 0, groups: groups.filter(({ groupId }) => groupId > after).slice(0, limit) });
+        return success({
+          errorCode: 0,
+          groups: groups.filter(({ groupId }) => groupId > after).slice(0, limit),
+          totalCount: ids.length,
+        });
       });
     fixture.server('broker1', 9094, at('a', 'd'));
     fixture.server('broker2', 9094, at('b', 'c'));
@@ -47,7 +51,7 @@ describe('GroupService', () => {
       { groupId: 'c' },
     ]);
     const second = await fixture.call('GroupService/ListGroups', { pageSize: 3, pageToken: first['nextPageToken'] });
-    expect(second).toMatchObject({ groups: [{ groupId: 'd' }] });
+    expect(second).toMatchObject({ groups: [{ groupId: 'd' }], totalSize: 4 });
     expect(second).not.toHaveProperty('nextPageToken');
   });
 
@@ -65,8 +69,8 @@ describe('GroupService', () => {
       });
     fixture.server('broker1', 9094, at('other', 'team/b'));
     fixture.server('broker2', 9094, at('team/a'));
-    const { groups = [], failure: failed } = await fixture.call('GroupService/ListGroups', { filter });
-    expect([failed, groups]).toMatchObject([undefined, ids.map((groupId) => ({ groupId }))]);
+    const { groups = [], totalSize } = await fixture.call('GroupService/ListGroups', { filter });
+    expect([totalSize, groups]).toMatchObject([ids.length, ids.map((groupId) => ({ groupId }))]);
   });
 
   it('forwards the state filter, and rejects unknown states', async () => {

@@ -21,7 +21,7 @@ it('denies every method to a caller without ACLs, except for the features, itsel
     if (failure?.code.endsWith('_AUTHORIZATION_FAILED') !== true) open.push(method.name);
   }
   expect(open.sort()).toEqual(['GetCaller', 'GetFeature', 'ListFeatures', 'ListTopics', 'ListTransactions']);
-  expect(await fixture.call('TopicService/ListTopics')).not.toHaveProperty('topics');
+  expect(await fixture.call('TopicService/ListTopics')).toEqual({ totalSize: 0 });
 });
 
 it('returns no configs to a caller who may alter but not describe them', async () => {

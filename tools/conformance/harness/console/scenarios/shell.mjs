@@ -17,6 +17,8 @@ export async function run({ page, visit, check }) {
     await check();
   }
 
+  await visit('/brokers/default');
+
   await page.setViewportSize({ width: 400, height: 800 });
   const navigation = page.getByRole('navigation', { name: 'Main' });
   await page.getByRole('button', { name: 'Menu' }).click();

@@ -119,7 +119,7 @@ async function tailBurst({ page, cluster }) {
 }
 
 /** @param {Scenario} scenario */
-async function changeTopic({ page, admin, cluster, check, openDialog, submitDialog }) {
+async function changeTopic({ page, visit, admin, cluster, check, openDialog, submitDialog }) {
   const dialog = page.getByRole('dialog');
   const openView = (name) => page.getByRole('navigation', { name: 'Views' }).getByRole('link', { name }).click();
   const submitAndSee = async (result) => {
@@ -159,8 +159,10 @@ async function changeTopic({ page, admin, cluster, check, openDialog, submitDial
   const offsets = { name: `groups/${TOPIC}`, topic: `topics/${TOPIC}`, partitionIndexes: [0], offset: '4' };
   await admin('GroupService/ResetGroupOffsets', offsets);
   await page.getByRole('gridcell', { name: BURST.toLocaleString('en-US') }).waitFor();
+  await check();
+  await visit(`/groups/configs?id=${TOPIC}`);
 
-  await openView('Configs');
+  await visit(`/topics/${TOPIC}/configs`);
   await openDialog('Edit retention.ms');
   const shown = await dialog.getByLabel('Value').inputValue();
   expect(shown === '7d', `the form shows the default retention as ${shown}`);
