@@ -7,6 +7,7 @@ import { filterLiteral } from '../api/filter-literal';
 import { isSecretName } from '../api/grpcurl-command';
 import { usePagedList } from '../api/use-paged-list';
 import { configHint, configText, describeTyped, parseConfigValue } from '../format/config-value';
+import { unitOfKey } from '../format/quantity';
 import { useMay } from '../caller/caller';
 import type { ResourceType } from '../caller/permissions';
 import { ActionButton, ActionForm } from '../ui/action';
@@ -170,7 +171,10 @@ function SetConfigForm({ kind, id, config }: ConfigTableProps & { readonly confi
       <TextField
         label="Value"
         type={config?.sensitive || isSecretName(key.trim()) ? 'password' : 'text'}
-        description={[describeTyped(key.trim(), value), config?.accepts && `Accepts ${config.accepts}`]
+        description={[
+          describeTyped(key.trim(), value),
+          config?.accepts && `Accepts ${config.accepts}${unitOfKey(key) ? ', or a value with a unit' : ''}`,
+        ]
           .filter(Boolean)
           .join(' · ')}
         value={value}

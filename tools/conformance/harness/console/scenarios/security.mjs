@@ -102,7 +102,7 @@ async function manageQuota({ page, visit, check, openDialog, submitDialog }) {
   await openDialog('Set quota');
   await dialog.getByLabel('Applies to').selectOption('client');
   await dialog.getByLabel('Client id', { exact: true }).fill('app-*');
-  await dialog.getByLabel('Limit in').fill('1048576');
+  await dialog.getByLabel('Limit, such').fill('1048576');
   await dialog.locator('button[type=submit]').click();
   await dialog.getByText('The change was made, with a warning').waitFor();
   await check();
