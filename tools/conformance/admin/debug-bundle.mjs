@@ -122,15 +122,15 @@ async function checkSecuredNode() {
       async () => (await cli(['cluster', 'health', ...admin], { anyExit: true })).code === 0,
     );
     deepStrictEqual((await collect(admin, [directory.admin['sasl.password'], MARK])).failed, []);
-    const rejected = async (connection, message) => {
+    const rejected = async (connection, message, exitCode = 1) => {
       const { code, stderr } = await cli(['debug', 'bundle', directory.file('none'), ...connection], { anyExit: true });
-      expect(code === 1 && message.test(stderr), `exit code ${code}: ${stderr}`);
+      expect(code === exitCode && message.test(stderr), `exit code ${code}: ${stderr}`);
     };
     await rejected(
       as(directory.file('operator.properties')),
       /^milena: CLUSTER_AUTHORIZATION_FAILED: User:operator .*\n$/,
     );
-    await rejected(['--admin-server', node.at.GRPC], /^milena: .*if it requires TLS.*\n$/);
+    await rejected(['--admin-server', node.at.GRPC], /^milena: admin gateway .* uses TLS, but .*\n$/, 2);
   } finally {
     await node.stop();
     directory.remove();

@@ -22,7 +22,7 @@ export async function withQuorum<Value>(
 ): Promise<Value> {
   if (!('bootstrapController' in options))
     return valueOf(await withCluster(options, ({ any }) => run(quorumThroughBroker(any))));
-  const channel = createQuorumLeaderChannel(controllerConnection(options));
+  const channel = createQuorumLeaderChannel(await controllerConnection(options));
   try {
     return valueOf(await run(createQuorumAdmin(channel)));
   } finally {

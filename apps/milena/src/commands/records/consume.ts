@@ -1,6 +1,6 @@
 import { CommandFailure } from '@milena/cli-runtime';
-import { createKafkaClient, valueOrThrow, type CommandConfig } from '@milena/cli-runtime/kafka';
-import { consumeInGroup, type Assignment, type KafkaClient } from '@milena/kafka-client';
+import { createKafkaClient, valueOrThrow, type CommandClient, type CommandConfig } from '@milena/cli-runtime/kafka';
+import { consumeInGroup, type Assignment } from '@milena/kafka-client';
 import { topicPartitionName, type Failure, type TopicPartition } from '@milena/model';
 import { exitOnClosedPipe } from '../../exit-on-closed-pipe';
 import { partitionCount } from './partition-count';
@@ -110,7 +110,7 @@ function cutRecordFailure(record: ConsumedRecord): CommandFailure {
 
 /** Connects, and lists the chosen partitions of the topics, or all. Returns none if the signal aborts first. */
 async function findPartitions(
-  client: KafkaClient,
+  client: CommandClient,
   topics: readonly string[],
   chosen: readonly number[],
   signal: AbortSignal,
@@ -123,7 +123,7 @@ async function findPartitions(
   };
   signal.addEventListener('abort', close);
   try {
-    valueOrThrow('cluster', await client.pool.connect());
+    await client.connectToBootstrapServer();
     return (await Promise.all(topics.map(partitionsOf))).flat();
   } catch (error) {
     if (client.closed.aborted) return [];

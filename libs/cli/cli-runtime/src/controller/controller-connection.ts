@@ -1,9 +1,10 @@
-import { parseEndpoint, type Endpoint } from '@milena/model';
+import type { Endpoint } from '@milena/model';
 import { noMeter, noTracer, silentLogger, type Connector, type Platform } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { createGrpcConnector } from '@milena/rpc';
 import { roleUri } from '@milena/security';
-import { CommandFailure } from '../command-failure';
+import { throwOnTlsMismatch } from '../connection/tls-mismatch';
+import { bootstrapEndpoints } from '../kafka/bootstrap-endpoints';
 import { clientSecurity, type CommandConfig } from '../kafka/client-security';
 
 /** Options of a command that calls controllers directly. The addresses are `host:port,...`. */
@@ -11,14 +12,19 @@ export type ControllerOptions = CommandConfig & { readonly bootstrapController: 
 
 /**
  * Returns what a gRPC channel to the controllers needs. With TLS, the server's certificate must have the controller
- * role. Throws a CommandFailure with exit code 2 if an address or the client properties file is invalid.
+ * role. Throws a CommandFailure with exit code 2 if an address or the client properties file is invalid, or if
+ * only one side uses TLS.
  */
-export function controllerConnection({ bootstrapController, commandConfig }: ControllerOptions): {
+export async function controllerConnection({ bootstrapController, commandConfig }: ControllerOptions): Promise<{
   readonly platform: Platform;
   readonly connector: Connector;
   readonly bootstrap: readonly Endpoint[];
-} {
-  const { tls } = clientSecurity({ commandConfig });
+}> {
+  const security = clientSecurity({ commandConfig });
+  const { tls } = security;
+  const bootstrap = bootstrapEndpoints(bootstrapController, '--bootstrap-controller');
+  // This comes first, because a channel retries until its timeout.
+  await throwOnTlsMismatch('controller', bootstrap, security);
   return {
     platform: createNodePlatform({ logger: silentLogger, tracer: noTracer, meter: noMeter }),
     connector: createGrpcConnector({
@@ -26,10 +32,6 @@ export function controllerConnection({ bootstrapController, commandConfig }: Con
       tracer: undefined,
       meter: undefined,
     }),
-    bootstrap: bootstrapController.split(',').map((item) => {
-      const endpoint = parseEndpoint(item.trim());
-      if (endpoint !== undefined) return endpoint;
-      throw new CommandFailure(2, `--bootstrap-controller ${bootstrapController}: must be host:port,...`);
-    }),
+    bootstrap,
   };
 }

@@ -4,9 +4,10 @@ import { createGrpcTransport, Http2SessionManager } from '@connectrpc/connect-no
 import { endpointText, isLoopbackHost, type Endpoint } from '@milena/model';
 import { CommandFailure } from '../command-failure';
 import type { GatewayOptions } from '../connection/connection-flags';
+import { throwOnTlsMismatch } from '../connection/tls-mismatch';
 import { bootstrapEndpoints } from '../kafka/bootstrap-endpoints';
 import { clientSecurity, type ClientSecurity } from '../kafka/client-security';
-import { gatewayFailure } from './gateway-failure';
+import { gatewayFailure, isConnectionFailure } from './gateway-failure';
 
 const CONNECT_TIMEOUT_MS = 5_000;
 /** Default deadline of a unary call. It is longer than the gateway's own timeouts, whose errors name the cause. */
@@ -39,7 +40,7 @@ export async function withGateway<Value>(
   const security = clientSecurity(options);
   const endpoints = bootstrapEndpoints(options.adminServer, '--admin-server');
   for (const endpoint of endpoints) checkPasswordIsProtected(endpoint, security);
-  const { session, address } = await connectToAny(endpoints, security);
+  const { session, endpoint } = await connectToAny(endpoints, security);
   const grpc = createGrpcTransport({
     baseUrl: session.authority,
     sessionManager: session,
@@ -53,7 +54,11 @@ export async function withGateway<Value>(
   try {
     return await run({ client: (service) => createClient(service, transport) });
   } catch (error) {
-    throw error instanceof ConnectError ? gatewayFailure(error, address) : error;
+    if (!(error instanceof ConnectError)) throw error;
+    // Without TLS, a session counts as open before the server has responded.
+    if (security.tls === undefined && isConnectionFailure(error))
+      await throwOnTlsMismatch('admin gateway', [endpoint], security);
+    throw gatewayFailure(error, endpointText(endpoint));
   } finally {
     session.abort();
   }
@@ -76,7 +81,8 @@ function basicAuthentication({ username, password }: NonNullable<ClientSecurity[
   };
 }
 
-async function connectToAny(endpoints: readonly Endpoint[], { tls }: ClientSecurity) {
+async function connectToAny(endpoints: readonly Endpoint[], security: ClientSecurity) {
+  const { tls } = security;
   const problems: string[] = [];
   for (const endpoint of endpoints) {
     const address = endpointText(endpoint);
@@ -85,9 +91,10 @@ async function connectToAny(endpoints: readonly Endpoint[], { tls }: ClientSecur
     const timer = setTimeout(() => session.abort(timeout), CONNECT_TIMEOUT_MS);
     const state = await session.connect();
     clearTimeout(timer);
-    if (state !== 'error') return { session, address };
+    if (state !== 'error') return { session, endpoint };
     problems.push(`${address}: ${connectProblem(session.error())}`);
   }
+  await throwOnTlsMismatch('admin gateway', endpoints, security);
   throw new CommandFailure(1, `cannot connect to admin gateway ${problems.join(', ')}; ${NO_GATEWAY_HINT}`);
 }
 

@@ -14,6 +14,12 @@ export function kafkaErrorOf(error: unknown): ErrorName | undefined {
   return reason !== undefined && isErrorName(reason) ? reason : undefined;
 }
 
+/** Whether a call failed without a response from the gateway, and before its deadline. */
+export function isConnectionFailure(error: ConnectError): boolean {
+  const isKnown = [Code.DeadlineExceeded, Code.Unimplemented, Code.ResourceExhausted].includes(error.code);
+  return !isKnown && kafkaErrorOf(error) === undefined;
+}
+
 /** Converts the error of a call to the gateway at `address` to a CommandFailure with a message of one line. */
 export function gatewayFailure(error: ConnectError, address: string): CommandFailure {
   const text = error.rawMessage.replaceAll(/\s*\n\s*/g, ' ');
@@ -32,5 +38,5 @@ function callProblem(code: Code, text: string): string {
   if (code === Code.Unimplemented)
     return `${text}; the port is not a gateway's gRPC port, or the gateway does not have this method`;
   if (code === Code.ResourceExhausted) return text;
-  return `the connection failed (${text}); check that this is the gateway's gRPC port, and if it requires TLS, ${SECURITY_HINT}`;
+  return `the connection failed (${text}); check that this is the gateway's gRPC port`;
 }

@@ -16,7 +16,7 @@ export async function withCluster<Value>(
 ): Promise<Value> {
   const client = createKafkaClient(options);
   try {
-    const first = valueOrThrow('cluster', await client.pool.connect());
+    const first = await client.connectToBootstrapServer();
     return await run(new ClusterClient(client, await whenOpened(client.pool.connection(first))));
   } finally {
     client.close();

@@ -4,6 +4,6 @@ export { clientSecurity, type ClientSecurity, type CommandConfig } from './clien
 export { withCluster, type ClusterBroker, type ClusterClient } from './cluster-client';
 export { type ClusterOptions } from './cluster-options';
 export { fetchGroupOffsets } from './fetch-group-offsets';
-export { connectToBroker, createKafkaClient, type KafkaClient } from './kafka-client';
+export { connectToBroker, createKafkaClient, type CommandClient, type KafkaClient } from './kafka-client';
 export { kafkaFailure, throwOnError, valueOrThrow } from './kafka-failure';
 export { partitionEnds } from './partition-ends';

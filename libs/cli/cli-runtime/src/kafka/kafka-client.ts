@@ -10,6 +10,7 @@ import type { Endpoint } from '@milena/model';
 import { createPacketConnector } from '@milena/packet-sockets';
 import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createNodePlatform, scramHashes } from '@milena/platform-node';
+import { throwOnTlsMismatch } from '../connection/tls-mismatch';
 import { bootstrapEndpoints } from './bootstrap-endpoints';
 import { clientSecurity, type ClientSecurity, type CommandConfig } from './client-security';
 import { valueOrThrow } from './kafka-failure';
@@ -31,18 +32,33 @@ export interface KafkaClient {
   close(): void;
 }
 
+/** The Kafka client of a command. */
+export type CommandClient = Client & {
+  /** Connects to the first reachable bootstrap server, and returns it. Throws a CommandFailure if none is. */
+  connectToBootstrapServer(): Promise<Endpoint>;
+};
+
 /** Creates the client of a command, without connecting. Throws a CommandFailure if the options are invalid. */
 export function createKafkaClient(
   options: CommandConfig & { readonly bootstrapServer: string },
   overrides: Partial<Pick<KafkaClientOptions, 'clientId' | 'retryMs' | 'onRetry'>> = {},
-): Client {
-  return new Client({
-    ...connectionOptions(clientSecurity(options), CONNECT_TIMEOUT_MS),
-    bootstrap: bootstrapEndpoints(options.bootstrapServer),
+): CommandClient {
+  const security = clientSecurity(options);
+  const bootstrap = bootstrapEndpoints(options.bootstrapServer);
+  const client = new Client({
+    ...connectionOptions(security, CONNECT_TIMEOUT_MS),
+    bootstrap,
     retryMs: RETRY_MS,
     onRetry: () => undefined,
     ...overrides,
   });
+  async function connectToBootstrapServer(): Promise<Endpoint> {
+    const connected = await client.pool.connect();
+    if (!connected.ok && connected.error.code === 'NETWORK_EXCEPTION' && !client.closed.aborted)
+      await throwOnTlsMismatch('broker', bootstrap, security);
+    return valueOrThrow('cluster', connected);
+  }
+  return Object.assign(client, { connectToBootstrapServer });
 }
 
 /** Connects to a broker, negotiates API versions, and authenticates if SASL is configured. */

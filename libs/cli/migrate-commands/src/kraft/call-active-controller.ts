@@ -18,7 +18,7 @@ export async function callActiveController<Request, Response>(
   request: Request,
   timeoutMs: number,
 ): Promise<Result<Response>> {
-  const connection = controllerConnection(options);
+  const connection = await controllerConnection(options);
   const deadlineMs = performance.now() + timeoutMs;
   const quorum = createQuorumLeaderChannel(connection);
   const call = { kind: 'read', timeoutMs: Math.min(timeoutMs, FIND_LEADER_MS_MAX) } as const;
