@@ -43,6 +43,24 @@ podMonitor:
   enabled: false
   labels: {}
 
+networkPolicy:
+  # Whether to create a NetworkPolicy for each service. The Milena pods of this namespace reach the ports that they need.
+  enabled: true
+  # Who else may connect: `all`, or a list of NetworkPolicy peers (podSelector, namespaceSelector, ipBlock). [] is none.
+  from:
+    # Port 9092 of the brokers.
+    kafkaClients: all
+    # The listener of broker.external.
+    externalClients: all
+    # Ports 9644 and 8080 of the gateways.
+    adminClients: all
+    # Port 2181 of the shims.
+    zookeeperClients: all
+    # Port 9404 of every service. It shows the names of topics and groups without authentication.
+    monitoring: []
+    # Ports 9093 and 9094, for nodes of this Milena cluster in other namespaces or outside Kubernetes.
+    otherNodes: []
+
 # Besides the keys below, each of the four services accepts:
 #   tlsSecret: secret with tls-combined.pem (key and certificate) and ca.crt. Default: RELEASE-SERVICE-tls.
 #   extraDnsNames: more names for the certificate that cert-manager issues.

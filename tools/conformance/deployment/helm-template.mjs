@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { parseAllDocuments } from 'yaml';
 import { chart, imageOfService, renderChart, variants } from '../harness/kubernetes/chart.mjs';
+import { mayConnect } from '../harness/kubernetes/network-policies.mjs';
 import { helm } from '../harness/prerequisites.mjs';
 import { expect, run as runCommand } from '../harness/process.mjs';
 
 export const title =
-  'the Helm chart is secure by default, rejects bad values, and restarts only the service that changed';
+  'the Helm chart is secure by default, opens each port only to its peers, rejects bad values, and restarts only the service that changed';
 export const needs = ['helm'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
@@ -17,6 +18,7 @@ export const covers = ['docker/helm/'];
 
 const services = Object.keys(imageOfService);
 const external = { enabled: true, host: 'broker-{id}.example.com' };
+const inNamespace = (name) => ({ namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': name } } });
 
 /** Values that the chart must reject, each with a pattern of the error. */
 const rejections = [
@@ -40,6 +42,11 @@ const rejections = [
   [{ broker: { scaling: { decommissionOptions: ['--undo'] } } }, /scaling\/decommissionOptions/],
   [{ broker: { scaling: { adminServer: 'gateway' } } }, /scaling\/adminServer/],
   [{ broker: { enabled: false }, cli: { enabled: true } }, /cli.enabled requires broker.enabled/],
+  [{ podMonitor: { enabled: true } }, /requires networkPolicy.from.monitoring/],
+  [{ networkPolicy: { from: { monitoring: 'none' } } }, /from\/monitoring/],
+  [{ networkPolicy: { from: { monitoring: [{}] } } }, /from\/monitoring/],
+  [{ networkPolicy: { from: { monitoring: [{ podSelector: { app: 'prometheus' } }] } } }, /from\/monitoring/],
+  [{ networkPolicy: { from: { prometheus: [] } } }, /'prometheus' not allowed/],
 ];
 
 /** The rendered objects, by `KIND/NAME`. */
@@ -119,6 +126,7 @@ async function checkCustomResources() {
   const objects = await render({
     security: { certManager: { enabled: true, issuerRef: { name: 'ca' } } },
     podMonitor: { enabled: true, labels: { release: 'prometheus' } },
+    networkPolicy: { from: { monitoring: [inNamespace('monitoring')] } },
     broker: { external },
   });
   for (const service of services) {
@@ -134,6 +142,69 @@ async function checkCustomResources() {
   const { dnsNames } = objects['Certificate/milena-broker'].spec;
   for (const name of ['*.milena-broker.kafka.svc.cluster.local', 'milena-bootstrap', 'broker-3.example.com'])
     expect(dnsNames.includes(name), `the certificate of the brokers lacks ${name}`);
+}
+
+/** For every port of every server, as `SERVICE:PORT`: the names of the peers that may connect, or `all`. */
+async function reachability(networkPolicy) {
+  const objects = await render({ networkPolicy, broker: { external }, cli: { enabled: true } });
+  const policies = Object.values(objects).filter(({ kind }) => kind === 'NetworkPolicy');
+  const podPeer = ({ metadata }) => ({ namespace: 'kafka', labels: metadata.labels });
+  const own = Object.fromEntries([...services, 'cli'].map((name) => [name, podPeer(podOf(objects, name))]));
+  const peers = {
+    ...own,
+    hook: podPeer(objects['Job/milena-scale-brokers'].spec.template),
+    'other-release': { ...own.shim, labels: { ...own.shim.labels, 'app.kubernetes.io/instance': 'other' } },
+    // Labels alone must not admit a pod: the owner of another namespace can choose them.
+    'other-namespace': { ...own.broker, namespace: 'elsewhere' },
+    neighbour: { namespace: 'kafka', labels: { 'app.kubernetes.io/component': 'broker' } },
+    app: { namespace: 'shop', labels: { app: 'orders' } },
+    ingress: { namespace: 'ingress', labels: {} },
+    prometheus: { namespace: 'monitoring', labels: { app: 'prometheus' } },
+    grafana: { namespace: 'monitoring', labels: { app: 'grafana' } },
+    host: { address: '192.0.2.7' },
+  };
+  const entries = services.flatMap((service) =>
+    podOf(objects, service).spec.containers[0].ports.map(({ containerPort: port }) => {
+      const names = Object.keys(peers).filter((name) =>
+        mayConnect(policies, { source: peers[name], target: own[service], port }),
+      );
+      return [`${service}:${port}`, names.length === Object.keys(peers).length ? 'all' : names.sort().join(' ')];
+    }),
+  );
+  return Object.fromEntries(entries);
+}
+
+async function checkNetworkPolicies() {
+  const monitorPorts = (peers) => Object.fromEntries(services.map((service) => [`${service}:9404`, peers]));
+  deepStrictEqual(await reachability({}), {
+    'controller:9093': 'broker controller gateway other-release shim',
+    'broker:9094': 'broker controller gateway',
+    'broker:9092': 'all',
+    'broker:9096': 'all',
+    'gateway:9644': 'all',
+    'gateway:8080': 'all',
+    'shim:2181': 'all',
+    ...monitorPorts(''),
+  });
+  const from = {
+    kafkaClients: [inNamespace('shop')],
+    externalClients: [{ ipBlock: { cidr: '192.0.2.0/24' } }],
+    adminClients: [inNamespace('ingress')],
+    zookeeperClients: [],
+    monitoring: [{ ...inNamespace('monitoring'), podSelector: { matchLabels: { app: 'prometheus' } } }],
+    otherNodes: [inNamespace('elsewhere')],
+  };
+  deepStrictEqual(await reachability({ from }), {
+    'controller:9093': 'broker controller gateway other-namespace other-release shim',
+    'broker:9094': 'broker controller gateway other-namespace',
+    'broker:9092': 'app cli',
+    'broker:9096': 'host',
+    'gateway:9644': 'cli hook ingress',
+    'gateway:8080': 'ingress',
+    'shim:2181': '',
+    ...monitorPorts('prometheus'),
+  });
+  deepStrictEqual([...new Set(Object.values(await reachability({ enabled: false })))], ['all']);
 }
 
 /** Kubernetes restarts the pods of a workload exactly when its pod template changes. */
@@ -164,6 +235,7 @@ export async function run(note) {
   checkScalingHook(rendered);
   await checkJoiningControllers(rendered.default);
   await checkCustomResources();
+  await checkNetworkPolicies();
   await checkRestarts(rendered.default);
   for (const [values, error] of rejections)
     await rejects(renderChart(values), error, `no error like ${error} for ${JSON.stringify(values)}`);

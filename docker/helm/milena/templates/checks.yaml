@@ -47,3 +47,6 @@
 {{- fail (printf "StatefulSet %s has %v pods, which this release has not recorded; upgrade with broker.replicas=%v before you lower it" $brokerName .spec.replicas .spec.replicas) }}
 {{- end }}
 {{- end }}
+{{- if and .Values.podMonitor.enabled (.Values.networkPolicy).enabled (not .Values.networkPolicy.from.monitoring) }}
+{{- fail "podMonitor.enabled requires networkPolicy.from.monitoring, which must select the pods of Prometheus" }}
+{{- end }}

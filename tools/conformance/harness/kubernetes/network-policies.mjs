@@ -1,0 +1,52 @@
+// Evaluates the ingress rules of NetworkPolicies as the Kubernetes API defines them.
+import { BlockList } from 'node:net';
+
+/**
+ * @typedef {object} Peer A pod, or without `namespace` a host outside Kubernetes.
+ * @property {string} [namespace]
+ * @property {Record<string, string>} [labels]
+ * @property {string} [address] The IPv4 address of a host.
+ */
+
+function selects({ matchLabels = {}, matchExpressions = [] }, labels) {
+  const satisfies = ({ key, operator, values }) => {
+    if (operator !== 'In') throw new Error(`unsupported selector operator ${operator}`);
+    return values.includes(labels[key]);
+  };
+  return (
+    Object.entries(matchLabels).every(([key, value]) => labels[key] === value) && matchExpressions.every(satisfies)
+  );
+}
+
+function matchesPeer(
+  { podSelector = {}, namespaceSelector, ipBlock },
+  policyNamespace,
+  { namespace, labels, address },
+) {
+  if (ipBlock !== undefined) {
+    const [network, prefix] = ipBlock.cidr.split('/');
+    const block = new BlockList();
+    block.addSubnet(network, Number(prefix));
+    return address !== undefined && block.check(address);
+  }
+  if (namespace === undefined || !selects(podSelector, labels)) return false;
+  if (namespaceSelector === undefined) return namespace === policyNamespace;
+  return selects(namespaceSelector, { 'kubernetes.io/metadata.name': namespace });
+}
+
+/**
+ * Whether `source` may open a TCP connection to `port` of the pod `target`.
+ * @param {any[]} policies
+ * @param {{ source: Peer, target: Peer, port: number }} connection
+ */
+export function mayConnect(policies, { source, target, port }) {
+  const applicable = policies.filter(
+    ({ metadata, spec }) => metadata.namespace === target.namespace && selects(spec.podSelector, target.labels),
+  );
+  // A missing or empty list of ports or peers matches everything.
+  const anyOf = (list, matches) => !list?.length || list.some(matches);
+  const admits = ({ ports, from }) =>
+    anyOf(ports, (each) => each.port === port && each.protocol === 'TCP') &&
+    anyOf(from, (peer) => matchesPeer(peer, target.namespace, source));
+  return applicable.length === 0 || applicable.some(({ spec }) => spec.ingress?.some(admits));
+}
