@@ -1,11 +1,12 @@
 import { deepStrictEqual } from 'node:assert';
 import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { startAdminLoad } from '../harness/clients/admin-load.mjs';
 import { configOf, describeQuorum, directoryOf, startJoiner, untilQuorum } from '../harness/clients/controllers.mjs';
 import { milena, milenaJson } from '../harness/cluster.mjs';
 import { expect, run as runCommand } from '../harness/process.mjs';
-import { readProperties } from '../harness/properties.mjs';
-import { fetchFrom } from '../harness/secured/client-security.mjs';
+import { readProperties, writeProperties } from '../harness/properties.mjs';
+import { fetchFrom, javaSecurityFile } from '../harness/secured/client-security.mjs';
 
 export const title =
   "milena quorum replace-controller replaces a disk or a machine with only the operator's credentials, and never a running voter";
@@ -30,11 +31,23 @@ function quorumCommand(cluster, ...args) {
   const operatorConfig = process.env.CONFORMANCE_OPERATOR_CONFIG;
   const controllers = ['--bootstrap-controller', addressesOf(cluster, cluster.ids('controller')).join()];
   const credentials = operatorConfig === undefined ? [] : ['--command-config', operatorConfig];
-  const connection = args.includes('-b') ? [] : [...controllers, ...credentials];
+  const connection = args.includes('-b') || args.includes('--command-config') ? [] : [...controllers, ...credentials];
   return runCommand(process.execPath, [milena, 'quorum', ...args.map(String), ...connection], {
     anyExit: true,
     timeoutMs: 130_000,
   });
+}
+
+/** Writes a profile like the `admin.properties` of `milena cluster init`: brokers, gateways and a password. */
+function writeAdminProfile(cluster) {
+  const file = join(cluster.data, 'profile.properties');
+  const securityFile = javaSecurityFile();
+  writeProperties(file, {
+    ...(securityFile && readProperties(securityFile)),
+    'bootstrap.servers': cluster.bootstrap,
+    'admin.servers': cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC'),
+  });
+  return file;
 }
 
 async function expectOutcome(command, code, text) {
@@ -111,7 +124,11 @@ async function replaceMachine(cluster, ids) {
   const old = before.leaderId;
   const id = old + 10;
   await startJoiner(cluster, { id, model: old, bootstrap: addressesOf(cluster, ids) });
-  await expectOutcome(quorumCommand(cluster, 'replace-controller', old, '--with', id), 0, /Added[^]*Removed/);
+  await expectOutcome(
+    quorumCommand(cluster, 'replace-controller', old, '--with', id, '--command-config', writeAdminProfile(cluster)),
+    0,
+    /Added[^]*Removed/,
+  );
   await expectReplaced(cluster, { ids: [...ids.filter((each) => each !== old), id], id, before });
 }
 

@@ -8,9 +8,10 @@ import {
   type ProgramContext,
 } from '@milena/cli-runtime';
 import { Option } from 'commander';
+import type { NewVoterOptions } from './new-voter-endpoint';
 import type { DescribeOptions } from './quorum-describe';
 import type { RecoverOptions } from './quorum-recover';
-import type { AddControllerOptions, RemoveControllerOptions, ReplaceControllerOptions } from './quorum-voters';
+import type { RemoveControllerOptions, ReplaceControllerOptions } from './quorum-voters';
 
 const REMOVE_TIMEOUT_MS = 30_000;
 /** A new controller may first have to start, and to fetch the metadata log. */
@@ -32,7 +33,7 @@ export function addQuorum(program: MilenaCommand, { environment }: ProgramContex
     .argument('<id>', 'Node id of the new controller', nodeId)
     .addOption(endpointOption())
     .addOption(timeoutOption(ADD_TIMEOUT_MS))
-    .action(async (id: number, options: AddControllerOptions) => (await voters()).addController(id, options));
+    .action(async (id: number, options: NewVoterOptions) => (await voters()).addController(id, options));
   quorumCommand(quorum, 'replace-controller', 'Replace a voter by a running controller with a new disk or node id')
     .example('Controller 103 runs on a new, formatted disk', 'milena quorum replace-controller 103')
     .example('Controller 104 takes the place of 103', 'milena quorum replace-controller 103 --with 104')
@@ -91,7 +92,10 @@ function quorumCommand(parent: MilenaCommand, name: string, description: string)
 }
 
 function endpointOption(): Option {
-  return new Option('--endpoint <host:port>', 'Listener of the new controller; needed only through a broker');
+  return new Option(
+    '--endpoint <host:port>',
+    'Listener of the new controller; needed only through a broker, without a gateway',
+  );
 }
 
 function timeoutOption(defaultMs: number): Option {

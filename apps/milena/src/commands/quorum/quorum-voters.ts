@@ -1,20 +1,15 @@
 import { CommandFailure, printObject } from '@milena/cli-runtime';
-import { promoteController, type QuorumAdmin } from '@milena/controller-client';
-import { endpointText, isUuid, parseEndpoint, success, type Endpoint, type Result } from '@milena/model';
+import { promoteController } from '@milena/controller-client';
+import { endpointText, isUuid } from '@milena/model';
 import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
+import { newVoterEndpoint, type NewVoterOptions } from './new-voter-endpoint';
 import { withQuorum, type QuorumOptions } from './quorum-client';
 
 /** A reason to wait is printed once it has lasted this long: a running replica fetches about twice per second. */
 const REPORT_WAIT_AFTER_MS = 1_500;
 
-export type AddControllerOptions = QuorumOptions & {
-  /** `host:port` of the new controller's listener. */
-  readonly endpoint?: string;
-  readonly timeout: number;
-};
-
-export type ReplaceControllerOptions = AddControllerOptions & {
+export type ReplaceControllerOptions = NewVoterOptions & {
   /** Node id of the new controller, if it differs from that of the voter. */
   readonly with?: number;
 };
@@ -22,7 +17,7 @@ export type ReplaceControllerOptions = AddControllerOptions & {
 type Goal = Pick<Parameters<typeof promoteController>[0], 'nodeId' | 'replacedId'>;
 
 /** `milena quorum add-controller <id>`: promotes a controller that is running as an observer to a voter. */
-export function addController(nodeId: number, options: AddControllerOptions): Promise<void> {
+export function addController(nodeId: number, options: NewVoterOptions): Promise<void> {
   return promote({ nodeId, replacedId: undefined }, options);
 }
 
@@ -31,10 +26,10 @@ export function replaceController(replacedId: number, options: ReplaceController
   return promote({ nodeId: options.with ?? replacedId, replacedId }, options);
 }
 
-async function promote(goal: Goal, options: AddControllerOptions): Promise<void> {
+async function promote(goal: Goal, options: NewVoterOptions): Promise<void> {
   const platform = createNodePlatform({ logger: silentLogger, tracer: noTracer, meter: noMeter });
   const { quorum, isChanged } = await withQuorum(options, async (admin) => {
-    const endpoint = await endpointOf(goal, options, admin);
+    const endpoint = await newVoterEndpoint(goal.nodeId, options, admin);
     if (!endpoint.ok) return endpoint;
     const onStep = progressPrinter(() => platform.clock.monotonicMs());
     return promoteController({
@@ -48,27 +43,6 @@ async function promote(goal: Goal, options: AddControllerOptions): Promise<void>
   });
   if (!isChanged) process.stderr.write(`Controller ${goal.nodeId} is already a running voter; nothing was changed.\n`);
   await printObject(options.output, { changed: isChanged, voters: quorum.voters.map(({ replica }) => replica.id) });
-}
-
-/** The new controller's listener; undefined if the leader reports it. The leader verifies it before it adds a voter. */
-async function endpointOf(
-  { nodeId }: Goal,
-  options: AddControllerOptions,
-  admin: QuorumAdmin,
-): Promise<Result<Endpoint | undefined>> {
-  if (options.endpoint !== undefined) {
-    const given = parseEndpoint(options.endpoint);
-    if (given === undefined) throw new CommandFailure(2, `--endpoint ${options.endpoint}: must be host:port`);
-    return success(given);
-  }
-  if ('bootstrapController' in options) return success(undefined);
-  const described = await admin.describe();
-  if (!described.ok) return described;
-  // After a disk replacement, the address is that of the old voter.
-  const known = described.value.voters.find(({ replica }) => replica.id === nodeId)?.endpoint;
-  if (known !== undefined) return success(known);
-  const remedy = 'pass --endpoint HOST:PORT, or connect to the controllers with --bootstrap-controller';
-  throw new CommandFailure(2, `a broker does not report the listener of controller ${nodeId}; ${remedy}`);
 }
 
 /** Prints each change to stderr, and each reason to wait that lasts. */

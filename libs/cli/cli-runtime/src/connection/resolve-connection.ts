@@ -77,10 +77,21 @@ function noGateway(source: string, setting: string): CommandFailure {
   return new CommandFailure(2, `${problem}; set ${setting} or pass --admin-server`);
 }
 
-function addressInFile(file: string | undefined, target: Target): Address | undefined {
+/** The `admin.servers` of a profile or client properties file, if it has that key. */
+export function gatewaysInFile(file: string | undefined): string | undefined {
+  const text = keysInFile(file)?.get(KEYS.gateways);
+  return text ? addressList(text, `${file}: ${KEYS.gateways}`) : undefined;
+}
+
+function keysInFile(file: string | undefined): ReadonlyMap<string, string> | undefined {
   // A pipe, as in `--command-config <(...)`, can be read only once, and the command needs it for the credentials.
   if (file === undefined || statSync(file, { throwIfNoEntry: false })?.isFIFO() === true) return undefined;
-  const keys = clientProperties(file);
+  return clientProperties(file);
+}
+
+function addressInFile(file: string | undefined, target: Target): Address | undefined {
+  const keys = keysInFile(file);
+  if (file === undefined || keys === undefined) return undefined;
   const to = target === 'controllers' && !keys.get(KEYS.controllers) ? 'brokers' : target;
   const key = KEYS[to];
   const text = keys.get(key);
