@@ -1,5 +1,4 @@
 // The nodes of a run, and what the observer last saw of their partitions.
-import { join } from 'node:path';
 import { expect } from '../../conformance/harness/process.mjs';
 import { mountXfsVolume } from '../../conformance/harness/xfs-volume.mjs';
 import { createHosts } from '../hosts/network.mjs';
