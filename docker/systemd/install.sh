@@ -142,6 +142,7 @@ while [ $# -gt 0 ]; do
 done
 for archive; do [ -f "$archive" ] || fail "$archive is not a file; options come before the archives" 2; done
 [ -n "$prefix" ] || [ "$(id -u)" = 0 ] || fail "run this script as root, or pass --prefix" 2
+[ -n "$prefix" ] || [ -d /run/systemd/system ] || fail "systemd is not running; pass --prefix to install without it" 2
 services=$(cd "$here" && for file in */server.properties; do [ ! -e "$file" ] || echo "${file%/*}"; done)
 [ -n "$services" ] || fail "$here has no services; run the copy of this script that milena cluster init wrote" 2
 
@@ -159,11 +160,11 @@ for service in $services; do
   [ ! -e "$here/$service/storage.env" ] || format_storage
 done
 
-if [ -z "$prefix" ] && [ -d /run/systemd/system ]; then
+if [ -z "$prefix" ]; then
   systemctl daemon-reload
   for service in $services; do systemctl enable --now "milena-$service.service"; done
 else
-  echo "No service was started, because systemd does not manage this installation. Start them with:"
+  echo "Start the services with:"
   for service in $services; do
     echo "  $prefix/opt/milena/$service/bin/milena-$service --config $prefix/etc/milena/$service/server.properties"
   done
