@@ -52,13 +52,16 @@ async function configs({ call, viaKafka }) {
   };
   await viaKafka('config', 'set', 'broker', 'default', `${key}=7000000`);
   same(await sources(`key = ${key}`), ['7000000', 'CONFIG_SOURCE_CLUSTER'], 'the default of all brokers');
-  await call('BrokerService/UpdateBrokerConfigs', {
+  // The gateway rejects an unknown key unless it has a listener prefix.
+  const token = 'listener.name.plaintext.my.token';
+  const { warnings } = await call('BrokerService/UpdateBrokerConfigs', {
     name: 'brokers/1',
-    set: { [key]: '8000000', 'my.token': 'secret' },
+    set: { [key]: '8000000', [token]: 'secret' },
   });
+  same(warnings, [`${token} is stored, but has no effect in Milena`], 'the warnings');
   same(await sources(`key = ${key}`), ['8000000', 'CONFIG_SOURCE_BROKER'], 'the config of one broker');
   const hidden = JSON.stringify(
-    await call('BrokerService/ListBrokerConfigs', { parent: 'brokers/1', filter: 'key = my.token' }),
+    await call('BrokerService/ListBrokerConfigs', { parent: 'brokers/1', filter: `key = ${token}` }),
   );
   expect(hidden.includes('my.token') && !hidden.includes('secret'), `a sensitive value: ${hidden}`);
   await call('GroupService/UpdateGroupConfigs', {

@@ -55,11 +55,6 @@ async function manageAcl({ page, visit, check, openDialog, submitDialog, withFai
   await visit(acls);
   const dialog = await openDialog('Create ACL');
   await dialog.getByLabel('Principal').fill(`${principal} `);
-  await dialog.getByLabel('Resource name').fill('audit-*');
-  await withFailedRequests(async () => {
-    await dialog.locator('button[type=submit]').click();
-    await dialog.getByText('is not a wildcard').waitFor();
-  });
   await dialog.getByLabel('Match').selectOption('PREFIXED');
   await dialog.getByLabel('Resource name').fill('audit- ');
   await check();
@@ -77,6 +72,13 @@ async function manageAcl({ page, visit, check, openDialog, submitDialog, withFai
   await (await openDialog('Delete')).getByLabel('to confirm').fill('audit-');
   await submitDialog();
   await page.getByText('No ACL matches the filters.').waitFor();
+
+  await withFailedRequests(async () => {
+    await (await openDialog('Create ACL')).getByLabel('Principal').fill(principal);
+    await dialog.getByLabel('Resource name').fill('audit-*');
+    await dialog.locator('button[type=submit]').click();
+    await dialog.getByText('is not a wildcard').waitFor();
+  });
 }
 
 /** @param {import('../run-scenarios.mjs').Scenario} scenario */
