@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadConfig, type ConfigSources } from './load-config';
-import { withNodeId } from './node-config';
+import { reachableHost, withNodeId } from './node-config';
 
 const BROKER = `# a broker
 process.roles=broker
@@ -39,6 +39,16 @@ describe('loadConfig', () => {
     if (!loaded.ok) throw new Error(loaded.problems.join('\n'));
     return loaded.config;
   }
+
+  it.each([
+    [`${CONTROLLER}listeners=CONTROLLER://:9093\nadvertised.listeners=CONTROLLER://c1:9093\n`, 'c1'],
+    [`${CONTROLLER}listeners=CONTROLLER://c1:9093\nnode.host=ssh-c1\n`, 'ssh-c1'],
+    [`${GATEWAY}admin.listeners=GRPC://10.0.0.7:9644,HTTP://:8080\n`, '10.0.0.7'],
+    [`${GATEWAY}admin.listeners=GRPC://0.0.0.0:9644,HTTP://:8080\n`, undefined],
+    [GATEWAY, undefined],
+  ])('finds the host by which operators reach the node: %#', (content, host) => {
+    expect(reachableHost(configOf(content + OPEN))).toBe(host);
+  });
 
   describe('with zookeeper.metadata.migration.enable', () => {
     const FLAG = 'zookeeper.metadata.migration.enable=true\n';

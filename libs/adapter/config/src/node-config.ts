@@ -66,12 +66,12 @@ export function withNodeId(config: NodeConfig, nodeId: number): NodeConfig {
   return { ...config, nodeId, server: config.server.with(new Map([['node.id', value]])) };
 }
 
-/** The host at which other machines reach the node; undefined if its listener has a wildcard or loopback address. */
-export function reachableHost({ listeners, endpoints }: NodeConfig): string | undefined {
+/** `node.host`, or else the host of the node's listener; undefined if that is a wildcard or loopback address. */
+export function reachableHost({ server, listeners, endpoints }: NodeConfig): string | undefined {
   const advertised = (listeners.peer ?? listeners.controller)?.advertised;
   const endpoint = advertised ?? endpoints.admin?.grpc ?? endpoints.zookeeper?.client;
   const host = endpoint?.host ?? '';
-  return isReachableHost(host) && !isLoopbackHost(host) ? host : undefined;
+  return server.string('node.host') ?? (isReachableHost(host) && !isLoopbackHost(host) ? host : undefined);
 }
 
 /** Returns a warning for each log directory config that a diskless node ignores. */

@@ -21,6 +21,13 @@ export const IDENTITY_KEYS = {
     update: 'read-only',
     doc: 'ID of this node. It must be unique among all nodes of the cluster, whatever their roles, and below 1000000000. A gateway or shim needs none: it then generates a higher ID at each start and holds its copy of the metadata log in memory. In ZooKeeper mode, -1 requests a generated broker ID.',
   },
+  'node.host': {
+    type: 'string',
+    scope: 'all',
+    update: 'read-only',
+    doc: "Name or address by which operators reach the machine of this node, as with SSH. It is {host} in milena cluster rolling-restart, and no client or node connects to it. Default: the advertised host of the inter-broker or controller listener, or the host that a gateway or shim binds; for a wildcard or loopback address, the machine's host name.",
+    differs: 'Not a Kafka config.',
+  },
   'broker.rack': {
     type: 'string',
     scope: 'broker',

@@ -13,6 +13,7 @@ export function nodeProperties(node: PlannedNode, plan: ClusterPlan): Properties
   const { app, shortName } = SERVICES[role];
   return {
     'process.roles': role,
+    'node.host': node.host,
     ...(id !== undefined && { 'node.id': `${id}`, 'log.dirs': `/var/lib/milena/${shortName}` }),
     ...(role === 'broker' && rack !== undefined && { 'broker.rack': rack }),
     'controller.listener.names': 'CONTROLLER',

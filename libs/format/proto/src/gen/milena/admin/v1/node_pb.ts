@@ -258,8 +258,8 @@ export type Node = Message<"milena.admin.v1.Node"> & {
   logLevel: string;
 
   /**
-   * The host at which other machines reach the node: the advertised host of its inter-broker or controller listener, or
-   * the host that a gateway or ZooKeeper shim binds. For a wildcard or loopback address, this is `hostname`.
+   * The name or address by which operators reach the node's machine: `node.host`, which defaults to the host of one of
+   * the node's listeners, or else to `hostname`.
    *
    * @generated from field: string host = 8;
    */

@@ -80,7 +80,7 @@ export type GetNodeResponse = Message<"milena.node.v1.GetNodeResponse"> & {
   logLevel: string;
 
   /**
-   * The host at which other machines reach the node. See `host` of milena.admin.v1.Node.
+   * The name or address by which operators reach the node's machine: `node.host` or its default.
    *
    * @generated from field: string host = 7;
    */
