@@ -96,6 +96,8 @@ async function resumedState(cluster: RestartCluster, options: RollingRestartOpti
     const roles = state.roles.length === 0 ? 'no --role' : `--role ${state.roles.join(' ')}`;
     throw new CommandFailure(2, `the rolling restart of ${stateFile} began with ${roles}; resume it in the same way`);
   }
+  // This claims the file before the wait, so that a second --resume is rejected.
+  writeState(stateFile, state);
   const view = await waitFor(async () => ({ value: await cluster.view() }), timeout * 1_000, ENVIRONMENT);
   if (view.clusterId !== state.clusterId)
     throw new CommandFailure(2, `${stateFile} is for cluster ${state.clusterId}, not for ${view.clusterId}`);
