@@ -15,7 +15,7 @@ import { startCluster } from './cluster/cluster.mjs';
 import { milenaSystem } from './cluster/milena.mjs';
 import { startTraceCollector } from './cluster/trace-collector.mjs';
 import { History } from './history.mjs';
-import { deniedConnections } from './hosts/network.mjs';
+import { deniedConnections } from '../conformance/harness/hosts/network.mjs';
 import { clock } from './report/chart.mjs';
 import { reportPage } from './report/report-page.mjs';
 import { runStep, waitForClients } from './run-step.mjs';

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { python } from '../../conformance/harness/prerequisites.mjs';
-import { onHost } from '../hosts/network.mjs';
+import { onHost } from '../../conformance/harness/hosts/network.mjs';
 import { javaClassPath } from '../prerequisites.mjs';
 import { callGateway, GATEWAY_FLOW } from './call-gateway.mjs';
 import { CLIENTS, COMMITTING_GROUPS, flowsOf, TOPICS } from './workload.mjs';

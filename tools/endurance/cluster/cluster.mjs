@@ -1,7 +1,7 @@
 // The nodes of a run, and what the observer last saw of their partitions.
 import { expect } from '../../conformance/harness/process.mjs';
 import { mountXfsVolume } from '../../conformance/harness/xfs-volume.mjs';
-import { createHosts } from '../hosts/network.mjs';
+import { createHosts } from '../../conformance/harness/hosts/network.mjs';
 import { waitFor } from '../wait-for.mjs';
 import { clusterFile } from './cluster-file.mjs';
 import { Node } from './node.mjs';
@@ -117,7 +117,8 @@ export class Cluster {
  */
 export async function startCluster({ system, cliCommand, directory, history, logs }) {
   const planned = NODES.filter(({ role }) => system.roles.includes(role));
-  const hosts = await createHosts([...planned, { name: 'clients', role: 'clients' }], directory);
+  const wanted = planned.map(({ name, role }) => ({ name, roles: [role] }));
+  const hosts = await createHosts([...wanted, { name: 'clients', roles: ['clients'] }], directory);
   const createNode = async ({ id }, index) => {
     const volume = id === undefined ? undefined : await mountXfsVolume();
     return new Node({ host: hosts[index], id, volume, directory, system, history, logs });

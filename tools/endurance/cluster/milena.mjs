@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from '../../conformance/harness/process.mjs';
-import { OPERATOR_ADDRESS } from '../hosts/network.mjs';
+import { OPERATOR_ADDRESS } from '../../conformance/harness/hosts/network.mjs';
 import { waitFor } from '../wait-for.mjs';
 import { COLLECTOR_PORT } from './trace-collector.mjs';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { SERVICE_OF } from '../../build/services.mjs';
 import { capture } from '../../conformance/harness/process.mjs';
-import { onHost } from '../hosts/network.mjs';
+import { onHost } from '../../conformance/harness/hosts/network.mjs';
 import { clockOffsetLibrary } from '../prerequisites.mjs';
 
 /** Longer than Apache Kafka's controlled shutdown takes on a healthy cluster, and than Milena's ever does. */
@@ -26,8 +26,8 @@ export class Node {
   constructor({ host, id, volume, directory, system, history, logs }) {
     this.host = host;
     this.name = host.name;
-    this.role = host.role;
-    this.processRole = host.role === 'shim' ? 'zookeeper' : host.role;
+    this.role = host.roles[0];
+    this.processRole = this.role === 'shim' ? 'zookeeper' : this.role;
     this.id = id;
     this.volume = volume;
     this.directory = join(directory, host.name);

@@ -17,9 +17,9 @@ export class Operator {
   #directory;
   #env;
 
-  /** @param {{ command: string, directory: string, hosts: import('../hosts/network.mjs').Host[] }} options */
+  /** @param {{ command: string, directory: string, hosts: import('../../conformance/harness/hosts/network.mjs').Host[] }} options */
   constructor({ command, directory, hosts }) {
-    const brokers = hosts.filter(({ role }) => role === 'broker');
+    const brokers = hosts.filter(({ roles }) => roles.includes('broker'));
     this.#command = command;
     this.#clusterFile = join(directory, 'cluster.yaml');
     this.#directory = join(directory, 'cluster', 'operator');

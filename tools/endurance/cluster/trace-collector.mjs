@@ -1,7 +1,7 @@
 // An OTLP endpoint that only counts what it receives. Jaeger would keep an hour of traces in memory.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { OPERATOR_ADDRESS } from '../hosts/network.mjs';
+import { OPERATOR_ADDRESS } from '../../conformance/harness/hosts/network.mjs';
 
 export const COLLECTOR_PORT = 4318;
 

@@ -1,5 +1,5 @@
 // Faults of the network between one node and the others.
-import { cutLinks, delayLink } from '../hosts/network.mjs';
+import { cutLinks, delayLink } from '../../conformance/harness/hosts/network.mjs';
 import { sleepSeconds } from '../wait-for.mjs';
 
 /** Cuts `node` off from the other nodes, or also from the clients. Returns the function that ends the cut. */

@@ -16,7 +16,7 @@ async function restart(node) {
 async function restartWithCli({ nodes, operator, directory }) {
   const restarted = new Set();
   const server = createServer((request, response) => {
-    const node = nodes.find(({ name, host }) => [`/${name}`, `/${host.address}`].includes(request.url ?? ''));
+    const node = nodes.find(({ name }) => request.url === `/${name}`);
     restarted.add(node);
     void restart(node).then(() => response.end());
   });

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const PAGE = join(import.meta.dirname, '../../../docs/operate/production-deployment.md');
+const PAGE = join(import.meta.dirname, '../../../../docs/operate/production-deployment.md');
 
 /** The roles of the hosts that each phrase of the column "used by" stands for. */
 const SOURCES = {

@@ -2,10 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { run } from '../../conformance/harness/process.mjs';
+import { run } from '../process.mjs';
 import { readPortTable } from './port-table.mjs';
 
-/** @typedef {{ name: string, role: string, address: string, namespace: string }} Host */
+/** @typedef {{ name: string, roles: string[], address: string, namespace: string }} Host */
 
 /** The address of the runner. No fault applies to it, except a delay on the other host's link. */
 export const OPERATOR_ADDRESS = '10.77.0.254';
@@ -34,11 +34,11 @@ const nft = (host, script) => runOn(host, ['nft', '--file', '-'], { input: scrip
 const addressesOf = (hosts) => `{ ${hosts.map(({ address }) => address).join(', ')} }`;
 
 function firewallOf(host, hosts) {
-  const sources = [...hosts, { role: 'operator', address: OPERATOR_ADDRESS }];
+  const sources = [...hosts, { roles: ['operator'], address: OPERATOR_ADDRESS }];
   const open = readPortTable()
-    .filter(({ roles }) => roles.includes(host.role))
+    .filter(({ roles }) => roles.some((role) => host.roles.includes(role)))
     .map(({ ports, sourceRoles }) => {
-      const allowed = sources.filter(({ role }) => sourceRoles.includes(role));
+      const allowed = sources.filter(({ roles }) => roles.some((role) => sourceRoles.includes(role)));
       return `tcp dport { ${ports} } ip saddr ${addressesOf(allowed)} accept`;
     });
   return `table ip firewall {
@@ -54,7 +54,7 @@ function firewallOf(host, hosts) {
 
 /**
  * Creates the hosts. They disappear with the runner's network and mount namespaces.
- * @param {{ name: string, role: string }[]} wanted
+ * @param {{ name: string, roles: string[] }[]} wanted The roles are those of the table of ports.
  * @param {string} directory Where the namespaces are mounted.
  * @returns {Promise<Host[]>}
  */
@@ -62,17 +62,18 @@ export async function createHosts(wanted, directory) {
   const ip = (commands) => ({ input: `${commands.join('\n')}\n` });
   const bridge = ['link add lan type bridge', `addr add ${OPERATOR_ADDRESS}/24 dev lan`, 'link set lan up'];
   await run('ip', ['-batch', '-'], ip(['link set lo up', ...bridge]));
-  const hosts = wanted.map(({ name, role }, index) => ({
+  const hosts = wanted.map(({ name, roles }, index) => ({
     name,
-    role,
+    roles,
     address: `10.77.0.${index + 1}`,
     namespace: join(directory, `${name}.net`),
   }));
-  for (const host of hosts) {
+  for (const [index, host] of hosts.entries()) {
     writeFileSync(host.namespace, '');
     await run('unshare', [`--net=${host.namespace}`, 'true']);
-    const link = `link add name ${host.name} type veth peer name eth0 netns ${host.namespace}`;
-    await run('ip', ['-batch', '-'], ip([link, `link set dev ${host.name} master lan up`]));
+    // The name of a host may be too long for a link.
+    const link = `link add name host${index} type veth peer name eth0 netns ${host.namespace}`;
+    await run('ip', ['-batch', '-'], ip([link, `link set dev host${index} master lan up`]));
     const setUp = ['link set lo up', `addr add ${host.address}/24 dev eth0`, 'link set eth0 up'];
     await runOn(host, ['ip', '-batch', '-'], ip(setUp));
     await nft(host, firewallOf(host, hosts));
