@@ -5,7 +5,7 @@ import { run } from './process.mjs';
 
 /** A node runs with this group id plus its node id, by which iptables recognizes the connections that it opens. */
 const FIRST_GROUP_ID = 20_000;
-const NEW_NETWORK = ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
+const NEW_NETWORK = ['--net', '--mount', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
 const REJECT = ['-j', 'REJECT', '--reject-with', 'tcp-reset'];
 const OUTER_NETWORK = 'FIREWALL_OUTER_NETWORK';
 
@@ -17,15 +17,20 @@ export async function checkFirewall() {
   await run('unshare', [...NEW_NETWORK, 'iptables', '-A', 'OUTPUT', ...rule]);
 }
 
-/** Returns the command and the environment variables with which `command` runs in a new network namespace. */
+/** Returns the command and the environment variables with which `command` runs in new network and mount namespaces. */
 export function inOwnNetwork(command) {
   return { command: ['unshare', ...NEW_NETWORK, ...command], env: { [OUTER_NETWORK]: currentNetwork() } };
 }
 
+/** Throws unless this process was started with `inOwnNetwork`, so that a case never changes the machine's network. */
+export function expectOwnNetwork() {
+  if ([undefined, currentNetwork()].includes(process.env[OUTER_NETWORK]))
+    throw new Error('the case needs a network namespace of its own');
+}
+
 /** Restarts the cluster behind a firewall that allows everything. Only for a case that needs `firewall`. */
 export async function installFirewall(cluster) {
-  if ([undefined, currentNetwork()].includes(process.env[OUTER_NETWORK]))
-    throw new Error('a firewall needs a network namespace of its own');
+  expectOwnNetwork();
   const iptables = (...args) => run('iptables', args);
   await iptables('-N', 'RULES');
   // The resets that REJECT sends belong to the rejected connection.

@@ -7,6 +7,7 @@ import { chromiumPath } from './browser.mjs';
 import { root } from './cluster.mjs';
 import { installCondaPackages } from './conda.mjs';
 import { checkFirewall } from './firewall.mjs';
+import { checkMachines } from './hosts/machines.mjs';
 import { checkMachine, hasCgroupsV1, installKubernetes, kubernetesPackages } from './kubernetes/install.mjs';
 import { run } from './process.mjs';
 import { limitReads, slowDiskUnsupported } from './slow-disk.mjs';
@@ -253,6 +254,7 @@ const providers = {
   mount: async () => (await mountSmallDisk(1)).remove(),
   xfs: async () => (await mountXfsVolume()).remove(),
   firewall: checkFirewall,
+  hosts: checkMachines,
   slowDisk: async () => limitReads([], 1).remove(),
   failingDisk: () =>
     once(join(failingDisk(), '..'), async (into) => {

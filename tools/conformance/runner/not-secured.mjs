@@ -8,6 +8,7 @@ export const NOT_SECURED = {
     'console/pages',
     'deployment/auto-format',
     'deployment/kubernetes',
+    'deployment/production-hosts',
     'observability/dashboards-and-alerts',
     'security/authentication',
     'security/enable-under-load',
