@@ -103,7 +103,8 @@ export function createAdminConnect(
     // Authenticate before reading the body, so that unauthenticated clients do not count against `CALLS_MAX`.
     const principal = await identify(caller);
     if (!principal.ok) {
-      observe({ method: path, parent: undefined, traced: true, attributes: {} }).end(statusOf(principal.error));
+      const parent = incomingTrace(request.headers['traceparent']);
+      observe({ method: path, parent, traced: true, attributes: {} }).end(statusOf(principal.error));
       return sendFailure(response, principal.error);
     }
     onAuthenticated();
