@@ -73,9 +73,9 @@ export const connectClassPath = () => join(jars('connect'), '*');
 /** Class path of Apache ZooKeeper's own command line. */
 export const zookeeperClassPath = () => join(jars('zookeeper-tools'), '*');
 export const grpcurl = () => join(cached('grpcurl', grpcurlVersion), 'grpcurl');
-/** Path of the Jaeger v1 all-in-one binary. */
+/** Path of the Jaeger v2 binary. */
 export const jaeger = () => goProgram('jaeger');
-/** Directory of Jaeger's UI, which that binary lacks. */
+/** Directory of Jaeger's UI, which that binary lacks. It is the UI of v1.31, the newest on conda-forge. */
 export const jaegerUi = () => cached('ui-of-jaeger', jaegerUiPackage);
 /**
  * Path of a program that checks metrics on stdin with Prometheus' parser and linter, and prints one problem per line.
@@ -213,7 +213,7 @@ const providers = {
       const program = `github.com/fullstorydev/grpcurl/cmd/grpcurl@${grpcurlVersion}`;
       await run('go', ['install', ...goFlags, program], { env: { GOBIN: into }, timeoutMs: slowBuildMs });
     }),
-  jaeger: () => goBuild('jaeger', 'github.com/jaegertracing/jaeger/cmd/all-in-one'),
+  jaeger: () => goBuild('jaeger', 'github.com/jaegertracing/jaeger/cmd/jaeger'),
   jaegerUi: () =>
     once(jaegerUi(), async (into) => {
       // Imported on demand, because loading that module runs esbuild.

@@ -18,7 +18,7 @@ const unusedListeners = [
 
 /**
  * Returns the arguments for the Jaeger at `binary`. `query` (UI and API) and `otlp` (OTLP over HTTP) are `host:port`.
- * `staticFiles` is the directory of the UI, for a v1 binary that was built without one.
+ * `staticFiles` is the directory of the UI, for a v2 binary that was built without one.
  * @param {{ binary: string, query: string, otlp: string, staticFiles?: string }} options
  */
 export async function jaegerArguments({ binary, query, otlp, staticFiles }) {
@@ -26,19 +26,18 @@ export async function jaegerArguments({ binary, query, otlp, staticFiles }) {
     throw new Error(`failed to run Jaeger at ${binary}: ${error.message}`);
   });
   if (!help.includes('--query.http-server.host-port'))
-    return [`--config=yaml:${JSON.stringify(v2Config(query, otlp))}`];
+    return [`--config=yaml:${JSON.stringify(v2Config({ query, otlp, staticFiles }))}`];
   return [
     `--query.http-server.host-port=${query}`,
     `--collector.otlp.http.host-port=${otlp}`,
     `--memory.max-traces=${TRACES_MAX}`,
     '--log-level=warn',
-    ...(staticFiles === undefined ? [] : [`--query.static-files=${staticFiles}`]),
     // Later v1 releases have no agent, and reject its flags.
     ...unusedListeners.filter((flag) => help.includes(`--${flag}`)).map((flag) => `--${flag}=127.0.0.1:0`),
   ];
 }
 
-function v2Config(query, otlp) {
+function v2Config({ query, otlp, staticFiles }) {
   return {
     service: {
       extensions: ['jaeger_storage', 'jaeger_query'],
@@ -47,7 +46,12 @@ function v2Config(query, otlp) {
     },
     extensions: {
       jaeger_storage: { backends: { memory: { memory: { max_traces: TRACES_MAX } } } },
-      jaeger_query: { storage: { traces: 'memory' }, http: { endpoint: query }, grpc: { endpoint: '127.0.0.1:0' } },
+      jaeger_query: {
+        storage: { traces: 'memory' },
+        http: { endpoint: query },
+        grpc: { endpoint: '127.0.0.1:0' },
+        ui: { assets_path: staticFiles },
+      },
     },
     receivers: { otlp: { protocols: { http: { endpoint: otlp } } } },
     exporters: { jaeger_storage_exporter: { trace_storage: 'memory' } },

@@ -9,7 +9,7 @@ import { reservePort } from '../properties.mjs';
 /** The names of the embedded files, as they appear in the binary. */
 const assetNames = /static\/(?:js|css|media)\/[\w~-]+\.[0-9a-f]{8}(?:\.chunk)?\.(?:js|css|svg|png)(?=\.gz)/g;
 
-/** Copies the UI of `condaPackage` (`jaeger-query=VERSION`) to the directory `into`, for `--query.static-files`. */
+/** Copies the UI of `condaPackage` (`jaeger-query=VERSION`) to the directory `into`. */
 export async function extractJaegerUi(condaPackage, into) {
   const prefix = join(into, 'conda');
   await installCondaPackages(prefix, [condaPackage]);
