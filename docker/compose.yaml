@@ -153,12 +153,15 @@ services:
     environment:
       <<: *shim-environment
       KAFKA_HTTP_ALLOWED_HOSTS: shim-301
+      # A shim without a node id is named `shim` in traces.
+      OTEL_SERVICE_NAME: shim-301
     ports: ['127.0.0.1:2181:2181']
   shim-302:
     <<: *shim
     environment:
       <<: *shim-environment
       KAFKA_HTTP_ALLOWED_HOSTS: shim-302
+      OTEL_SERVICE_NAME: shim-302
     ports: ['127.0.0.1:2281:2181']
 
   # Creates a topic and produces one record with acks=all, so that Jaeger has traces to show. Then it exits.

@@ -12,12 +12,12 @@ import { until } from '../conformance/harness/process.mjs';
 import { launchJaeger } from '../conformance/harness/tracing/jaeger.mjs';
 import { exportTo } from '../conformance/harness/tracing/traced-cluster.mjs';
 import { findJaeger } from './find-jaeger.mjs';
-import { createTopic, produce, SEARCHES, TOPIC } from './first-traces.mjs';
+import { createTopic, produce, quorumLeader, SEARCHES, TOPIC } from './first-traces.mjs';
 
 const TRACE_WITHIN_MS = 10_000;
 const USAGE = `Usage: npm run jaeger-demo -- [options]
 
-  --jaeger PATH   the Jaeger executable, v1 or v2 (default: from the PATH, or else built from source)
+  --jaeger PATH   the Jaeger executable, v2 or v1 (default: from the PATH, or else built from source)
   --ui-port N     the port of Jaeger's UI (default: 16686)
   --any-port      the cluster listens on free ports instead of the default ports`;
 
@@ -30,12 +30,12 @@ async function checkPort(port) {
   await once(server.close(), 'close');
 }
 
-/** Returns the URL of a trace that matches the search, or the URL of the search if none has arrived in time. */
+/** Returns the URL of a trace that matches the search, or that of the search page if none has arrived in time. */
 async function linkTo(jaeger, search) {
-  const first = async () => (await jaeger.find(search.service, search.operation))[0];
+  const first = async () => (await jaeger.find(search.role, search.operation))[0];
   return until(search.operation, TRACE_WITHIN_MS, first).then(
     ([{ traceId }]) => `${jaeger.url}/trace/${traceId}`,
-    () => `${jaeger.url}/search?${new URLSearchParams(search)}`,
+    () => `${jaeger.url}/search`,
   );
 }
 
@@ -46,6 +46,7 @@ async function banner(jaeger, ready) {
     Object.entries(SEARCHES).map(async ([name, search]) => `  ${name.padEnd(14)}${await linkTo(jaeger, search)}`),
   );
   const controllers = ready.processes.filter(({ role }) => role === 'controller');
+  const leaderId = await quorumLeader(ready.http);
   const quorum = controllers.map(({ listeners }) => listeners.CONTROLLER).join(',');
   return `
 Milena and Jaeger are ready. Ctrl-C stops both, and deletes the data and the traces.
@@ -63,8 +64,8 @@ Try:
   echo hello | npm run --silent milena -- produce ${TOPIC} --bootstrap-server ${ready.bootstrap.split(',')[0]}
   npm run --silent milena -- quorum describe --bootstrap-controller ${quorum}
 
-To trace a failover, kill the leader of the quorum:
-${controllers.map(({ id, pid }) => `  kill -9 ${pid}   # controller ${id}`).join('\n')}
+To trace a failover, kill the leader of the quorum, which is now controller ${leaderId}:
+${controllers.map(({ id, pid }) => `  kill -9 ${pid}   # controller ${id}${id === leaderId ? ', the leader' : ''}`).join('\n')}
 `;
 }
 

@@ -7,7 +7,7 @@ import { root, startCluster } from '../conformance/harness/cluster.mjs';
 import { jaeger as jaegerBinary, jaegerUi, unmet } from '../conformance/harness/prerequisites.mjs';
 import { expect } from '../conformance/harness/process.mjs';
 import { launchJaeger } from '../conformance/harness/tracing/jaeger.mjs';
-import { screenshotArchitecture, screenshotTrace } from '../conformance/harness/tracing/screenshots.mjs';
+import { screenshotTrace } from '../conformance/harness/tracing/screenshots.mjs';
 import { exportTo } from '../conformance/harness/tracing/traced-cluster.mjs';
 import { createTopic, produce, SEARCHES } from '../jaeger/first-traces.mjs';
 
@@ -21,8 +21,12 @@ async function causeTraces(jaeger) {
   const cluster = await startCluster({ gateways: 1, shims: 1, env: exportTo(jaeger) });
   try {
     const active = await cluster.activeController();
+    const http = cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP');
+    // A gateway's first call also pays for compiling code.
+    await createTopic(http, 'warm-up');
+    await delay(SETTLE_MS);
     const sinceMs = Date.now();
-    await createTopic(cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP'));
+    await createTopic(http);
     for (let count = 0; count < PRODUCE_COUNT; count++) await produce(cluster.bootstrap);
     await delay(SETTLE_MS);
     await cluster.kill9('controller', active);
@@ -43,19 +47,17 @@ buildIfChanged();
 const jaeger = await launchJaeger({ binary: jaegerBinary(), staticFiles: jaegerUi() });
 try {
   const sinceMs = await causeTraces(jaeger);
-  for (const [name, { service, operation }] of Object.entries(SEARCHES)) {
-    const [spans] = (await jaeger.find(service, operation))
+  for (const [name, { role, operation }] of Object.entries(SEARCHES)) {
+    const [spans] = (await jaeger.find(role, operation))
       .filter(([first]) => first.startMs >= sinceMs)
       .sort((left, right) => right.length - left.length || left[0].durationMs - right[0].durationMs);
     if (spans === undefined) {
-      console.warn(`skipped trace-${name}.png: ${service} has no trace of ${operation}`);
+      console.warn(`skipped trace-${name}.png: no ${role} has a trace of ${operation}`);
       continue;
     }
     await screenshotTrace(jaeger, spans, join(directory, `trace-${name}.png`));
     console.log(`wrote trace-${name}.png (${spans.length} spans)`);
   }
-  await screenshotArchitecture(jaeger, join(directory, 'trace-architecture.png'));
-  console.log('wrote trace-architecture.png');
 } finally {
   jaeger.kill();
 }

@@ -100,27 +100,19 @@ describe('traces and metrics of separate processes', () => {
 
   it('traces a call from the gateway to the controller and to every node that applies the change', async () => {
     await createTopic('traced');
-    const call = await receiver.span(({ name }) => name === 'milena.admin.v1.TopicService/CreateTopic');
-    const inTrace = (service: string, name: string, instance?: string) => (span: ReceivedSpan) =>
-      span.traceId === call.traceId &&
-      span.service === service &&
-      span.name === name &&
-      (instance === undefined || span.instance === instance);
-    expect(call).toMatchObject({ service: 'milena-admin-gateway', instance: '201' });
-    const rpc = 'milena.controller.v1.ControllerService/CreateTopics';
+    const call = await receiver.span(({ name }) => name === 'CreateTopic');
+    const inTrace = (service: string, name: string) => (span: ReceivedSpan) =>
+      span.traceId === call.traceId && span.service === service && span.name === name;
+    expect(call).toMatchObject({ service: 'gateway-201', instance: '201' });
+    const request = ['CreateTopics', 'CreateTopics', 'CreateTopic'];
     for (const step of ['compute records', 'append records', 'wait for commit']) {
-      const span = await receiver.span(inTrace('milena-controller-quorum', step));
-      expect(receiver.ancestors(span)).toEqual([rpc, rpc, call.name]);
+      const span = await receiver.span(inTrace('controller-101', step));
+      expect(receiver.ancestors(span)).toEqual(request);
     }
-    for (const [service, kind, instance] of [
-      ['milena-broker', 'broker', '1'],
-      ['milena-broker', 'broker', '2'],
-      ['milena-zookeeper-shim', 'shim', '301'],
-      ['milena-admin-gateway', 'gateway', '201'],
-    ] as const) {
-      const apply = await receiver.span(inTrace(service, `apply on ${kind} ${instance}`, instance));
-      await receiver.span(inTrace(service, `replicate metadata to ${kind} ${instance}`, instance));
-      expect(receiver.ancestors(apply)).toEqual([`replicate metadata to ${kind} ${instance}`]);
+    for (const node of ['broker-1', 'broker-2', 'shim-301', 'gateway-201']) {
+      const apply = await receiver.span(inTrace(node, 'apply'));
+      await receiver.span(inTrace(node, 'replicate'));
+      expect(receiver.ancestors(apply)).toEqual(['replicate', 'append records', ...request]);
     }
   });
 
@@ -128,7 +120,9 @@ describe('traces and metrics of separate processes', () => {
     await createTopic('produced');
     expect(await produce('produced')).toBe(0);
     const wait = await receiver.span(({ name }) => name === 'wait for replication');
-    const append = await receiver.span(({ name, traceId }) => name === 'append' && traceId === wait.traceId);
+    const append = await receiver.span(
+      ({ name, parentSpanId }) => name === 'append' && parentSpanId === wait.parentSpanId,
+    );
     expect([wait, append].map((span) => receiver.ancestors(span))).toEqual([['kafka Produce'], ['kafka Produce']]);
     // Fetches and heartbeats appear inside the trace of an event, but never start one.
     const roots = receiver.spans.filter(({ parentSpanId }) => !parentSpanId);

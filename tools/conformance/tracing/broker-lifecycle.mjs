@@ -1,5 +1,5 @@
 import { milenaJson } from '../harness/cluster.mjs';
-import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
+import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
 
 export const title = 'Jaeger shows one trace each for the failure, start, ISR change and shutdown of a broker';
 export const needs = ['kcat', 'jaeger'];
@@ -13,14 +13,14 @@ export const covers = [
 ];
 
 const topic = 'orders';
-const { broker, controller } = SERVICES;
+const [broker, controller] = ['broker', 'controller'];
 const ofBroker3 = { 'milena.broker.id': '3' };
 
-const has = (spans, service, pattern) => spans.some((span) => span.service === service && pattern.test(span.operation));
+const has = (spans, role, pattern) => spans.some((span) => span.role === role && pattern.test(span.operation));
 
 /** The expectations that all traces share. Brokers 1 and 2 run throughout. */
 function committedAndApplied(spans) {
-  const appliers = spans.filter(({ service, operation }) => service === broker && /apply/.test(operation));
+  const appliers = spans.filter(({ role, operation }) => role === broker && operation === 'apply');
   return {
     'a root without an error': !spans[0].tags.error,
     'the commit': has(spans, controller, /commit$/),
@@ -33,37 +33,37 @@ const failure = (spans) => ({
     spans[0].tags['milena.failure.cause'],
   ),
   'the fencing': has(spans, controller, /^fence broker 3$/),
-  'the leader changes': has(spans, controller, /^change partition leaders$/),
+  'the leader changes': has(spans, controller, /^change leaders$/),
   'the number of changed leaders': spans[0].tags['milena.partitions.leader_changed'] >= 1,
   'one offline partition': spans[0].tags['milena.partitions.offline'] === 1,
 });
 
 const start = (spans) => ({
-  RegisterBroker: [broker, controller].every((service) => has(spans, service, /\/RegisterBroker$/)),
+  RegisterBroker: [broker, controller].every((role) => has(spans, role, /^RegisterBroker$/)),
   'catching up': has(spans, broker, /^catch up/),
   'the heartbeat': has(spans, controller, /Heartbeat$/),
   'the unfencing': has(spans, controller, /^unfence broker 3$/),
-  'the election for the offline partition': has(spans, controller, /^change partition leaders$/),
+  'the election for the offline partition': has(spans, controller, /^change leaders$/),
 });
 
 const isrChange = (spans) => ({
   'the partition': spans.some(
     ({ operation, tags }) => operation === 'expand ISR' && tags['messaging.destination.name'] === topic,
   ),
-  AlterPartition: [broker, controller].every((service) => has(spans, service, /\/AlterPartition$/)),
+  AlterPartition: [broker, controller].every((role) => has(spans, role, /^AlterPartition$/)),
 });
 
 const shutdown = (spans) => ({
-  'its beginning': has(spans, controller, /^begin controlled shutdown of broker 3$/),
-  'the leader changes': has(spans, controller, /^change partition leaders$/),
+  'its beginning': has(spans, controller, /^shut down broker 3$/),
+  'the leader changes': has(spans, controller, /^change leaders$/),
   'the fencing': has(spans, controller, /^fence broker 3$/),
 });
 
 export const run = (note, { startCluster }) =>
   withTracedCluster({ startCluster, controllers: 1 }, async ({ cluster, jaeger }) => {
-    async function check(service, operation, tags, expectations) {
+    async function check(role, operation, tags, expectations) {
       const all = (spans) => ({ ...committedAndApplied(spans), ...expectations(spans) });
-      note(`\n${outline(await expectTrace(jaeger, { service, operation, tags }, all))}`);
+      note(`\n${outline(await expectTrace(jaeger, { role, operation, tags }, all))}`);
     }
     const shape = (replicas) => ['--partitions', '3', '--replication-factor', `${replicas}`];
     await milenaJson('topic', 'create', topic, ...shape(3), '--bootstrap-server', cluster.bootstrap);

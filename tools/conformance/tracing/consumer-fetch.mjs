@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { produceLines } from '../harness/clients/kcat.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
 import { expect, run as runCommand } from '../harness/process.mjs';
-import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
+import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
 
 export const title =
   'with tracing.consumer.fetch.enable, a Fetch that returns records is a trace without its long poll';
@@ -39,7 +39,7 @@ export const run = (note, { startCluster }) =>
     ]);
 
     const search = {
-      service: SERVICES.broker,
+      role: 'broker',
       operation: 'kafka Fetch',
       tags: { 'messaging.destination.name': topic },
     };
@@ -50,6 +50,6 @@ export const run = (note, { startCluster }) =>
       'a duration without the long poll': durationMs < parkedMs / 2,
     }));
     note(`\n${outline(spans)}`);
-    const traces = await jaeger.find(SERVICES.broker, 'kafka Fetch');
+    const traces = await jaeger.find('broker', 'kafka Fetch');
     expect(traces.length === 1, `one Fetch returned records, but Jaeger has ${traces.length} traces`);
   });

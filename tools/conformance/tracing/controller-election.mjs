@@ -1,5 +1,5 @@
 import { hasRaftFetch } from '../harness/tracing/raft-fetch.mjs';
-import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
+import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
 
 export const title = 'Jaeger shows a controller election as one trace, after kill -9 and on a handover';
 export const needs = ['jaeger'];
@@ -8,13 +8,23 @@ export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['libs/server/raft-driver/src/tracing/'];
 
-const search = { service: SERVICES.controller, operation: 'controller election' };
+const search = { role: 'controller', operation: 'controller election' };
 
-/** Whether a span whose name starts with `step` has the client span of `method` below it, and that the server span. */
-function hasCall(spans, step, method, isWanted = (_span) => true) {
-  const callsBelow = ({ id }) => spans.filter(({ parent, operation }) => parent === id && operation.endsWith(method));
-  const steps = spans.filter((span) => span.operation.startsWith(step) && isWanted(span));
-  return steps.flatMap(callsBelow).flatMap(callsBelow).length > 0;
+/** Whether the trace has a client span with this name, and below it the server span of the same RPC on another node. */
+function hasCall(spans, name, isWanted = (_span) => true) {
+  const isServed = (client) =>
+    spans.some(
+      ({ parent, service, tags }) =>
+        parent === client.id && service !== client.service && tags['rpc.method'] === client.tags['rpc.method'],
+    );
+  return spans.some(
+    (span) =>
+      span.operation === name &&
+      span.tags['rpc.method'].startsWith('milena.raft.v1.RaftService/') &&
+      span.tags['server.port'] > 0 &&
+      isWanted(span) &&
+      isServed(span),
+  );
 }
 
 const isGranted = ({ tags }) => tags['milena.raft.vote.granted'] === true;
@@ -23,15 +33,15 @@ const isGranted = ({ tags }) => tags['milena.raft.vote.granted'] === true;
 function wonElection(cluster, spans, former) {
   const won = spans.find(({ tags }) => tags['milena.election.outcome'] === 'elected');
   const voter = cluster.ids('controller').find((id) => id !== former && `${id}` !== won?.instance);
-  const has = (name) => spans.some(({ operation }) => operation === name);
+  const has = (name) => spans.some(({ service, operation }) => service === won?.service && operation === name);
   return {
     'a winner': won !== undefined && won.tags.error === undefined,
-    'a granted vote': hasCall(spans, 'request vote from', '/Vote', isGranted),
-    BeginQuorumEpoch: hasCall(spans, 'announce leader to', '/BeginQuorumEpoch'),
-    'the first Fetch of the follower': hasRaftFetch(spans, `controller ${voter}`),
-    'the first Fetch of a broker': cluster.ids('broker').some((id) => hasRaftFetch(spans, `broker ${id}`)),
-    'the first commit': has('commit first record of epoch'),
-    'the activation': has(`activate controller ${won?.instance}`),
+    'a granted vote': hasCall(spans, 'Vote', isGranted),
+    BeginQuorumEpoch: hasCall(spans, 'BeginQuorumEpoch'),
+    'the first Fetch of the follower': hasRaftFetch(spans, `controller-${voter}`),
+    'the first Fetch of a broker': cluster.ids('broker').some((id) => hasRaftFetch(spans, `broker-${id}`)),
+    'the first commit': has('first commit'),
+    'the activation': has('activate'),
   };
 }
 
@@ -42,7 +52,7 @@ export async function run(note, { startCluster }) {
     const failover = await expectTrace(jaeger, search, (spans) => ({
       ...wonElection(cluster, spans, killed),
       'the cause': spans.some(({ tags }) => /^connection to leader/.test(tags['milena.election.cause'])),
-      'a pre-vote': hasCall(spans, 'request pre-vote from', '/Vote'),
+      'a pre-vote': hasCall(spans, 'PreVote'),
     }));
     note(`after kill -9:\n${outline(failover)}`);
 
@@ -54,7 +64,7 @@ export async function run(note, { startCluster }) {
     const handover = await expectTrace(jaeger, { ...search, tags }, (spans) => ({
       ...wonElection(cluster, spans, stopped),
       'the root on the old leader': spans[0].operation === search.operation && spans[0].instance === `${stopped}`,
-      EndQuorumEpoch: hasCall(spans, 'announce resignation to', '/EndQuorumEpoch'),
+      EndQuorumEpoch: hasCall(spans, 'EndQuorumEpoch'),
     }));
     note(`on a handover:\n${outline(handover)}`);
   });

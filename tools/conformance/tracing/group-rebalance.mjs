@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { startMember } from '../harness/clients/group-member.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
 import { expect } from '../harness/process.mjs';
-import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
+import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
 
 export const title = 'Jaeger shows one trace for a rebalance of a classic group, and one for that of a KIP-848 group';
 export const needs = ['kcat', 'python', 'jaeger'];
@@ -37,7 +37,7 @@ const protocols = {
 function stableWith(jaeger, protocol, count) {
   const { phases, memberSpan } = protocols[protocol];
   const tags = { 'messaging.consumer.group.name': `${protocol}-group` };
-  return expectTrace(jaeger, { service: SERVICES.broker, operation, tags, withinMs: 60_000 }, (spans) => {
+  return expectTrace(jaeger, { role: 'broker', operation, tags, withinMs: 60_000 }, (spans) => {
     const root = spans.find((span) => span.operation === operation);
     const steps = spans.filter(({ parent }) => parent === root.id).map((span) => span.operation);
     const members = spans.filter((span) => span.operation === memberSpan);
@@ -71,7 +71,7 @@ export async function run(note, { startCluster }) {
         await Promise.all(Object.keys(protocols).map(growGroup));
         const stableMs = Date.now();
         await delay(2_000);
-        const later = (await jaeger.find(SERVICES.broker, operation)).filter(([first]) => first.startMs > stableMs);
+        const later = (await jaeger.find('broker', operation)).filter(([first]) => first.startMs > stableMs);
         expect(later.length === 0, `heartbeats of stable groups made traces:\n${later.map(outline).join('\n')}`);
       } finally {
         for (const member of members) member.kill();

@@ -1,15 +1,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { withBrowser } from '../harness/browser.mjs';
 import { startMember } from '../harness/clients/group-member.mjs';
 import { startKazoo } from '../harness/clients/kazoo.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
+import { consoleUrl } from '../harness/console/admin-calls.mjs';
 import { expect, until } from '../harness/process.mjs';
-import { withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
+import { ROLES, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
 
-export const title = 'an idle cluster with a ZooKeeper client and a consumer group member makes no spans';
-export const needs = ['kcat', 'python', 'jaeger'];
+export const title =
+  'an idle cluster with a ZooKeeper client, a consumer group member and an open console makes no spans';
+export const needs = ['kcat', 'python', 'chromium', 'jaeger'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/engine/replicated-state/', 'libs/server/kafka-apis/src/request-span.ts'];
+export const covers = [
+  'libs/engine/replicated-state/',
+  'libs/server/kafka-apis/src/request-span.ts',
+  'apps/console/src/shell/',
+];
 
 const topic = 'idle';
 /** The brief window holds two no-op records and several session renewals. `long` applies with --rounds. */
@@ -19,7 +26,7 @@ const quietMs = 2_000;
 
 /** The spans of all services that started at `sinceMs`, a wall-clock time, or later. */
 async function spansSince(jaeger, sinceMs) {
-  const traces = await Promise.all((await jaeger.services()).map((service) => jaeger.find(service)));
+  const traces = await Promise.all(ROLES.map((role) => jaeger.find(role)));
   const spans = new Map(traces.flat(2).map((span) => [span.id, span]));
   return [...spans.values()].filter(({ startMs }) => startMs >= sinceMs);
 }
@@ -39,6 +46,19 @@ async function expectSilence(jaeger, durationMs, note) {
   note(`0 spans in ${durationMs / 1000} s, after ${ofSetup.length} spans of the setup`);
 }
 
+/** Runs `work` while the console's Overview page is open, and fails if the page did not poll meanwhile. */
+function withOpenConsole(cluster, work) {
+  return withBrowser(async (browser) => {
+    const page = await browser.newPage();
+    await page.goto(consoleUrl(cluster));
+    await page.locator('h1').waitFor();
+    let lastCallMs = 0;
+    page.on('request', (request) => request.url().includes('/milena.admin.') && (lastCallMs = Date.now()));
+    await work();
+    expect(Date.now() - lastCallMs < windowMs.brief, 'the console did not poll');
+  });
+}
+
 export const run = (note, { rounds }) =>
   withTracedCluster(
     { gateways: 1, shims: 1, set: ['group.initial.rebalance.delay.ms=0'] },
@@ -51,7 +71,8 @@ export const run = (note, { rounds }) =>
       try {
         // The topic stays empty, because the member would commit the offset of a record seconds later.
         await until('the member to be assigned the partition', 60_000, () => member.assigned.length === 1);
-        await expectSilence(jaeger, rounds === undefined ? windowMs.brief : windowMs.long, note);
+        const durationMs = rounds === undefined ? windowMs.brief : windowMs.long;
+        await withOpenConsole(cluster, () => expectSilence(jaeger, durationMs, note));
         expect(member.ended === undefined && member.assigned.length === 1, 'the member has left its group');
         await session.result('children', '/brokers/ids');
       } finally {

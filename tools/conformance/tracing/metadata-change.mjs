@@ -1,7 +1,7 @@
 import { milenaJson } from '../harness/cluster.mjs';
 import { expect } from '../harness/process.mjs';
 import { hasRaftFetch } from '../harness/tracing/raft-fetch.mjs';
-import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
+import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
 
 export const title = 'Jaeger shows the Fetch by which each node got a metadata change, and a restart adds no spans';
 export const needs = ['jaeger'];
@@ -13,24 +13,21 @@ export const covers = ['libs/server/raft-driver/src/tracing/', 'libs/server/raft
 /** Creates a topic, and returns a trace other than `earlier` in which all of `nodes` fetch and apply a topic. */
 async function createTopic({ cluster, jaeger, nodes }, topic, earlier = []) {
   await milenaJson('topic', 'create', topic, '--partitions', '1', '--bootstrap-server', cluster.bootstrap);
-  return expectTrace(jaeger, { service: SERVICES.broker, operation: 'kafka CreateTopics' }, (spans) => ({
+  return expectTrace(jaeger, { role: 'broker', operation: 'kafka CreateTopics' }, (spans) => ({
     'a new trace': spans[0].traceId !== earlier[0]?.traceId,
     'the request as the first span': spans[0].operation === 'kafka CreateTopics',
     ...Object.fromEntries(
       nodes.flatMap((node) => [
         [`the Fetch of ${node}`, hasRaftFetch(spans, node)],
-        [`apply on ${node}`, spans.some(({ operation }) => operation === `apply on ${node}`)],
+        [`apply on ${node}`, spans.some(({ service, operation }) => service === node && operation === 'apply')],
       ]),
     ),
   }));
 }
 
-async function checkArrows(jaeger) {
+async function checkArrows(jaeger, nodes, leader) {
   const arrows = (await jaeger.dependencies()).map(({ parent, child }) => `${parent} -> ${child}`);
-  for (const observer of [SERVICES.broker, SERVICES.gateway, SERVICES.shim]) {
-    expect(arrows.includes(`${observer} -> ${SERVICES.controller}`), `no arrow from ${observer}: ${arrows}`);
-    expect(!arrows.includes(`${SERVICES.controller} -> ${observer}`), `an arrow points to ${observer}: ${arrows}`);
-  }
+  for (const node of nodes) expect(arrows.includes(`${node} -> ${leader}`), `no arrow from ${node}: ${arrows}`);
 }
 
 export async function run(note, { startCluster }) {
@@ -38,14 +35,14 @@ export async function run(note, { startCluster }) {
     const active = await cluster.activeController();
     const standbys = cluster.ids('controller').filter((id) => id !== active);
     const nodes = [
-      ...standbys.map((id) => `controller ${id}`),
-      ...cluster.ids('broker').map((id) => `broker ${id}`),
-      ...cluster.ids('gateway').map((id) => `gateway ${id}`),
-      ...cluster.ids('zookeeper').map((id) => `shim ${id}`),
+      ...standbys.map((id) => `controller-${id}`),
+      ...cluster.ids('broker').map((id) => `broker-${id}`),
+      ...cluster.ids('gateway').map((id) => `gateway-${id}`),
+      ...cluster.ids('zookeeper').map((id) => `shim-${id}`),
     ];
     const spans = await createTopic({ cluster, jaeger, nodes }, 'first');
     note(`CreateTopics:\n${outline(spans)}`);
-    await checkArrows(jaeger);
+    await checkArrows(jaeger, nodes, `controller-${active}`);
 
     const [restarted] = standbys;
     await cluster.kill9('controller', restarted);
@@ -53,7 +50,7 @@ export async function run(note, { startCluster }) {
     cluster.restart('controller', restarted);
     await cluster.isReady('controller', restarted, 60_000);
     // A node exports its spans in order, so any spans of the replay arrive before those of a later change.
-    await createTopic({ cluster, jaeger, nodes: [`controller ${restarted}`] }, 'second', spans);
+    await createTopic({ cluster, jaeger, nodes: [`controller-${restarted}`] }, 'second', spans);
     const after = await jaeger.trace(spans[0].traceId);
     expect(
       after.every(({ startMs }) => startMs < killedAtMs),

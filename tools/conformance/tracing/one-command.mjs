@@ -2,13 +2,13 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { root } from '../harness/cluster.mjs';
+import { milenaJson, root } from '../harness/cluster.mjs';
 import { jaeger } from '../harness/prerequisites.mjs';
 import { capture, expect, run as runCommand, until, withDetails } from '../harness/process.mjs';
 import { reservePort } from '../harness/properties.mjs';
-import { SERVICES } from '../harness/tracing/traced-cluster.mjs';
 
-export const title = '`npm run jaeger-demo` prints links to the first traces, and Ctrl-C leaves nothing running';
+export const title =
+  '`npm run jaeger-demo` prints links to the first traces and the leader, and Ctrl-C leaves nothing running';
 export const needs = ['jaeger'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
@@ -33,6 +33,13 @@ async function expectLinkedTrace(banner, name, services) {
   });
 }
 
+async function expectLeader(banner) {
+  const named = capture(/kill -9 \d+ +# controller (\d+), the leader/, banner);
+  const at = ['--bootstrap-controller', capture(/--bootstrap-controller (\S+)/, banner)];
+  const { leaderId } = await milenaJson('quorum', 'describe', ...at);
+  expect(named === `${leaderId}`, `the demo names controller ${named} as the leader, but ${leaderId} leads`);
+}
+
 async function expectFailure(args, message) {
   const { code, stderr } = await runCommand(process.execPath, [demo, ...args], { anyExit: true });
   expect(code === 1 && stderr.includes(message), `expected exit code 1 and "${message}", got ${code}: ${stderr}`);
@@ -54,8 +61,9 @@ export async function run(note) {
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
   try {
     await until('the links', 100_000, () => output.includes('kill -9') || child.exitCode !== null);
-    await expectLinkedTrace(output, 'create-topic', Object.values(SERVICES));
-    await expectLinkedTrace(output, 'produce', [SERVICES.broker]);
+    await expectLinkedTrace(output, 'create-topic', ['gateway-201', 'controller-101', 'broker-1', 'shim-301']);
+    await expectLinkedTrace(output, 'produce', ['broker-1', 'broker-2', 'broker-3']);
+    await expectLeader(output);
     await expectFailure(['--ui-port', port], `port ${port} is in use`);
     note(capture(/(First traces:.*?)\n\n/s, output));
 

@@ -1,7 +1,7 @@
 import { produceLines, readAll } from '../harness/clients/kcat.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
 import { expect } from '../harness/process.mjs';
-import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
+import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
 
 export const title =
   "the trace of a produce with acks=all shows each follower's Fetch and append, and the high watermark";
@@ -12,16 +12,15 @@ export const timeoutMs = 120_000;
 export const covers = ['libs/server/replica-manager/src/tracing/', 'libs/server/kafka-apis/src/request-span.ts'];
 
 const topic = 'orders';
-const fetchRpc = 'milena.replica.v1.ReplicaService/Fetch';
 
 function expectations(spans, brokers) {
   const child = (parent, name) => parent && spans.find((span) => span.parent === parent.id && span.operation === name);
   const root = spans.find(({ operation }) => operation === 'kafka Produce');
   const wait = child(root, 'wait for replication');
   const ofFollower = (id) => {
-    const replicate = child(wait, `replicate to broker ${id}`);
-    const client = child(replicate, fetchRpc);
-    const server = child(client, fetchRpc);
+    const replicate = spans.find(({ parent, service }) => parent === wait?.id && service === `broker-${id}`);
+    const client = child(replicate, 'Fetch');
+    const server = child(client, 'Fetch');
     return [
       [`the Fetch of broker ${id}`, client?.tags['span.kind'] === 'client' && client.instance === id],
       [`the leader serving broker ${id}`, server?.tags['span.kind'] === 'server' && server.instance === root.instance],
@@ -29,7 +28,7 @@ function expectations(spans, brokers) {
         `the transport of broker ${id}`,
         [client, server].every((span) => span?.tags['rpc.system.name'] === 'milena_framed'),
       ],
-      [`the append on broker ${id}`, child(replicate, `append on broker ${id}`)?.tags['milena.log_end_offset'] === 2],
+      [`the append on broker ${id}`, child(replicate, 'append')?.tags['milena.log_end_offset'] === 2],
     ];
   };
   return {
@@ -52,11 +51,9 @@ export const run = (note, { startCluster }) =>
     await readAll(cluster.bootstrap, topic);
 
     const tags = { 'messaging.destination.name': topic, 'messaging.kafka.offset': '1' };
-    const search = { service: SERVICES.broker, operation: 'kafka Produce', tags };
+    const search = { role: 'broker', operation: 'kafka Produce', tags };
     const brokers = cluster.ids('broker').map(String);
     note(`\n${outline(await expectTrace(jaeger, search, (spans) => expectations(spans, brokers)))}`);
-    const noise = (await jaeger.operations(SERVICES.broker)).filter((name) =>
-      /^kafka (Fetch|Metadata|ApiV)/.test(name),
-    );
+    const noise = (await jaeger.operations('broker')).filter((name) => /^kafka (Fetch|Metadata|ApiV)/.test(name));
     expect(noise.length === 0, `requests that are not traced by default have spans: ${noise}`);
   });

@@ -1,7 +1,6 @@
 import kafkajs from 'kafkajs';
 import { milenaJson } from '../harness/cluster.mjs';
-import { descendsFrom } from '../harness/tracing/jaeger.mjs';
-import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
+import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
 import { kafkajsSecurity } from '../harness/secured/client-security.mjs';
 
 export const title = 'Jaeger shows one trace for a transaction, with its outcome and the markers on each broker';
@@ -25,18 +24,19 @@ const ROUNDING_MS = 0.01;
 function traceOf({ cluster, jaeger }, outcome) {
   const tags = { 'milena.transactional.id': outcome };
   const decision = outcome === 'commit' ? 'commit' : 'abort';
-  return expectTrace(jaeger, { service: SERVICES.broker, operation, tags }, (spans) => {
+  return expectTrace(jaeger, { role: 'broker', operation, tags }, (spans) => {
     const named = (name) => spans.filter((span) => span.operation === name);
     const [root] = named(operation);
+    const markers = [...named('WriteMarkers'), ...named('append markers')];
+    // The coordinator appends to its own partitions. On any other broker, the server span shows the append.
     const hasMarkers = (id) =>
-      named(`append markers on broker ${id}`).some(
-        (append) =>
-          append.instance === `${id}` &&
-          named(`write markers to broker ${id}`).some((write) => descendsFrom(spans, append, write)),
+      markers.some(
+        ({ instance, operation, tags }) =>
+          instance === `${id}` &&
+          (instance === root.instance ? operation === 'append markers' : tags['span.kind'] === 'server'),
       );
     const [prepare] = named(`prepare ${decision}`);
-    const markers = spans.filter((span) => span.operation.startsWith('write markers'));
-    const rpcs = spans.filter((span) => span.operation.endsWith('/WriteMarkers'));
+    const rpcs = named('WriteMarkers');
     return {
       'the outcome': root.tags['milena.transaction.outcome'] === outcome,
       'the producer': root.tags['milena.producer.id'] >= 0 && root.tags['milena.producer.epoch'] >= 0,
@@ -45,9 +45,9 @@ function traceOf({ cluster, jaeger }, outcome) {
         (name) => named(name).length > 0,
       ),
       'markers on each broker': cluster.ids('broker').every(hasMarkers),
-      'no marker before the decision is committed': markers.every(
-        ({ startMs }) => startMs >= prepare?.startMs + prepare?.durationMs - ROUNDING_MS,
-      ),
+      'no marker before the decision is committed': markers
+        .filter(({ parent }) => parent === root.id)
+        .every(({ instance, startMs }) => startMs >= prepare?.startMs + prepare?.durationMs - ROUNDING_MS),
       'both sides of the RPCs': ['client', 'server'].every((kind) =>
         rpcs.some((rpc) => rpc.tags['span.kind'] === kind),
       ),

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ZookeeperSession } from '../harness/clients/zookeeper/session.mjs';
 import { expect, until } from '../harness/process.mjs';
 import { descendsFrom } from '../harness/tracing/jaeger.mjs';
-import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
+import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
 
 export const title = 'a ZooKeeper write is one trace: the request, the controller, the commit and the watches it fires';
 export const needs = ['jaeger'];
@@ -11,7 +11,7 @@ export const timeoutMs = 180_000;
 export const covers = ['libs/server/zookeeper-server/', 'libs/server/controller-server/src/znodes/'];
 
 const path = '/traced';
-const rpc = 'milena.controller.v1.ControllerService/StreamZnodeWrites';
+const rpc = 'StreamZnodeWrites';
 const badVersion = -103;
 /** Pause between two writes of one operation, so that the rate limit of traces admits both. */
 const admittedAfterMs = 1_100;
@@ -26,7 +26,7 @@ function connect(cluster, shimId) {
 
 function expectations(spans) {
   const root = spans.find(({ operation }) => operation === 'zookeeper setData');
-  const server = spans.find(({ operation, service }) => operation === rpc && service === SERVICES.controller);
+  const server = spans.find(({ operation, role }) => operation === rpc && role === 'controller');
   const client = spans.find(({ id }) => id === server?.parent);
   const watches = spans.find(({ operation }) => operation === 'fire watches');
   const onController = (step) =>
@@ -55,7 +55,7 @@ export async function run(note) {
       const { error } = await writer.request('setData', { path, version: 7 });
       expect(error === badVersion, `setData with a wrong version returned ${error}`);
 
-      const search = { service: SERVICES.shim, operation: 'zookeeper setData' };
+      const search = { role: 'shim', operation: 'zookeeper setData' };
       const tags = { 'milena.zookeeper.path': path, 'milena.zookeeper.zxid': `${zxid}` };
       note(`\n${outline(await expectTrace(jaeger, { ...search, tags }, expectations))}`);
       const failed = await expectTrace(jaeger, { ...search, tags: { 'error.type': 'BadVersion' } }, ([root]) => ({
@@ -63,7 +63,7 @@ export async function run(note) {
       }));
       note(`\n${outline(failed)}`);
 
-      const roots = (await jaeger.operations(SERVICES.shim)).filter((name) => name.startsWith('zookeeper '));
+      const roots = (await jaeger.operations('shim')).filter((name) => name.startsWith('zookeeper '));
       expect(`${roots.toSorted()}` === 'zookeeper create,zookeeper setData', `the shims traced ${roots}`);
     } finally {
       for (const session of [writer, watcher]) session.drop();

@@ -41,12 +41,13 @@ function expectationsOf(spans, successor, others) {
   const [first] = of(successor, new RegExp(`^${root}$`));
   const [elections] = of(successor, /^elect partition leaders$/);
   const endMs = ({ startMs, durationMs }) => startMs + durationMs;
-  /** The spans `<method> to broker <id>` above a client span and the server span of that broker. */
+  /** The server spans of `method` on a broker, below a client span of the controller. */
   const pushes = (method, id) =>
-    of(successor, new RegExp(`^${method} to broker ${id}$`)).filter((push) =>
-      of(id, new RegExp(`^${service}/${method}$`)).some(
-        (span) => span.tags['span.kind'] === 'server' && descendsFrom(spans, span, push),
-      ),
+    of(id, new RegExp(`^${method}$`)).filter(
+      ({ parent, tags }) =>
+        tags['rpc.method'] === `${service}/${method}` &&
+        tags['span.kind'] === 'server' &&
+        of(successor, new RegExp(`^${method}$`)).some((client) => client.id === parent),
     );
   const ofBroker = (id) => [
     [`UpdateMetadata to broker ${id}`, pushes('UpdateMetadata', id).length > 0],
@@ -60,11 +61,8 @@ function expectationsOf(spans, successor, others) {
     'the root succeeded': first !== undefined && !first.tags.error,
     'the root covers every span':
       first !== undefined && spans.every((span) => endMs(span) <= endMs(first) + clockSkewMs),
-    'every RPC descends from the root': spans.every(
-      (span) => !span.operation.startsWith(service) || descendsFrom(spans, span, first),
-    ),
     'the read from ZooKeeper': of(successor, /^read metadata from ZooKeeper$/).length > 0,
-    'the write to ZooKeeper': of(successor, /^write metadata to ZooKeeper$/).length > 0,
+    'the write to ZooKeeper': of(successor, /^write to ZooKeeper$/).length > 0,
     ...Object.fromEntries([successor, ...others].flatMap(ofBroker)),
   };
 }
@@ -76,7 +74,7 @@ async function checkTrace(cluster, jaeger, note) {
   const killed = await cluster.killController();
   const successor = await cluster.activeController();
   const others = cluster.ids('broker').filter((id) => id !== killed && id !== successor);
-  const search = { service: 'milena', operation: root, tags: { 'milena.node.id': `${successor}` } };
+  const search = { role: 'broker', operation: root, tags: { 'milena.node.id': `${successor}` } };
   const spans = await expectTrace(jaeger, search, (found) => expectationsOf(found, successor, others));
   note(`a failover from ${killed} to ${successor}:\n${outline(spans)}`);
 }

@@ -1,7 +1,7 @@
 import { createBrokerProcess } from '@milena/broker-process';
 import { createControllerProcess } from '@milena/controller-process';
 import { SERVICES, unreachable, type ProcessRole } from '@milena/model';
-import { createMonitoredService, type CreateService } from '@milena/service-process';
+import { createMonitoredService, nodeNameInTraces, type CreateService } from '@milena/service-process';
 import { createServiceTelemetry, type Service } from '@milena/telemetry';
 import type { DevCluster } from './dev-cluster';
 import { STOP_ORDER } from './dev-kinds';
@@ -31,6 +31,7 @@ export function startLocalCluster(nodes: readonly DevNode[], environment: NodeJS
     const tracesPerSecond = config.server.number('tracing.requests.per.second');
     const telemetry = createServiceTelemetry({
       service: SERVICES[role].app,
+      nodeName: nodeNameInTraces(config),
       nodeId: id,
       pretty: false,
       tracesPerSecond,

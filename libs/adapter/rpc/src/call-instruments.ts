@@ -3,6 +3,7 @@ import {
   type ChannelFailure,
   type Distribution,
   type Meter,
+  type Span,
   type TraceContext,
   type Tracer,
 } from '@milena/platform';
@@ -28,6 +29,8 @@ export interface CallStart {
   /** Whether the call may get a span. False for streams, whose messages carry their own trace context. */
   readonly traced: boolean;
   readonly attributes: Readonly<Record<string, string | number>>;
+  /** The call's span, if the caller starts and ends it (`CallOptions.clientSpan`). */
+  readonly clientSpan?: Span | undefined;
 }
 
 /** Starts measuring and tracing one call. */
@@ -63,17 +66,19 @@ export function createCallInstruments(settings: CallInstrumentsOptions): Observe
     return series;
   }
 
-  return ({ method: path, parent, traced, attributes }) => {
+  return ({ method: path, parent, traced, attributes, clientSpan }) => {
     const startMs = performance.now();
     const method = path.slice(1);
-    const isTraced = traced && tracer.isOn && (parent !== undefined || startsTraces);
+    const isTraced = traced && tracer.isOn && clientSpan === undefined && (parent !== undefined || startsTraces);
     const span = isTraced ? startRpcSpan(tracer, path, { kind: side, system, parent, attributes }) : undefined;
+    if (clientSpan !== undefined)
+      for (const [key, value] of Object.entries(attributes)) clientSpan.setAttribute(key, value);
     return {
       trace: span?.context ?? parent,
       end(failure) {
         const statusCode = failure === undefined ? 'OK' : (failure.status ?? failure.reason);
         duration(method, statusCode).record((performance.now() - startMs) / 1000);
-        span?.setAttribute('rpc.status_code', statusCode);
+        (span ?? clientSpan)?.setAttribute('rpc.status_code', statusCode);
         const error = failure?.failure?.code ?? failure?.status ?? failure?.reason;
         span?.end(error);
       },

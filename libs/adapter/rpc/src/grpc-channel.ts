@@ -6,7 +6,6 @@ import type {
   ChannelFailure,
   ChannelStream,
   StreamHandlers,
-  TraceContext,
   UnaryOutcome,
 } from '@milena/platform';
 import type { ObserveCall } from './call-instruments';
@@ -65,7 +64,7 @@ export class GrpcChannel implements Channel {
   ) {}
 
   async unary(method: string, request: Uint8Array, options: CallOptions): Promise<UnaryOutcome> {
-    const call = this.#observe(method, true, options.trace);
+    const call = this.#observe(method, true, options);
     this.settings.requests(method).add(1);
     const timeoutMs = Math.min(options.timeoutMs, TIMEOUT_MS_MAX);
     const traced = { ...options, timeoutMs, ...(call.trace && { trace: call.trace }) };
@@ -179,9 +178,15 @@ export class GrpcChannel implements Channel {
     }
   }
 
-  #observe(method: string, traced: boolean, parent?: TraceContext): ReturnType<ObserveCall> {
+  #observe(method: string, traced: boolean, options?: CallOptions): ReturnType<ObserveCall> {
     const attributes = { 'server.address': this.endpoint.host, 'server.port': this.endpoint.port };
-    return this.settings.observe({ method, traced, parent, attributes });
+    return this.settings.observe({
+      method,
+      traced,
+      parent: options?.trace,
+      clientSpan: options?.clientSpan,
+      attributes,
+    });
   }
 
   /**

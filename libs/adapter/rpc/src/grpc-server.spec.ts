@@ -1,5 +1,5 @@
 import { failure, success } from '@milena/model';
-import { noMeter, type Meter } from '@milena/platform';
+import { noMeter, withClientSpan, type Meter } from '@milena/platform';
 import { createRecordingTracer } from '@milena/platform/testing';
 import { createGrpcConnector } from './grpc-connector';
 import { createGrpcServer, listenErrorText, type GrpcServer } from './grpc-server';
@@ -116,6 +116,23 @@ describe('a gRPC server', () => {
 });
 
 describe('calls over gRPC', () => {
+  it('add their attributes to a client span of the caller, and start no second one', async () => {
+    const tracer = createRecordingTracer();
+    const server = createGrpcServer({ ...BARE_SERVER, host, port: 0, tracer });
+    server.unary(ECHO, () => Promise.resolve(failure('NOT_CONTROLLER', 'not here')));
+    const { port } = await server.start();
+    const channel = createGrpcConnector({ tracer, meter: noMeter, tls: undefined }).connect({ host, port }, 'test');
+    const span = tracer.startSpan('own', { kind: 'client' });
+    await channel.unary(ECHO, Buffer.from(''), { timeoutMs: 10_000, ...withClientSpan(span) });
+    channel.close();
+    await server.stop();
+    expect(tracer.spans).toMatchObject([
+      { name: 'own', attributes: { 'server.port': port, 'rpc.status_code': 'UNAVAILABLE' } },
+      { name: 'Echo', kind: 'server', parent: span.context?.traceparent },
+    ]);
+    expect(tracer.spans[0]?.endMs).toBeUndefined();
+  });
+
   it('create a client span and a server span in one trace, and are timed on both sides', async () => {
     const tracer = createRecordingTracer();
     const recorded: string[] = [];
@@ -145,13 +162,13 @@ describe('calls over gRPC', () => {
     const error = 'NOT_CONTROLLER';
     expect(tracer.spans).toMatchObject([
       {
-        name: method,
+        name: 'Echo',
         kind: 'client',
         parent: cause,
         error,
         attributes: { ...outcome, 'server.address': host, 'server.port': port },
       },
-      { name: method, kind: 'server', parent: tracer.spans[0]?.context.traceparent, error, attributes: outcome },
+      { name: 'Echo', kind: 'server', parent: tracer.spans[0]?.context.traceparent, error, attributes: outcome },
     ]);
     expect(recorded.sort()).toEqual([
       `rpc_client_call_duration_seconds ${method} UNAVAILABLE true`,

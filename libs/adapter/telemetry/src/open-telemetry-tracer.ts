@@ -4,14 +4,9 @@ import type * as OpenTelemetry from '@opentelemetry/api';
 /** The package @opentelemetry/api, which is loaded only if tracing is enabled. */
 export type OpenTelemetryApi = typeof OpenTelemetry;
 
-/** Runs `start`, which starts one span without a parent, so that the span gets this trace id. */
-export type WithTraceId = (traceId: string, start: () => OpenTelemetry.Span) => OpenTelemetry.Span;
-
 export interface OpenTelemetryTracerOptions extends Pick<Tracer, 'admits'> {
   readonly api: OpenTelemetryApi;
   readonly tracer: OpenTelemetry.Tracer;
-  /** Absent for a preloaded SDK, whose trace ids Milena cannot choose. A span that joins a trace is then a child. */
-  readonly withTraceId: WithTraceId | undefined;
 }
 
 const TRACEPARENT = /^[\da-f]{2}-([\da-f]{32})-([\da-f]{16})-([\da-f]{2})$/;
@@ -22,24 +17,19 @@ const CLOCK_DRIFT_MAX_MS = 5;
  * Implements the `Tracer` port on an OpenTelemetry tracer. Parents are passed explicitly, never through the ambient
  * context.
  */
-export function tracerOn({ api, tracer, admits, withTraceId }: OpenTelemetryTracerOptions): Tracer {
+export function tracerOn({ api, tracer, admits }: OpenTelemetryTracerOptions): Tracer {
   const kinds = { server: api.SpanKind.SERVER, client: api.SpanKind.CLIENT, internal: api.SpanKind.INTERNAL };
   const nowMs = createSpanClock();
   return {
     isOn: true,
     admits,
     nowMs,
-    startSpan(name, { kind = 'internal', parent, joins, links = [], startMs = nowMs(), attributes = {} } = {}) {
+    startSpan(name, { kind = 'internal', parent, links = [], startMs = nowMs(), attributes = {} } = {}) {
       const linked = links.flatMap((link) => spanContext(link) ?? []).map((context) => ({ context }));
       const options = { kind: kinds[kind], attributes, links: linked, startTime: startMs };
-      const cause = spanContext(parent ?? joins);
-      const startRoot = (): OpenTelemetry.Span => tracer.startSpan(name, options, api.ROOT_CONTEXT);
-      let span: OpenTelemetry.Span;
-      if (cause === undefined) span = startRoot();
-      else if (parent === undefined && withTraceId !== undefined && (cause.traceFlags & 1) !== 0)
-        span = withTraceId(cause.traceId, startRoot);
-      else span = tracer.startSpan(name, options, api.trace.setSpanContext(api.ROOT_CONTEXT, cause));
-      return adapt(api, span, nowMs);
+      const cause = spanContext(parent);
+      const context = cause === undefined ? api.ROOT_CONTEXT : api.trace.setSpanContext(api.ROOT_CONTEXT, cause);
+      return adapt(api, tracer.startSpan(name, options, context), nowMs);
     },
   };
 }

@@ -10,8 +10,10 @@ import type { Service } from './run-service';
 
 /** The identity of a node and the environment that configures its telemetry. */
 export interface ServiceTelemetryOptions {
-  /** Service name: the name of an app, such as `broker` or `milena`. */
+  /** The service in log lines: the name of an app, such as `broker` or `milena`. */
   readonly service: string;
+  /** The service in traces, such as `broker-3`. */
+  readonly nodeName: string;
   readonly nodeId: number;
   /** Whether to write human-readable log lines instead of JSON. */
   readonly pretty: boolean;
@@ -39,14 +41,14 @@ export interface ServiceTelemetry {
 
 /** Creates the logger, metrics and tracer of one node. */
 export function createServiceTelemetry(options: ServiceTelemetryOptions): ServiceTelemetry {
-  const { service, nodeId, pretty, tracesPerSecond, environment } = options;
+  const { service, nodeName, nodeId, pretty, tracesPerSecond, environment } = options;
   const format = environment['MILENA_LOG_FORMAT'];
   const logging = { level: logLevel(environment['MILENA_LOG_LEVEL']) };
   const warnings = new RecentWarnings(Date.now);
   const logger = warnings.recording(createLogger({ service, nodeId, logging, pretty, format }));
   const registry = new MetricRegistry(() => performance.now());
   const metricsPage = createMetricsPage(registry);
-  const tracing = createTracing({ service, nodeId, environment, tracesPerSecond, logger, meter: registry });
+  const tracing = createTracing({ nodeName, nodeId, environment, tracesPerSecond, logger, meter: registry });
   return {
     outputs: { logger, tracer: tracing.tracer, meter: registry },
     logging,

@@ -6,7 +6,6 @@ import type * as HttpJson from '@opentelemetry/exporter-trace-otlp-http';
 import type * as HttpProtobuf from '@opentelemetry/exporter-trace-otlp-proto';
 import type * as Resources from '@opentelemetry/resources';
 import type * as Sdk from '@opentelemetry/sdk-trace';
-import type { WithTraceId } from './open-telemetry-tracer';
 import type { OtelSampling, OtelVariables, OtlpProtocol } from './otel-variables';
 
 /** `SpanKind.SERVER` of @opentelemetry/api, which is imported here for its types only. */
@@ -14,7 +13,7 @@ const SERVER_KIND = 1 as OpenTelemetry.SpanKind;
 
 /** The node whose spans are exported, and the exporter's settings. */
 export interface SpanExportOptions {
-  readonly service: string;
+  readonly nodeName: string;
   readonly nodeId: number;
   readonly variables: OtelVariables;
   readonly logger: Logger;
@@ -23,40 +22,27 @@ export interface SpanExportOptions {
 /** A private instance of the OpenTelemetry SDK, not shared with other code in the process. */
 export interface SpanExport {
   readonly tracer: OpenTelemetry.Tracer;
-  readonly withTraceId: WithTraceId;
   /** Flushes the remaining spans. The duration depends on the collector. */
   shutdown(): Promise<void>;
 }
 
 /** Loads the OpenTelemetry SDK, which takes a tenth of a second, and starts to export in the background. */
-export function startSpanExport({ service, nodeId, variables, logger }: SpanExportOptions): SpanExport {
+export function startSpanExport({ nodeName, nodeId, variables, logger }: SpanExportOptions): SpanExport {
   const load = createRequire(__filename);
   const sdk = load('@opentelemetry/sdk-trace') as typeof Sdk;
   const resources = load('@opentelemetry/resources') as typeof Resources;
   const exporter = reported(createExporter(load, variables.protocol), logger);
-  const name = service === 'milena' ? service : `milena-${service}`;
-  const randomIds = new sdk.RandomIdGenerator();
-  let chosenTraceId: string | undefined;
+  const identity = { 'service.namespace': 'milena', 'service.name': nodeName, 'service.instance.id': `${nodeId}` };
   const provider = new sdk.TracerProvider({
     // Later attributes win, so the operator can override the service name and instance id in the environment.
     resource: resources
       .defaultResource()
-      .merge(resources.resourceFromAttributes({ 'service.name': name, 'service.instance.id': `${nodeId}` }))
+      .merge(resources.resourceFromAttributes(identity))
       .merge(resources.detectResources({ detectors: [resources.envDetector] })),
-    idGenerator: {
-      generateTraceId: () => chosenTraceId ?? randomIds.generateTraceId(),
-      generateSpanId: () => randomIds.generateSpanId(),
-    },
     sampler: createSampler(sdk, variables.sampling),
     spanProcessors: [new sdk.BatchSpanProcessor({ exporter, ...variables.batching })],
   });
-  const withTraceId: WithTraceId = (traceId, start) => {
-    chosenTraceId = traceId;
-    const span = start();
-    chosenTraceId = undefined;
-    return span;
-  };
-  return { tracer: provider.getTracer('milena'), withTraceId, shutdown: () => provider.shutdown() };
+  return { tracer: provider.getTracer('milena'), shutdown: () => provider.shutdown() };
 }
 
 function createExporter(load: NodeJS.Require, protocol: OtlpProtocol): Sdk.SpanExporter {

@@ -24,7 +24,7 @@ function registerSdk(started: Started[]): void {
 }
 
 const options = (environment: TracingOptions['environment'] = {}): TracingOptions => ({
-  service: 'broker',
+  nodeName: 'broker-1',
   nodeId: 1,
   environment,
   tracesPerSecond: 1,

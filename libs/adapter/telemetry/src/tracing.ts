@@ -13,7 +13,8 @@ const REGISTRY = Symbol.for('opentelemetry.js.api.1');
 const FLUSH_WITHIN_MS = 1_500;
 
 export interface TracingOptions {
-  readonly service: string;
+  /** The default `service.name`, such as `broker-3`. */
+  readonly nodeName: string;
   readonly nodeId: number;
   /** The environment variables; OTEL_* are read. */
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -38,7 +39,7 @@ const OFF: Tracing = { tracer: noTracer, stop: () => Promise.resolve() };
  * exporter cannot be created, tracing is off and a warning is logged. Throws if the SDK is needed but not installed.
  */
 export function createTracing(options: TracingOptions): Tracing {
-  const { service, nodeId, environment, tracesPerSecond, logger, meter } = options;
+  const { nodeName, nodeId, environment, tracesPerSecond, logger, meter } = options;
   const registry = (globalThis as Record<symbol, unknown>)[REGISTRY] as { trace?: unknown } | undefined;
   const isPreloaded = registry?.trace !== undefined;
   const variables = isPreloaded ? undefined : otelVariables(environment);
@@ -47,14 +48,14 @@ export function createTracing(options: TracingOptions): Tracing {
   const admits = createTraceRateLimit({ tracesPerSecond, monotonicMs: () => performance.now(), meter });
   if (variables === undefined)
     return {
-      tracer: tracerOn({ api, tracer: api.trace.getTracer(service), admits, withTraceId: undefined }),
+      tracer: tracerOn({ api, tracer: api.trace.getTracer('milena'), admits }),
       stop: async () => {},
     };
   for (const problem of variables.problems) logger.warn('configuration warning; continuing', { warning: problem });
   try {
-    const { tracer, withTraceId, shutdown } = startSpanExport({ service, nodeId, variables, logger });
+    const { tracer, shutdown } = startSpanExport({ nodeName, nodeId, variables, logger });
     logger.info('trace export enabled', { protocol: variables.protocol });
-    return { tracer: tracerOn({ api, tracer, admits, withTraceId }), stop: () => within(FLUSH_WITHIN_MS, shutdown()) };
+    return { tracer: tracerOn({ api, tracer, admits }), stop: () => within(FLUSH_WITHIN_MS, shutdown()) };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'MODULE_NOT_FOUND') throw error;
     // Exporters read their own variables and throw on some invalid values, which must not stop the service.

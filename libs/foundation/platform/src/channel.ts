@@ -1,5 +1,5 @@
 import { errorInfo, type Endpoint, type Failure, type GrpcStatusName, type Result } from '@milena/model';
-import type { TraceContext } from './tracer';
+import type { Span, TraceContext } from './tracer';
 
 /**
  * Why an RPC or stream ended without a response.
@@ -45,6 +45,11 @@ export interface CallOrigin {
 export interface CallOptions extends CallOrigin {
   /** Timeout in milliseconds from now. It is required, because an unbounded wait is a bug. */
   readonly timeoutMs: number;
+  /**
+   * A client span that the caller starts and ends, so that it can cover retries or describe the response. The channel
+   * adds its attributes to this span instead of starting one. Set it with `withClientSpan`.
+   */
+  readonly clientSpan?: Span;
 }
 
 /**

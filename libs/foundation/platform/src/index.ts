@@ -44,7 +44,7 @@ export { silentLogger, type Logger } from './logger';
 export { RateLimitedWarning } from './rate-limited-warning';
 export { Waiters } from './waiters';
 export { longPollStartMs } from './long-poll-start';
-export { incomingTrace, startRpcSpan } from './rpc-span';
+export { incomingTrace, startRpcSpan, withClientSpan } from './rpc-span';
 export {
   clipAttribute,
   noTracer,

@@ -41,6 +41,10 @@ export interface Tracer {
   admits(operation: string): boolean;
   /** The time of spans: fractional milliseconds since the Unix epoch. 0 if tracing is off. */
   nowMs(): number;
+  /**
+   * `name` is short and does not name this node: Jaeger shows it after the node's name, in a column that has space for
+   * about 35 characters at the root, and for 4 fewer at each level below.
+   */
   startSpan(name: string, options?: SpanOptions): Span;
 }
 
@@ -48,11 +52,6 @@ export interface Tracer {
 export interface SpanOptions {
   readonly kind?: 'server' | 'client' | 'internal';
   readonly parent?: TraceContext | undefined;
-  /**
-   * Makes the span a top-level span in the trace of this context, instead of a child. It is for work that a node
-   * pulled from another service: Jaeger draws every parent-child pair of two services as a call in its architecture graph.
-   */
-  readonly joins?: TraceContext | undefined;
   readonly links?: readonly TraceContext[];
   /** An earlier reading of `Tracer.nowMs`, for work that only later turns out to belong to a trace. */
   readonly startMs?: number;

@@ -3,6 +3,7 @@ export { createObserverNode, formatObserverStorage } from './observer-node';
 export type { RoleOptions, ServiceNode } from './service-node';
 export { runConfiguredService, runServiceProcess, type CreateService } from './run-service-process';
 export { createMonitoredService, type ServiceParts } from './monitored-service';
+export { nodeNameInTraces } from './node-name-in-traces';
 export { InSyncLatch } from './in-sync-latch';
 export { createNodeAttachment } from './create-node-attachment';
 export { NodeSecurity } from './security/node-security';

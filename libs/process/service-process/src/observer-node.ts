@@ -1,5 +1,5 @@
 import { metadataLogConfig, type NodeConfig } from '@milena/config';
-import { MILENA_VERSION, randomUuid, SERVICES, STATELESS_ROLES } from '@milena/model';
+import { MILENA_VERSION, randomUuid } from '@milena/model';
 import type { Connector, Platform } from '@milena/platform';
 import { createMemoryDisk } from '@milena/platform/memory';
 import {
@@ -105,7 +105,6 @@ function createObserver(
     ...properties,
     platform: config.isDiskless ? { ...platform, disk: createMemoryDisk({ clock: platform.clock }) } : platform,
     role: 'observer',
-    observerKind: observerKind(config),
     logDir: config.metadataDir,
     // A broker already locks each of its log directories.
     locksLogDir: !config.roles.broker || !config.dataDirs.includes(config.metadataDir),
@@ -135,10 +134,4 @@ export async function formatObserverStorage(platform: Platform, config: NodeConf
     voters: { kind: 'none' },
     ignoreFormatted: true,
   });
-}
-
-/** The name of a node in traces. A node with several roles is named after its broker, or else its last role. */
-function observerKind({ roles }: NodeConfig): string {
-  const role = roles.broker ? undefined : STATELESS_ROLES.findLast((each) => roles[each]);
-  return SERVICES[role ?? 'broker'].shortName;
 }

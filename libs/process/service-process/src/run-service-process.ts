@@ -5,6 +5,7 @@ import type { Logger } from '@milena/platform';
 import { brokerModuleProblems, sizeThreadPoolForBroker } from '@milena/platform-node';
 import { createLogger, createServiceTelemetry, logLevel, runService, type Service } from '@milena/telemetry';
 import { createMonitoredService, type ServiceParts } from './monitored-service';
+import { nodeNameInTraces } from './node-name-in-traces';
 import { releaseIdleMemory } from './release-idle-memory';
 import { serviceHelp } from './service-help';
 
@@ -22,7 +23,7 @@ export type Identify = (config: NodeConfig, logger: Logger) => Promise<NodeConfi
 
 /** A service with its validated configuration and its logging options. */
 export interface ConfiguredService {
-  /** Name of the service in logs, traces and fatal error messages. */
+  /** Name of the service in logs and fatal error messages. */
   readonly service: string;
   readonly config: NodeConfig;
   readonly warnings: readonly string[];
@@ -62,7 +63,8 @@ export function runConfiguredService(options: ConfiguredService): void {
 function runIdentified(options: ConfiguredService): void {
   const { service, config, warnings, pretty, environment, create } = options;
   const tracesPerSecond = config.server.number('tracing.requests.per.second');
-  const telemetry = createServiceTelemetry({ service, nodeId: config.nodeId, pretty, tracesPerSecond, environment });
+  const node = { service, nodeName: nodeNameInTraces(config), nodeId: config.nodeId };
+  const telemetry = createServiceTelemetry({ ...node, pretty, tracesPerSecond, environment });
   const { logger } = telemetry.outputs;
   for (const warning of warnings) logger.warn('configuration warning; continuing', { warning });
   if (config.server.boolean('idle.memory.release.enable')) releaseIdleMemory(telemetry.outputs);

@@ -40,6 +40,7 @@ describe('createMonitoredService', () => {
   function create(config: NodeConfig, events: string[] = [], seen: ServiceParts[] = []): Service {
     const telemetry = createServiceTelemetry({
       service: 'test',
+      nodeName: 'test-7',
       nodeId: 7,
       pretty: false,
       tracesPerSecond: 1,

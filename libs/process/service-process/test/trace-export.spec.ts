@@ -28,7 +28,7 @@ describe('spans exported to a collector', () => {
     return {
       lines,
       ...createTracing({
-        service: 'broker',
+        nodeName: 'broker-3',
         nodeId: 3,
         environment: process.env,
         tracesPerSecond: 1,
@@ -45,7 +45,7 @@ describe('spans exported to a collector', () => {
     const contents = `
       import { createTracing } from '@milena/telemetry';
       import { noMeter, silentLogger } from '@milena/platform';
-      const options = { service: 'broker', nodeId: 3, environment: process.env, tracesPerSecond: 1, logger: silentLogger, meter: noMeter };
+      const options = { nodeName: 'broker-3', nodeId: 3, environment: process.env, tracesPerSecond: 1, logger: silentLogger, meter: noMeter };
       const { tracer, stop } = createTracing(options);
       const parent = tracer.startSpan('parent');
       tracer.startSpan('child', { parent: parent.context }).end('NOT_CONTROLLER');
@@ -77,35 +77,39 @@ describe('spans exported to a collector', () => {
     tracer.startSpan('wait for replication').end();
     await stop();
     await server.stop();
-    expect(received).toEqual([expect.stringMatching(/milena-broker[\s\S]*wait for replication/)]);
+    expect(received).toEqual([expect.stringMatching(/broker-3[\s\S]*wait for replication/)]);
     expect(received[0]).toContain('deployment.environment');
   });
 
-  it('are sent over HTTP with the configured headers and service name', async () => {
-    const requests: { readonly request: IncomingMessage; readonly body: string }[] = [];
-    const server = createServer((request, response) => {
-      const chunks: Buffer[] = [];
-      request.on('data', (chunk: Buffer) => chunks.push(chunk));
-      request.on('end', () => {
-        requests.push({ request, body: Buffer.concat(chunks).toString('latin1') });
-        response.writeHead(200).end();
+  it.each([{ OTEL_SERVICE_NAME: 'mine' }, { OTEL_RESOURCE_ATTRIBUTES: 'service.name=mine' }])(
+    'are sent over HTTP with the configured headers and the service name of %j',
+    async (naming) => {
+      const requests: { readonly request: IncomingMessage; readonly body: string }[] = [];
+      const server = createServer((request, response) => {
+        const chunks: Buffer[] = [];
+        request.on('data', (chunk: Buffer) => chunks.push(chunk));
+        request.on('end', () => {
+          requests.push({ request, body: Buffer.concat(chunks).toString('latin1') });
+          response.writeHead(200).end();
+        });
       });
-    });
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    await runTracingProgram({
-      OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: `http://127.0.0.1:${(server.address() as AddressInfo).port}/here`,
-      OTEL_EXPORTER_OTLP_HEADERS: 'authorization=secret',
-      OTEL_SERVICE_NAME: 'mine',
-    });
-    server.close();
-    expect(requests).toHaveLength(1);
-    expect(requests[0]?.request).toMatchObject({ url: '/here', method: 'POST' });
-    expect(requests[0]?.request.headers).toMatchObject({
-      authorization: 'secret',
-      'content-type': 'application/x-protobuf',
-    });
-    expect(requests[0]?.body).toMatch(/mine[\s\S]*child/);
-  });
+      await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+      await runTracingProgram({
+        OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: `http://127.0.0.1:${(server.address() as AddressInfo).port}/here`,
+        OTEL_EXPORTER_OTLP_HEADERS: 'authorization=secret',
+        ...naming,
+      });
+      server.close();
+      expect(requests).toHaveLength(1);
+      expect(requests[0]?.request).toMatchObject({ url: '/here', method: 'POST' });
+      expect(requests[0]?.request.headers).toMatchObject({
+        authorization: 'secret',
+        'content-type': 'application/x-protobuf',
+      });
+      expect(requests[0]?.body).toMatch(/mine[\s\S]*child/);
+      expect(requests[0]?.body).not.toContain('broker-3');
+    },
+  );
 
   it('are dropped with one warning and within a time limit if the collector is unreachable', async () => {
     const { tracer, stop, lines } = tracing({ OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:1' });

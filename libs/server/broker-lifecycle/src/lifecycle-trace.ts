@@ -3,12 +3,15 @@ import type { Span, TraceContext, Tracer } from '@milena/platform';
 /** How long the RPCs of one step are traced. A broker retries indefinitely, and its trace must not grow with that. */
 const TRACED_RPCS_MS = 60_000;
 
-type Step = 'register broker' | 'catch up with the metadata log' | 'wait until unfenced' | 'hand over leaderships';
+type Step = 'registering' | 'catching up' | 'unfencing' | 'shutting down';
 
-/** Records a broker's start, re-registration and controlled shutdown, each as a trace with one span per step. */
+/**
+ * Records a broker's start, re-registration and controlled shutdown, each as a trace. The RPCs are children of the
+ * root. Only catching up has a span of its own, because every other step consists of its RPCs.
+ */
 export class LifecycleTrace {
   #root: Span | undefined;
-  #step: { readonly name: Step; readonly span: Span; readonly startMs: number } | undefined;
+  #step: { readonly name: Step; readonly startMs: number; readonly span: Span | undefined } | undefined;
 
   constructor(
     private readonly tracer: Tracer,
@@ -23,37 +26,37 @@ export class LifecycleTrace {
   rpcParent(): TraceContext | undefined {
     const step = this.#step;
     // The heartbeats of a broker that is catching up change nothing.
-    if (step === undefined || step.name === 'catch up with the metadata log') return undefined;
-    return this.tracer.nowMs() - step.startMs < TRACED_RPCS_MS ? step.span.context : undefined;
+    if (step === undefined || step.name === 'catching up') return undefined;
+    return this.tracer.nowMs() - step.startMs < TRACED_RPCS_MS ? this.#root?.context : undefined;
   }
 
   /** Starts the trace of a registration. A broker registers again when the controller rejects its broker epoch. */
   registering({ isFirst }: { readonly isFirst: boolean }): void {
     this.end('STALE_BROKER_EPOCH');
-    this.#begin(isFirst ? 'broker start' : 'broker re-registration', 'register broker');
+    this.#begin(isFirst ? 'broker start' : 'broker re-registration', 'registering');
   }
 
   registered(brokerEpoch: number): void {
     this.#root?.setAttribute('milena.broker.epoch', brokerEpoch);
-    this.#enter('catch up with the metadata log');
+    this.#enter('catching up');
   }
 
   /** Reports that the broker's metadata contains its registration. The trace ends once the broker is unfenced there. */
   caughtUp({ isFenced }: { readonly isFenced: boolean }): void {
-    if (isFenced) this.#enter('wait until unfenced');
+    if (isFenced) this.#enter('unfencing');
     else this.end();
   }
 
   /** Starts the trace of a controlled shutdown. */
   shuttingDown(brokerEpoch: number): void {
     this.end('broker stopped');
-    this.#begin('broker shutdown', 'hand over leaderships');
+    this.#begin('broker shutdown', 'shutting down');
     this.#root?.setAttribute('milena.broker.epoch', brokerEpoch);
   }
 
   /** Ends the trace in progress, if there is one. `error` marks it and its current step as failed. */
   end(error?: string): void {
-    this.#step?.span.end(error);
+    this.#step?.span?.end(error);
     this.#root?.end(error);
     this.#step = undefined;
     this.#root = undefined;
@@ -67,8 +70,10 @@ export class LifecycleTrace {
 
   #enter(name: Step): void {
     if (this.#root === undefined || this.#step?.name === name) return;
-    this.#step?.span.end();
-    const span = this.tracer.startSpan(name, { parent: this.#root.context });
+    this.#step?.span?.end();
+    const parent = this.#root.context;
+    const span =
+      name === 'catching up' ? this.tracer.startSpan('catch up with the metadata log', { parent }) : undefined;
     this.#step = { name, span, startMs: this.tracer.nowMs() };
   }
 }

@@ -204,12 +204,10 @@ describe('MetadataFollower', () => {
     listener.onCommitted(batch(0, [topic('untraced')]));
     listener.onCommitted(batch(1, [topic('old')], { traceparent: TRACEPARENT }));
     expect(tracer.spans).toEqual([]);
-    listener.onCommitted(
-      batch(2, [topic('new')], { trace: { parent: { traceparent: TRACEPARENT }, nodeName: 'broker 3' } }),
-    );
+    listener.onCommitted(batch(2, [topic('new')], { trace: { traceparent: TRACEPARENT } }));
     expect(tracer.spans).toMatchObject([
       {
-        name: 'apply on broker 3',
+        name: 'apply',
         parent: TRACEPARENT,
         attributes: { 'milena.metadata.offset': 2 },
         endMs: 0,

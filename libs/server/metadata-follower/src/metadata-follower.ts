@@ -75,7 +75,7 @@ interface DecodedBatch extends Omit<CommittedBatch, 'records'> {
 /**
  * Follows the metadata log as an observer, like Kafka's MetadataLoader: it turns batches into deltas and images, and
  * publishes every image. A metadata transaction is published as one delta when it ends, and not at all if it is aborted
- * (KIP-868). Applying a traced batch creates a span such as `apply on broker 3` in the batch's trace.
+ * (KIP-868). Applying a traced batch creates a span `apply` in the batch's trace.
  */
 export class MetadataFollower implements MetadataLogListener {
   readonly onLocalReplayDone: (() => void) | undefined;

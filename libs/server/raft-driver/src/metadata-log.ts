@@ -14,14 +14,6 @@ export interface ReplicaIdentity {
 /** The identity of a replica that has not started or belongs to no quorum. */
 export const UNKNOWN_IDENTITY: ReplicaIdentity = { logId: undefined, isNodeIdTaken: false };
 
-/** The place in a trace for the spans of the work that one node does for a batch. */
-export interface BatchTrace {
-  /** The span on this node by which the batch arrived. */
-  readonly parent: TraceContext;
-  /** This node in span names, such as `broker 3`. */
-  readonly nodeName: string;
-}
-
 /** A committed batch of metadata records. Its records are applied atomically. */
 export interface CommittedBatch {
   readonly baseOffset: Offset;
@@ -34,8 +26,8 @@ export interface CommittedBatch {
   readonly records: readonly Buffer[];
   /** The span that caused the batch, as stored in the log. Its trace may have ended long ago; spans use `trace`. */
   readonly traceparent?: string;
-  /** Set if this node received the batch while its trace was open; never for a batch that is replayed from disk. */
-  readonly trace?: BatchTrace;
+  /** The span by which the batch reached this node while its trace was open. Absent if it is replayed from disk. */
+  readonly trace?: TraceContext;
   /** The id of the RPC that caused the batch, if it had one. */
   readonly callId?: string;
 }

@@ -26,8 +26,6 @@ export interface RaftDriverOptions {
   readonly clusterId: string;
   /** A `voter` serves the Raft RPCs and may become leader. An `observer` (a broker) only fetches. */
   readonly role: 'voter' | 'observer';
-  /** What an observer is called in span names, as in `apply on broker 3`. Default: `observer`. */
-  readonly observerKind?: string;
   /** The log directory that contains `__cluster_metadata-0`. It must already be formatted. */
   readonly logDir: string;
   /** Whether the driver locks the log directory. Set it unless a LogDirectory of this process locks the same one. */

@@ -1,6 +1,6 @@
-import type { TxnMarkerEntry } from '@milena/cluster-protocol';
+import { writeMarkersRpc, type TxnMarkerEntry } from '@milena/cluster-protocol';
 import type { ErrorName } from '@milena/model';
-import type { Span, TraceContext, Tracer } from '@milena/platform';
+import { startRpcSpan, type Span } from '@milena/platform';
 import { partitionSetAttributes } from './partition-set-attributes';
 import type { TransactionTrace } from './transaction-trace';
 
@@ -8,47 +8,35 @@ import type { TransactionTrace } from './transaction-trace';
 type MarkerErrors = Promise<readonly ErrorName[]>;
 
 /**
- * Sends one request to a broker, inside a span for each traced transaction that has markers in it. An RPC has only one
- * parent, so it belongs to the first of these spans, and the others link to that.
+ * Sends one request to a broker, inside a span for each traced transaction that has markers in it: the client span
+ * `WriteMarkers`, or `append markers` if the broker is this one. A server span has only one parent, so `send` gets the
+ * first of these spans, and the others link to that.
  */
 export function spanOfMarkerRequest(
-  brokerId: number,
-  markers: readonly { readonly trace: TransactionTrace | undefined }[],
-  send: (parent: TraceContext | undefined) => MarkerErrors,
+  { brokerId, isLocal }: { readonly brokerId: number; readonly isLocal: boolean },
+  markers: readonly { readonly end: TxnMarkerEntry; readonly trace: TransactionTrace | undefined }[],
+  send: (span: Span | undefined) => MarkerErrors,
 ): MarkerErrors {
   if (markers.every(({ trace }) => trace === undefined)) return send(undefined);
+  const partitions = markers.flatMap(({ end }) => end.partitions);
+  const attributes = { 'milena.peer.node.id': brokerId, ...partitionSetAttributes(partitions) };
   const spans = new Map<TransactionTrace, Span>();
-  let parent: TraceContext | undefined;
+  let first: Span | undefined;
   for (const trace of new Set(markers.map((marker) => marker.trace))) {
-    const span = trace?.startMarkers(brokerId, { links: parent === undefined ? [] : [parent] });
+    const links = first?.context === undefined ? [] : [first.context];
+    const span = trace?.startMarkers((tracer, parent) =>
+      isLocal
+        ? tracer.startSpan('append markers', { parent, links, attributes })
+        : startRpcSpan(tracer, writeMarkersRpc.method, { kind: 'client', parent, links, attributes }),
+    );
     if (trace !== undefined && span !== undefined) spans.set(trace, span);
-    parent ??= span?.context;
+    first ??= span;
   }
-  return send(parent).then((errors) => {
+  return send(first).then((errors) => {
     for (const [trace, span] of spans) {
       const failed = markers.findIndex((marker, index) => marker.trace === trace && errors[index] !== 'NONE');
       span.end(failed < 0 ? undefined : (errors[failed] ?? 'NETWORK_EXCEPTION'));
     }
-    return errors;
-  });
-}
-
-/** Runs `append` on the partition leader. If the request is traced, a span lasts until the markers are replicated. */
-export function spanOfMarkerAppend(
-  tracer: Tracer,
-  request: {
-    readonly nodeId: number;
-    readonly ends: readonly TxnMarkerEntry[];
-    readonly parent?: TraceContext | undefined;
-  },
-  append: () => MarkerErrors,
-): MarkerErrors {
-  const { nodeId, ends, parent } = request;
-  if (parent === undefined || !tracer.isOn) return append();
-  const attributes = partitionSetAttributes(ends.flatMap(({ partitions }) => partitions));
-  const span = tracer.startSpan(`append markers on broker ${nodeId}`, { parent, attributes });
-  return append().then((errors) => {
-    span.end(errors.find((error) => error !== 'NONE'));
     return errors;
   });
 }

@@ -2,7 +2,7 @@ import type { BrokerPeers } from '@milena/broker-lifecycle';
 import { writeMarkersRpc, type TxnMarkerEntry } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { NO_NODE, type ErrorName, type TopicPartition } from '@milena/model';
-import { sleep, type Logger, type Timers, type TraceContext } from '@milena/platform';
+import { sleep, withClientSpan, type Logger, type Timers } from '@milena/platform';
 import type { DecidedTransaction } from './active-transactions';
 import { spanOfMarkerRequest } from './marker-spans';
 import type { TransactionTrace } from './transaction-trace';
@@ -18,11 +18,7 @@ export interface MarkerWriterOptions {
   readonly image: () => MetadataImage;
   readonly peers: Pick<BrokerPeers, 'call'>;
   /** Writes markers to partitions led by this broker; one error per partition. */
-  readonly writeHere: (
-    ends: readonly TxnMarkerEntry[],
-    timeoutMs: number,
-    trace?: TraceContext,
-  ) => Promise<readonly ErrorName[]>;
+  readonly writeHere: (ends: readonly TxnMarkerEntry[], timeoutMs: number) => Promise<readonly ErrorName[]>;
   readonly timers: Timers;
   readonly logger: Logger;
 }
@@ -113,13 +109,14 @@ export class MarkerWriter {
     const known = this.#outgoing.get(brokerId);
     if (known !== undefined) return known;
     const { nodeId, peers, writeHere } = this.options;
+    const isLocal = brokerId === nodeId;
     const outgoing = new Outgoing((markers) =>
-      spanOfMarkerRequest(brokerId, markers, async (trace) => {
+      spanOfMarkerRequest({ brokerId, isLocal }, markers, async (span) => {
         const ends = markers.map(({ end }) => end);
-        if (brokerId === nodeId) return writeHere(ends, TIMEOUT_MS, trace);
+        if (isLocal) return writeHere(ends, TIMEOUT_MS);
         const responded = await peers.call(brokerId, writeMarkersRpc, ends, {
           timeoutMs: TIMEOUT_MS,
-          ...(trace && { trace }),
+          ...withClientSpan(span),
         });
         return responded.ok ? responded.value : [];
       }),

@@ -12,8 +12,8 @@ export function serveTransactions(host: ServiceHost, transactions: TransactionCo
     const error = await transactions.addPartitions(addPartitionsRpc.decodeRequest(bytes));
     return success(addPartitionsRpc.encodeResponse(error));
   });
-  host.unary(writeMarkersRpc.method, async (bytes, { trace }) => {
-    const errors = await transactions.writeEnds(writeMarkersRpc.decodeRequest(bytes), TIMEOUT_MS, trace);
+  host.unary(writeMarkersRpc.method, async (bytes) => {
+    const errors = await transactions.writeEnds(writeMarkersRpc.decodeRequest(bytes), TIMEOUT_MS);
     return success(writeMarkersRpc.encodeResponse(errors));
   });
 }

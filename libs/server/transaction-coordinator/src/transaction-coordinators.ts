@@ -17,7 +17,7 @@ import {
   type ErrorName,
   type Result,
 } from '@milena/model';
-import { sleep, type Connector, type Timer, type TraceContext } from '@milena/platform';
+import { sleep, type Connector, type Timer } from '@milena/platform';
 import type { PartitionObserver, BrokerReplicas } from '@milena/replica-manager';
 import {
   addPartitions,
@@ -33,7 +33,6 @@ import {
   type Transaction,
 } from '@milena/transactions';
 import { ActiveTransactions, type Decide, type TransactionParts } from './active-transactions';
-import { spanOfMarkerAppend } from './marker-spans';
 import { MarkerWriter } from './marker-writer';
 import { registerTransactionMetrics } from './transaction-metrics';
 import { writeTransactionEnds, type OffsetsMarkerWriter } from './write-transaction-ends';
@@ -119,7 +118,7 @@ export class TransactionCoordinators {
       nodeId: config.nodeId,
       image,
       peers: this.#peers,
-      writeHere: (ends, timeoutMs, trace) => this.writeEnds(ends, timeoutMs, trace),
+      writeHere: (ends, timeoutMs) => this.writeEnds(ends, timeoutMs),
     });
     return {
       platform,
@@ -260,11 +259,9 @@ export class TransactionCoordinators {
   }
 
   /** Writes markers to partitions that this broker leads. Returns one error code per partition, in request order. */
-  writeEnds(ends: readonly TxnMarkerEntry[], timeoutMs: number, parent?: TraceContext): Promise<readonly ErrorName[]> {
-    const { replicas, groups, platform, config } = this.options;
-    return spanOfMarkerAppend(platform.tracer, { nodeId: config.nodeId, ends, parent }, () =>
-      writeTransactionEnds({ replicas: replicas(), groups, written: this.#written }, ends, timeoutMs),
-    );
+  writeEnds(ends: readonly TxnMarkerEntry[], timeoutMs: number): Promise<readonly ErrorName[]> {
+    const { replicas, groups } = this.options;
+    return writeTransactionEnds({ replicas: replicas(), groups, written: this.#written }, ends, timeoutMs);
   }
 
   async #decide<Response>(

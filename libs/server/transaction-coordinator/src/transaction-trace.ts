@@ -1,5 +1,5 @@
 import type { Result } from '@milena/model';
-import { clipAttribute, type Platform, type Span, type SpanOptions, type Timer } from '@milena/platform';
+import { clipAttribute, type Platform, type Span, type Timer, type TraceContext, type Tracer } from '@milena/platform';
 import type { Transaction } from '@milena/transactions';
 import { partitionSetAttributes } from './partition-set-attributes';
 
@@ -65,14 +65,12 @@ export class TransactionTrace {
     this.#timer = this.platform.timers.after(COMPLETION_MAX_MS, () => this.end('transaction did not complete'));
   }
 
-  /** Starts the span of one request with markers of this transaction; undefined if the trace is full or has ended. */
-  startMarkers(brokerId: number, options: Pick<SpanOptions, 'links'>): Span | undefined {
+  /** Calls `start` for the span of one marker request; undefined if the trace is full or has ended. */
+  startMarkers(start: (tracer: Tracer, parent: TraceContext | undefined) => Span): Span | undefined {
     // Markers are sent when the decision is committed, before its promise is observed. The spans must keep that order.
     this.#endPrepare?.();
     if (this.#markersLeft-- <= 0) this.#omitted += 1;
-    if (this.#markersLeft < 0) return undefined;
-    const attributes = { 'milena.peer.node.id': brokerId };
-    return this.#startChild(`write markers to broker ${brokerId}`, { ...options, attributes });
+    return this.#markersLeft < 0 || this.#isEnded ? undefined : start(this.platform.tracer, this.#root.context);
   }
 
   /** Records the write of CompleteCommit or CompleteAbort, and ends the trace after it. */
@@ -92,16 +90,12 @@ export class TransactionTrace {
 
   /** Starts a span that ends with `committed`. Returns a function that ends it earlier. */
   #write(name: string, committed: Committed): () => void {
-    let span = this.#startChild(name, {});
+    let span = this.#isEnded ? undefined : this.platform.tracer.startSpan(name, { parent: this.#root.context });
     const end = (error?: string): void => {
       span?.end(error);
       span = undefined;
     };
     void committed.then((write) => end(write.ok ? undefined : write.error.code));
     return end;
-  }
-
-  #startChild(name: string, options: SpanOptions): Span | undefined {
-    return this.#isEnded ? undefined : this.platform.tracer.startSpan(name, { ...options, parent: this.#root.context });
   }
 }

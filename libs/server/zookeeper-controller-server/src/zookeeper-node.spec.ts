@@ -118,7 +118,8 @@ describe('brokers in ZooKeeper mode', () => {
     await cluster.agreed();
     const spans = fixture.tracer.spans.filter(({ traceId }) => traceId === 'a'.repeat(32));
     for (const id of ALL) {
-      expect(spans.map(({ name }) => name)).toContain(`LeaderAndIsr to broker ${id}`);
+      const toBroker = spans.filter(({ attributes }) => attributes['milena.peer.node.id'] === id);
+      expect(toBroker.map(({ name }) => name)).toContain('LeaderAndIsr');
       expect(spans.some(({ node, name }) => node === `broker ${id}` && name.includes('apply'))).toBe(true);
     }
   });

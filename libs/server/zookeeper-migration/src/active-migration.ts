@@ -211,7 +211,7 @@ export class ActiveMigration {
     const { state } = this.#migration;
     const beganMs = clock.monotonicMs();
     const attributes = { 'milena.node.id': this.options.nodeId, 'milena.controller.epoch': claim.epoch };
-    const span = tracer.startSpan('claim the controller role in ZooKeeper', { attributes });
+    const span = tracer.startSpan('claim controller role', { attributes });
     const isFinalizing = (): boolean =>
       this.#migration.state === 'MIGRATION' && clock.monotonicMs() < (this.#finalization?.deadlineMs ?? -Infinity);
     const writer = new DualWriter(this.options, { session, claim, progress: this.progress, isFinalizing });

@@ -143,8 +143,8 @@ describe('after the load', () => {
   });
 
   it('traces each phase, and reports the brokers in ZooKeeper mode', () => {
-    const names = fixture.brokers.tracer.spans.map(({ name }) => name).filter((name) => name.startsWith('migration'));
-    expect(names).toEqual(['WAITING_FOR_BROKERS', 'LOADING', 'HYBRID'].map((phase) => `migration phase ${phase}`));
+    const names = fixture.brokers.tracer.spans.map(({ name }) => name).filter((name) => name.startsWith('phase '));
+    expect(names).toEqual(['WAITING_FOR_BROKERS', 'LOADING', 'HYBRID'].map((phase) => `phase ${phase}`));
     expect(fixture.gauge('migratingzkbrokercount')).toBe(2);
   });
 

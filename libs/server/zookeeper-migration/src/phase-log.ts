@@ -15,7 +15,7 @@ export class PhaseLog {
     if (phase !== this.#phase) {
       const previous = this.#phase === undefined ? {} : { 'milena.migration.previous_phase': this.#phase };
       const attributes = { 'milena.migration.id': migrationId, 'milena.migration.phase': phase, ...previous };
-      tracer.startSpan(`migration phase ${phase}`, { parent: cause, attributes }).end();
+      tracer.startSpan(`phase ${phase}`, { parent: cause, attributes }).end();
       logger.info('the migration to KRaft is in a new phase', { phase, previous: this.#phase, migrationId, nextStep });
       this.#phase = phase;
     }

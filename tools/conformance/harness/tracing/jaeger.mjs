@@ -1,4 +1,4 @@
-// Runs Jaeger all-in-one with in-memory storage on free loopback ports, and queries its HTTP API.
+// Runs Jaeger with in-memory storage on free loopback ports, and queries its HTTP API.
 import { spawn } from 'node:child_process';
 import { jaeger, jaegerUi, unmet } from '../prerequisites.mjs';
 import { expect, until } from '../process.mjs';
@@ -44,34 +44,43 @@ export async function launchJaeger({ binary, staticFiles, uiPort }) {
     child.kill('SIGKILL');
     throw error;
   });
+
+  /** Calls `query` for the service of each node that has this role, and returns all results in one list. */
+  async function ofRole(role, query) {
+    const nodes = (await get('/api/services')).filter((service) => roleOf(service) === role);
+    return (await Promise.all(nodes.map(query))).flat();
+  }
+
   return {
     /** The base URL of the UI. */
     url: `http://${address.query}`,
     endpoint: `http://${address.otlp}`,
     /** Returns the spans of a trace, or an empty list. */
     trace: async (id) => spansOf((await get(`/api/traces/${id}`))[0]),
-    /** Searches as Jaeger's UI does, and returns each trace as spans. An empty `operation` matches all. */
-    async find(service, operation = '', tags = {}) {
-      const query = new URLSearchParams({
-        service,
-        operation,
-        tags: JSON.stringify(tags),
-        lookback: '1h',
-        limit: '200',
-      });
-      return (await get(`/api/traces?${query}`)).map(spansOf);
+    /**
+     * Searches each node of a role as Jaeger's UI does, and returns each trace as spans. `role` is `controller`,
+     * `broker`, `gateway` or `shim`. An empty `operation` matches all.
+     */
+    async find(role, operation = '', tags = {}) {
+      const search = { operation, tags: JSON.stringify(tags), lookback: '1h', limit: '200' };
+      const traces = await ofRole(role, (service) => get(`/api/traces?${new URLSearchParams({ service, ...search })}`));
+      return [...new Map(traces.map((trace) => [trace.traceID, trace])).values()].map(spansOf);
     },
-    operations: (service) => get(`/api/services/${encodeURIComponent(service)}/operations`),
+    /** The distinct operations of the nodes that have this role. */
+    operations: async (role) => [
+      ...new Set(await ofRole(role, (service) => get(`/api/services/${service}/operations`))),
+    ],
     /** The arrows of the System Architecture graph, as `{parent, child, callCount}`. */
     dependencies: () => get(`/api/dependencies?endTs=${Date.now()}&lookback=3600000`),
-    services: () => get('/api/services'),
     kill: () => child.kill('SIGKILL'),
   };
 }
 
+/** The role in a service name: `broker` for `broker-3`. */
+const roleOf = (service) => service.replace(/-\d+$/, '');
 const byKey = (pairs) => Object.fromEntries(pairs.map(({ key, value }) => [key, value]));
 
-/** Spans as `{id, parent, traceId, service, instance, operation, startMs, durationMs, tags, events}`, in start order. */
+/** Spans as `{id, parent, traceId, service, role, instance, operation, startMs, durationMs, tags, events}`, in start order. */
 function spansOf(trace) {
   if (trace === undefined) return [];
   const inOrder = trace.spans.toSorted((left, right) => left.startTime - right.startTime);
@@ -82,6 +91,7 @@ function spansOf(trace) {
       parent: references.find(({ refType }) => refType === 'CHILD_OF')?.spanID,
       traceId: traceID,
       service: serviceName,
+      role: roleOf(serviceName),
       instance: tags.find(({ key }) => key === 'service.instance.id')?.value,
       operation: operationName,
       startMs: span.startTime / 1000,

@@ -1,15 +1,12 @@
 // Finds the Raft Fetch of one replica in a trace.
-import { SERVICES } from './traced-cluster.mjs';
 
 const FETCH = 'milena.raft.v1.RaftService/Fetch';
 
-/** Whether `node`, such as `broker 2`, has a Fetch client span whose child is a server span on a controller. */
+/** Whether `node`, such as `broker-2`, has a Fetch client span whose child is a server span on a controller. */
 export function hasRaftFetch(spans, node) {
   const fetchBelow = (span, kind) =>
-    spans.find(
-      ({ parent, operation, tags }) => parent === span.id && operation === FETCH && tags['span.kind'] === kind,
-    );
-  const replicate = spans.find(({ operation }) => operation === `replicate metadata to ${node}`);
+    spans.find(({ parent, tags }) => parent === span.id && tags['rpc.method'] === FETCH && tags['span.kind'] === kind);
+  const replicate = spans.find(({ service, operation }) => service === node && operation === 'replicate');
   const client = replicate && fetchBelow(replicate, 'client');
-  return client !== undefined && fetchBelow(client, 'server')?.service === SERVICES.controller;
+  return client !== undefined && fetchBelow(client, 'server')?.role === 'controller';
 }

@@ -4,14 +4,10 @@ import { startCluster as startPlaintextCluster } from '../cluster.mjs';
 import { until, withDetails } from '../process.mjs';
 import { startJaeger } from './jaeger.mjs';
 import { screenshotTrace } from './screenshots.mjs';
+import { violatedRules } from './trace-rules.mjs';
 
-/** The `service.name` of each role. */
-export const SERVICES = {
-  controller: 'milena-controller-quorum',
-  broker: 'milena-broker',
-  gateway: 'milena-admin-gateway',
-  shim: 'milena-zookeeper-shim',
-};
+/** The roles of nodes in traces. The service of a node is its role and its id, such as `broker-3`. */
+export const ROLES = ['controller', 'broker', 'gateway', 'shim'];
 
 /** The environment that makes a node export to `jaeger` without much delay. */
 export const exportTo = (jaeger) => ({ OTEL_EXPORTER_OTLP_ENDPOINT: jaeger.endpoint, OTEL_BSP_SCHEDULE_DELAY: '200' });
@@ -33,7 +29,7 @@ export async function withTracedCluster({ startCluster = startPlaintextCluster, 
 export function outline(spans) {
   const lines = (span, indent) => [
     `${(span.startMs - spans[0].startMs).toFixed(1).padStart(8)} ${span.durationMs.toFixed(1).padStart(8)} ms  ` +
-      `${indent}${span.operation}  (${span.service} ${span.instance})${span.tags.error ? ` ${span.tags['error.type']}` : ''}`,
+      `${indent}${span.service}  ${span.operation}${span.tags.error ? ` [${span.tags['error.type']}]` : ''}`,
     ...spans.filter(({ parent }) => parent === span.id).flatMap((child) => lines(child, `${indent}  `)),
   ];
   const topLevel = spans.filter(({ parent }) => !spans.some(({ id }) => id === parent));
@@ -41,23 +37,27 @@ export function outline(spans) {
 }
 
 /**
- * Searches Jaeger by service, operation and tags until one trace meets all expectations, and returns its spans.
+ * Searches Jaeger by role, operation and tags until one trace meets all expectations and the rules of trace-rules.mjs,
+ * and returns its spans.
  * `expectations(spans)` returns an object from descriptions to booleans. A failure shows the closest trace.
  * With TRACE_SCREENSHOTS=directory, saves a screenshot of the trace there.
  */
-export async function expectTrace(jaeger, { service, operation, tags = {}, withinMs = 30_000 }, expectations) {
-  const unmet = (spans) => Object.entries(expectations(spans)).flatMap(([what, isMet]) => (isMet ? [] : [what]));
+export async function expectTrace(jaeger, { role, operation, tags = {}, withinMs = 30_000 }, expectations) {
+  const unmet = (spans) => [
+    ...Object.entries(expectations(spans)).flatMap(([what, isMet]) => (isMet ? [] : [`missing: ${what}`])),
+    ...violatedRules(spans),
+  ];
   let closest;
   const spans = await until(`a complete trace of ${operation}`, withinMs, async () => {
-    const traces = await jaeger.find(service, operation, tags);
+    const traces = await jaeger.find(role, operation, tags);
     [closest] = traces.toSorted((left, right) => unmet(left).length - unmet(right).length);
     return closest !== undefined && unmet(closest).length === 0 ? closest : undefined;
   }).catch((error) => {
     if (closest === undefined) throw error;
-    throw withDetails(error, `missing: ${unmet(closest).join('; ')}\n${outline(closest)}`);
+    throw withDetails(error, `${unmet(closest).join('\n')}\n${outline(closest)}`);
   });
   const directory = process.env.TRACE_SCREENSHOTS;
-  const name = `${operation || service}-${spans[0].traceId.slice(0, 7)}`.replaceAll(/\W+/g, '-');
+  const name = `${operation || role}-${spans[0].traceId.slice(0, 7)}`.replaceAll(/\W+/g, '-');
   if (directory) await screenshotTrace(jaeger, spans, join(directory, `${name}.png`));
   return spans;
 }

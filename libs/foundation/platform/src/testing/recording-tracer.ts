@@ -9,7 +9,7 @@ export interface RecordedSpan {
   readonly kind: NonNullable<SpanOptions['kind']>;
   readonly traceId: string;
   readonly context: TraceContext;
-  /** The `traceparent` of the parent span; undefined for a top-level span. */
+  /** The `traceparent` of the parent span; undefined for a root span. */
   readonly parent: string | undefined;
   readonly links: readonly TraceContext[];
   readonly attributes: Record<string, SpanAttributes[string]>;
@@ -42,9 +42,9 @@ export function createRecordingTracer(clock?: Pick<Clock, 'monotonicMs'>): Recor
     isOn: true,
     admits: () => true,
     nowMs,
-    startSpan(name, { kind = 'internal', parent, joins, links = [], startMs = nowMs(), attributes } = {}) {
+    startSpan(name, { kind = 'internal', parent, links = [], startMs = nowMs(), attributes } = {}) {
       count += 1;
-      const traceId = (parent ?? joins)?.traceparent.split('-')[1] ?? hex(count, 32);
+      const traceId = parent?.traceparent.split('-')[1] ?? hex(count, 32);
       const context = { traceparent: `00-${traceId}-${hex(count, 16)}-01` };
       const place = { traceId, context, parent: parent?.traceparent, links };
       const span: RecordedSpan = { node, name, kind, ...place, attributes: { ...attributes }, events: [], startMs };

@@ -13,9 +13,7 @@ function setUp() {
 test('a start is one trace, and the idle broker makes no more spans', async () => {
   const { tracer, fixture, traces } = setUp();
   await fixture.start(1);
-  expect(traces('broker start')).toEqual([
-    ['broker start', '  register broker', '  catch up with the metadata log', '  wait until unfenced'],
-  ]);
+  expect(traces('broker start')).toEqual([['broker start', '  catch up with the metadata log']]);
   tracer.spans.length = 0;
   await fixture.time.advance(60_000);
   expect(tracer.spans).toEqual([]);
@@ -26,7 +24,7 @@ test('a start fails when the broker is stopped before a controller responds', as
   fixture.controller.isDown = true;
   const { server } = await fixture.launch(1);
   await fixture.time.resolve(server.stop());
-  expect(traces('broker start')).toEqual([['broker start [broker stopped]', '  register broker [broker stopped]']]);
+  expect(traces('broker start')).toEqual([['broker start [broker stopped]']]);
 });
 
 test.each([

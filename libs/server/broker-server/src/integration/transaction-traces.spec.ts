@@ -26,10 +26,10 @@ describe('the trace of a transaction', () => {
       `${coordinator}: transaction`,
       `  ${coordinator}: add partitions`,
       `  ${coordinator}: prepare commit`,
-      `  ${coordinator}: write markers to broker ${leader}`,
-      `    ${leader}: append markers on broker ${leader}`,
+      `  ${coordinator}: WriteMarkers`,
       `  ${coordinator}: complete commit`,
     ]);
+    expect(tracer.spans.find(({ name }) => name === 'WriteMarkers')?.attributes['milena.peer.node.id']).toBe(leader);
     expect(roots()[0]?.attributes).toMatchObject({
       'milena.transactional.id': ID,
       'milena.producer.id': producer.producerId,
@@ -72,7 +72,7 @@ describe('the trace of a transaction', () => {
     await brokers.end(producer, 'commit');
     await brokers.time.advance(100_000);
     expect(outcomes()).toEqual([['commit', 'transaction did not complete']]);
-    expect(tracer.spans.filter(({ name }) => name.startsWith('write markers')).length).toBeLessThanOrEqual(100);
+    expect(tracer.spans.filter(({ name }) => name === 'WriteMarkers')).toHaveLength(100);
   });
 
   test('ends when the coordinator stops', async () => {

@@ -22,9 +22,7 @@ export function traceChanges(
     'milena.partitions.offline': leaders.filter(({ leader }) => leader === NO_NODE).length,
   };
   if (leaders.length + isrs.length > 0) {
-    spans.push(
-      tracer.startSpan(leaders.length > 0 ? 'change partition leaders' : 'change ISRs', { parent, attributes }),
-    );
+    spans.push(tracer.startSpan(leaders.length > 0 ? 'change leaders' : 'change ISRs', { parent, attributes }));
   }
   void committed.then((outcome) => spans.forEach((span) => span.end(outcome.ok ? undefined : outcome.error.code)));
   return attributes;
@@ -34,5 +32,5 @@ function brokerChangeNames(record: MetadataRecord): readonly string[] {
   if (record.type !== 'BrokerRegistrationChangeRecord') return [];
   const { brokerId, fenced, inControlledShutdown } = record;
   if (fenced !== undefined) return [`${fenced ? 'fence' : 'unfence'} broker ${brokerId}`];
-  return inControlledShutdown === true ? [`begin controlled shutdown of broker ${brokerId}`] : [];
+  return inControlledShutdown === true ? [`shut down broker ${brokerId}`] : [];
 }

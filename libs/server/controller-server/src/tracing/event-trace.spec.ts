@@ -39,7 +39,7 @@ it('a broker failure is one trace with its cause, the fencing and the leader cha
     '  append records',
     '  wait for commit',
     '  fence broker 1',
-    '  change partition leaders',
+    '  change leaders',
   ]);
   expect(root!.attributes).toMatchObject({
     'milena.broker.id': 1,

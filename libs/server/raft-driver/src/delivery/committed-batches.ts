@@ -1,8 +1,9 @@
 import { invariant, type Offset } from '@milena/model';
+import type { TraceContext } from '@milena/platform';
 import type { RaftLog } from '@milena/raft';
 import { batchesOf, type BatchView } from '@milena/record-batch';
 import { committedBatch } from '../log/committed-batch';
-import type { BatchTrace, CommittedBatch } from '../metadata-log';
+import type { CommittedBatch } from '../metadata-log';
 import type { RaftTracing } from '../tracing/raft-tracing';
 
 /**
@@ -18,7 +19,7 @@ export class DeliveredBatch {
 
   constructor(
     readonly view: BatchView,
-    private readonly trace: BatchTrace | undefined,
+    private readonly trace: TraceContext | undefined,
   ) {}
 
   /** The decoded form of a data batch. All listeners get the same object. Throws MalformedInput. */

@@ -1,13 +1,14 @@
 import { unlessMalformed } from '@milena/bytes';
 import { type Endpoint, endpointText, NO_NODE, type Uuid } from '@milena/model';
-import type {
-  Channel,
-  ChannelFailure,
-  ChannelFailureReason,
-  Connector,
-  Logger,
-  Timers,
-  TraceContext,
+import {
+  withClientSpan,
+  type Channel,
+  type ChannelFailure,
+  type ChannelFailureReason,
+  type Connector,
+  type Logger,
+  type Span,
+  type Timers,
 } from '@milena/platform';
 import type { DescribeReplicaRequest, OutgoingRequest, RaftRequest, RaftResponse, ReplicaKey } from '@milena/raft';
 import { createFetchStream, type FetchStream } from './fetch-stream';
@@ -58,8 +59,8 @@ export class PeerConnection {
   }
 
   /** Sends a request other than Fetch. */
-  call(request: OutgoingRequest, trace: TraceContext | undefined): void {
-    void this.#call(request, trace);
+  call(request: OutgoingRequest, span: Span | undefined): void {
+    void this.#call(request, span);
   }
 
   /** Sends a fetch on the stream. */
@@ -101,8 +102,8 @@ export class PeerConnection {
     handlers.onFailure(request, reason);
   }
 
-  async #call(request: OutgoingRequest, trace: TraceContext | undefined): Promise<void> {
-    const response = await this.#unary(request.request, request.timeoutMs, trace);
+  async #call(request: OutgoingRequest, span: Span | undefined): Promise<void> {
+    const response = await this.#unary(request.request, request.timeoutMs, span);
     if (this.#closed) return;
     if (response.ok) this.options.handlers.onResponse(request, response.value);
     else this.#fail(request, response.error.reason, response.error.message);
@@ -119,11 +120,11 @@ export class PeerConnection {
     );
   }
 
-  async #unary(request: RaftRequest, timeoutMs: number, trace?: TraceContext): Promise<Response> {
+  async #unary(request: RaftRequest, timeoutMs: number, span?: Span): Promise<Response> {
     const channel = this.#connect();
     const { method, encoded, decode } = unaryCall(request);
     this.#calls += 1;
-    const call = trace === undefined ? { timeoutMs } : { timeoutMs, trace };
+    const call = { timeoutMs, ...withClientSpan(span) };
     const outcome = await channel.unary(method, encoded, call).finally(() => (this.#calls -= 1));
     if (!outcome.ok) {
       if (breaksConnection(outcome.error.reason)) this.#disconnect(channel);

@@ -1,11 +1,11 @@
 import { endpointText, NO_NODE, type Endpoint, type Uuid } from '@milena/model';
-import type { CallOrigin, Connector, Logger, Timers } from '@milena/platform';
+import type { Connector, Logger, Span, Timers } from '@milena/platform';
 import type { OutgoingRequest, Voter } from '@milena/raft';
 import { PeerConnection } from './peer-connection';
 import type { RaftClientHandlers } from './raft-client-handlers';
 
-/** A request of the state machine, with the trace context of its unary call. */
-export type TracedRequest = OutgoingRequest & Pick<CallOrigin, 'trace'>;
+/** A request of the state machine, with the client span of its unary call. */
+export type TracedRequest = OutgoingRequest & { readonly span?: Span };
 
 /** The client side of the Raft RPCs. Handlers never run inside `send`. */
 export interface RaftClient {
@@ -59,7 +59,7 @@ export function createRaftClient(options: {
   return {
     send(request) {
       const peer = peerFor(request);
-      if (request.request.type !== 'fetch') return peer.call(request, request.trace);
+      if (request.request.type !== 'fetch') return peer.call(request, request.span);
       // A replica fetches from one node at a time. The stream to the previous node could only report that node's death.
       if (fetchesFrom !== peer) fetchesFrom?.endFetching();
       fetchesFrom = peer;

@@ -34,6 +34,11 @@ const IS_ERROR = {
 /** This node's part in an election: its attempt to become the active controller, or its wait for a successor. */
 interface Election {
   readonly span: Span;
+  /**
+   * The parent of the requests and steps: `span`, or the EndQuorumEpoch request that caused the attempt. One level
+   * deeper, BeginQuorumEpoch would not fit into Jaeger's name column.
+   */
+  readonly parent: TraceContext | undefined;
   readonly isHandover: boolean;
   /** On the winner: the step in progress, first the commit and then the activation. */
   step?: Span;
@@ -78,7 +83,7 @@ export class ElectionSpans {
     election?.span.addEvent(`became ${role}`, { 'milena.raft.epoch': epoch });
     if (role !== 'leader' || election === undefined) return undefined;
     this.#resetCause();
-    election.step = this.tracer.startSpan('commit first record of epoch', { parent: election.span.context });
+    election.step = this.tracer.startSpan('first commit', { parent: election.parent });
     return election.step.context;
   }
 
@@ -95,7 +100,7 @@ export class ElectionSpans {
     if (election?.step === undefined || election.isCommitted === true || !this.#isInOwnEpoch(highWatermark)) return;
     election.isCommitted = true;
     election.step.end();
-    election.step = this.tracer.startSpan(`activate controller ${this.nodeId}`, { parent: election.span.context });
+    election.step = this.tracer.startSpan('activate', { parent: election.parent });
   }
 
   /** Records that the listeners have received everything before `end`, and `onLeader` if that was due. */
@@ -103,9 +108,9 @@ export class ElectionSpans {
     if (this.#election?.isCommitted === true && this.#isInOwnEpoch(end)) this.#end('elected');
   }
 
-  /** Returns the trace context to send with a request, if the request is part of a traced election. */
-  sending(request: OutgoingRequest): TraceContext | undefined {
-    return this.#election && this.#requests.sending(request, this.#election.span);
+  /** Returns the client span of a request, if the request is part of a traced election. */
+  sending(request: OutgoingRequest): Span | undefined {
+    return this.#election && this.#requests.sending(request, this.#election.parent);
   }
 
   responded({ correlationId, nodeId }: OutgoingRequest, response: RaftResponse): void {
@@ -159,9 +164,10 @@ export class ElectionSpans {
   #begin(defaultCause: Cause, { isHandover }: { readonly isHandover: boolean }): void {
     const parent = this.#handover;
     this.#cause ??= defaultCause;
-    const name = parent === undefined ? 'controller election' : `election on controller ${this.nodeId}`;
+    const name = parent === undefined ? 'controller election' : 'election';
     const attributes = { 'milena.node.id': this.nodeId, 'milena.election.cause': this.#cause };
-    this.#election = { span: this.tracer.startSpan(name, { parent, attributes }), isHandover };
+    const span = this.tracer.startSpan(name, { parent, attributes });
+    this.#election = { span, parent: parent ?? span.context, isHandover };
   }
 
   #endIfOver(before: Leadership, { role, epoch, leaderId }: Leadership): void {

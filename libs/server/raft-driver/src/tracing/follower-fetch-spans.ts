@@ -4,6 +4,7 @@ import {
   incomingTrace,
   longPollStartMs,
   type Span,
+  type SpanAttributes,
   startRpcSpan,
   type TraceContext,
   type Tracer,
@@ -13,89 +14,67 @@ import type { FetchRequest, FetchResponse } from '@milena/raft';
 /** Maximum number of traced batches that are fetched but not yet applied. Further batches are not traced. */
 const BATCHES_MAX = 256;
 
-export interface FollowerFetchSpansOptions {
-  readonly tracer: Tracer;
-  readonly nodeId: number;
-  /** This node in span names, such as `broker 3`. */
-  readonly nodeName: string;
-  /** Whether this node is a controller, and so belongs to the same service as the leader. */
-  readonly isController: boolean;
+/** A traced batch of a Fetch response. Times are readings of `Tracer.nowMs`. */
+interface FetchedBatch {
+  readonly trace: FetchTrace;
+  /** The leader's span that appended the batch. */
+  readonly cause: TraceContext;
+  readonly epoch: number;
+  readonly startMs: number;
+  readonly receivedMs: number;
+  readonly fetchAttributes: SpanAttributes;
+  /** The span `replicate`. It starts only once the replica is known to have appended the batch. */
+  replicate?: Span;
 }
 
 /**
- * A replica's side of tracing Fetch. Each traced batch gets a span such as `replicate metadata to broker 3`, which
- * lasts until the batch is applied. Its children are the Fetch, the append and the listeners' apply spans.
+ * A replica's side of tracing Fetch. Each traced batch gets a span `replicate`, which lasts until the batch is applied.
+ * Its children are the Fetch, the append and the listeners' apply spans.
  */
 export class FollowerFetchSpans {
-  /** The `replicate` spans, by the last offset of their batch. */
-  readonly #replicating = new Map<Offset, Span>();
+  /** The batches that are not yet applied, by their last offset. */
+  readonly #replicating = new Map<Offset, FetchedBatch>();
   /** The batches of the last response. The next request acknowledges them, and names their client spans. */
-  #unacknowledged: {
-    readonly receivedMs: number;
-    readonly parent: TraceContext | undefined;
-    readonly echo: FetchTrace;
-    readonly epoch: number;
-  }[] = [];
+  #unacknowledged: FetchedBatch[] = [];
   #sentMs = 0;
 
-  constructor(private readonly options: FollowerFetchSpansOptions) {}
+  constructor(private readonly tracer: Tracer) {}
 
   /** Handles a Fetch response, before the state machine appends its records. */
   received({ epoch, leaderId, records, traces = [] }: FetchResponse & FetchTraces): void {
-    const { tracer, nodeId, nodeName, isController } = this.options;
-    const nowMs = tracer.nowMs();
+    const receivedMs = this.tracer.nowMs();
     for (const trace of traces) {
       const cause = incomingTrace(trace.traceparent);
       const { lastOffset, parkedMs, startMs: serverStartMs } = trace;
       if (cause === undefined || this.#replicating.has(lastOffset) || this.#replicating.size >= BATCHES_MAX) continue;
-      const startMs = longPollStartMs({ sentMs: this.#sentMs, receivedMs: nowMs, parkedMs, serverStartMs });
-      const span = tracer.startSpan(`replicate metadata to ${nodeName}`, {
-        ...(isController ? { parent: cause } : { joins: cause }),
-        startMs,
-        attributes: { 'milena.node.id': nodeId, 'milena.metadata.last_offset': lastOffset },
-      });
-      this.#replicating.set(lastOffset, span);
-      const parent = span.context;
-      const attributes = {
+      const startMs = longPollStartMs({ sentMs: this.#sentMs, receivedMs, parkedMs, serverStartMs });
+      const fetchAttributes = {
         'milena.peer.node.id': leaderId,
         'milena.raft.epoch': epoch,
         'milena.raft.fetch.bytes': records.length,
       };
-      const fetch = startRpcSpan(tracer, raftFetchRpc.method, { kind: 'client', parent, startMs, attributes });
-      fetch.end(undefined, nowMs);
-      this.#unacknowledged.push({
-        receivedMs: nowMs,
-        parent,
-        epoch,
-        echo: { ...trace, traceparent: fetch.context?.traceparent ?? '' },
-      });
+      const batch = { trace, cause, epoch, startMs, receivedMs, fetchAttributes };
+      this.#replicating.set(lastOffset, batch);
+      this.#unacknowledged.push(batch);
     }
   }
 
   /** Returns `request` with the client spans of the previous Fetch. A voter sends it once its log is synced. */
   withTraces(request: FetchRequest): FetchRequest & FetchTraces {
     const { fetchOffset } = request;
-    const { tracer, nodeName, isController } = this.options;
-    this.#sentMs = tracer.nowMs();
-    const fetched = this.#unacknowledged.splice(0);
-    for (const { receivedMs, parent, echo } of fetched) {
-      if (echo.lastOffset < fetchOffset) {
-        const name = `${isController ? 'append and fsync' : 'append'} on ${nodeName}`;
-        tracer.startSpan(name, { parent, startMs: receivedMs }).end();
-        continue;
-      }
-      // Not an error: a replica ignores the records of the response from which it learns who the leader is.
-      this.#replicating.get(echo.lastOffset)?.setAttribute('milena.raft.fetch.ignored', true);
-      this.#end((lastOffset) => lastOffset === echo.lastOffset, undefined);
-    }
+    this.#sentMs = this.tracer.nowMs();
+    const traces = this.#unacknowledged.splice(0).flatMap((batch) => {
+      const traceparent = this.#recordFetch(batch, fetchOffset)?.traceparent ?? '';
+      return batch.epoch === request.epoch ? [{ ...batch.trace, traceparent }] : [];
+    });
     this.#end((lastOffset) => lastOffset >= fetchOffset, 'truncated');
-    const traces = fetched.filter(({ epoch }) => epoch === request.epoch).map(({ echo }) => echo);
     return traces.length === 0 ? request : { ...request, traces };
   }
 
-  /** Returns the context of the `replicate` span of the batch that ends at `lastOffset`, if it has one. */
+  /** Returns the context of the `replicate` span of the appended batch that ends at `lastOffset`, if it is traced. */
   traceOf(lastOffset: Offset): TraceContext | undefined {
-    return this.#replicating.get(lastOffset)?.context;
+    const batch = this.#replicating.get(lastOffset);
+    return batch && this.#replicateSpan(batch).context;
   }
 
   /** Records that the listeners have applied everything before `end`. */
@@ -109,11 +88,31 @@ export class FollowerFetchSpans {
     this.#end(() => true, error);
   }
 
+  /** Records the Fetch that returned a batch, and its append if the log now ends after it. Returns the client span. */
+  #recordFetch(batch: FetchedBatch, logEndOffset: Offset): TraceContext | undefined {
+    const { trace, cause, startMs, receivedMs, fetchAttributes: attributes } = batch;
+    const isAppended = trace.lastOffset < logEndOffset;
+    const parent = isAppended ? this.#replicateSpan(batch).context : cause;
+    const fetch = startRpcSpan(this.tracer, raftFetchRpc.method, { kind: 'client', parent, startMs, attributes });
+    if (isAppended) this.tracer.startSpan('append', { parent, startMs: receivedMs }).end();
+    // Not an error: a replica ignores the records of the response from which it learns who the leader is.
+    else fetch.setAttribute('milena.raft.fetch.ignored', true);
+    fetch.end(undefined, receivedMs);
+    return fetch.context;
+  }
+
+  #replicateSpan(batch: FetchedBatch): Span {
+    const { trace, cause: parent, startMs } = batch;
+    const attributes = { 'milena.metadata.last_offset': trace.lastOffset };
+    return (batch.replicate ??= this.tracer.startSpan('replicate', { parent, startMs, attributes }));
+  }
+
   #end(isOver: (lastOffset: Offset) => boolean, error: string | undefined): void {
-    for (const [lastOffset, span] of this.#replicating) {
+    for (const [lastOffset, batch] of this.#replicating) {
       if (!isOver(lastOffset)) continue;
       this.#replicating.delete(lastOffset);
-      span.end(error);
+      // An applied batch was appended, even if no listener has requested its span.
+      (error === undefined ? this.#replicateSpan(batch) : batch.replicate)?.end(error);
     }
   }
 }

@@ -4,7 +4,6 @@ import { storedRecords } from '../storage/stored-records';
 import { DriverCluster, LOG_DIR } from '../testing/driver-cluster';
 
 const VOTERS = [1, 2, 3];
-const FETCH = 'milena.raft.v1.RaftService/Fetch';
 
 /** Starts three voters and observer 10, and forgets the spans of their startup. */
 async function settled() {
@@ -20,6 +19,8 @@ async function settled() {
 const elected = (spans: readonly RecordedSpan[]) =>
   spans.find(({ attributes }) => attributes['milena.election.outcome'] === 'elected')!;
 const named = (spans: readonly RecordedSpan[], name: string) => spans.filter((span) => span.name === name);
+const replicatedBy = (spans: readonly RecordedSpan[], nodeId: number) =>
+  named(spans, 'replicate').filter(({ node }) => node === `${nodeId}`);
 const open = (spans: readonly RecordedSpan[]) => spans.filter(({ endMs }) => endMs === undefined);
 
 /** Appends a batch on the leader in a new trace, and returns the root span. */
@@ -55,19 +56,25 @@ describe('the trace of an election', () => {
     expect(cluster.tracer.outline(root)).toEqual(
       expect.arrayContaining([
         `${winner}: controller election`,
-        `  ${winner}: request pre-vote from controller ${voter}`,
-        `  ${winner}: request vote from controller ${voter}`,
-        `  ${winner}: announce leader to controller ${voter}`,
-        `  ${winner}: commit first record of epoch`,
-        `    ${voter}: replicate metadata to controller ${voter}`,
-        `      ${voter}: ${FETCH}`,
-        `        ${winner}: ${FETCH}`,
-        `  ${winner}: activate controller ${winner}`,
-        '10: replicate metadata to observer 10',
+        `  ${winner}: PreVote`,
+        `  ${winner}: Vote`,
+        `  ${winner}: BeginQuorumEpoch`,
+        `  ${winner}: first commit`,
+        `    ${voter}: replicate`,
+        `      ${voter}: Fetch`,
+        `        ${winner}: Fetch`,
+        `  ${winner}: activate`,
+        '    10: replicate',
       ]),
     );
-    const [vote] = named(spans, `request vote from controller ${voter}`);
-    expect(vote?.attributes['milena.raft.vote.granted']).toBe(true);
+    const vote = named(spans, 'Vote').find(({ attributes }) => attributes['milena.peer.node.id'] === voter);
+    expect(vote).toMatchObject({
+      kind: 'client',
+      attributes: { 'rpc.method': 'milena.raft.v1.RaftService/Vote', 'milena.raft.vote.granted': true },
+    });
+    // A Fetch whose records were ignored has no `replicate` span around it.
+    for (const { context } of named(spans, 'replicate'))
+      expect(spans.filter(({ parent }) => parent === context.traceparent).length).toBeGreaterThan(1);
     expect(open(spans)).toEqual([]);
   });
 
@@ -95,9 +102,10 @@ describe('the trace of an election', () => {
     expect(cluster.tracer.outline(elected(spans))).toEqual(
       expect.arrayContaining([
         `${active.nodeId}: controller election`,
-        `  ${active.nodeId}: announce resignation to controller ${winner}`,
-        `    ${winner}: election on controller ${winner}`,
-        `      ${winner}: activate controller ${winner}`,
+        `  ${active.nodeId}: EndQuorumEpoch`,
+        `    ${winner}: election`,
+        `    ${winner}: BeginQuorumEpoch`,
+        `    ${winner}: activate`,
       ]),
     );
     expect(named(spans, 'controller election').map(({ attributes }) => attributes)).toMatchObject([
@@ -125,19 +133,12 @@ describe('the trace of a batch', () => {
     const root = appendTraced(cluster, 'a');
     await cluster.time.advance(1000);
     const lines = cluster.tracer.outline(root);
-    for (const id of followers) expect(lines).toContain(`  ${id}: replicate metadata to controller ${id}`);
-    expect(lines.slice(-4)).toEqual([
-      '10: replicate metadata to observer 10',
-      `  10: ${FETCH}`,
-      `    ${active.nodeId}: ${FETCH}`,
-      '  10: append on observer 10',
-    ]);
-    expect(named(spans, FETCH)).toHaveLength(6);
+    for (const id of followers) expect(lines).toContain(`  ${id}: replicate`);
+    const ofObserver = ['  10: replicate', '    10: Fetch', `      ${active.nodeId}: Fetch`, '    10: append'];
+    expect(lines.join('\n')).toContain(ofObserver.join('\n'));
+    expect(named(spans, 'Fetch')).toHaveLength(6);
     expect(spans.filter(({ startMs, endMs }) => startMs < root.startMs || !(endMs! < root.startMs + 50))).toEqual([]);
-    expect(cluster.node(10).listener.batches.at(-1)?.trace).toEqual({
-      parent: named(spans, 'replicate metadata to observer 10')[0]?.context,
-      nodeName: 'observer 10',
-    });
+    expect(cluster.node(10).listener.batches.at(-1)?.trace).toEqual(replicatedBy(spans, 10)[0]?.context);
   });
 
   it('gets no spans from a replay after a restart, or from a replica that catches up later', async () => {
@@ -160,7 +161,7 @@ describe('the trace of a batch', () => {
     appendTraced(cluster, 'a');
     await cluster.time.advance(100);
     await cluster.stop(10);
-    expect(named(spans, 'replicate metadata to observer 10')).toMatchObject([{ error: 'shutdown' }]);
+    expect(replicatedBy(spans, 10)).toMatchObject([{ error: 'shutdown' }]);
   });
 
   it('is ignored if its traceparent is invalid', async () => {

@@ -1,7 +1,6 @@
 import { addOffset, type Offset } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
 import type { Leadership, OutgoingRequest, OutgoingResponse, RaftRequest, RaftResponse } from '@milena/raft';
-import type { BatchTrace } from '../metadata-log';
 import type { RaftDriverOptions } from '../raft-driver-options';
 import type { TracedRequest } from '../peers/raft-client';
 import { ElectionSpans } from './election-spans';
@@ -13,14 +12,11 @@ export class RaftTracing {
   readonly election: ElectionSpans;
   readonly leader: LeaderFetchSpans;
   readonly #follower: FollowerFetchSpans;
-  readonly #nodeName: string;
 
-  constructor({ platform: { tracer }, nodeId, role, observerKind }: RaftDriverOptions) {
-    const isController = role === 'voter';
-    this.#nodeName = `${isController ? 'controller' : (observerKind ?? 'observer')} ${nodeId}`;
+  constructor({ platform: { tracer }, nodeId }: RaftDriverOptions) {
     this.election = new ElectionSpans(tracer, nodeId);
     this.leader = new LeaderFetchSpans(tracer);
-    this.#follower = new FollowerFetchSpans({ tracer, nodeId, nodeName: this.#nodeName, isController });
+    this.#follower = new FollowerFetchSpans(tracer);
   }
 
   /** Handles a change of leadership when the state machine makes it, so that spans include the quorum-state write. */
@@ -47,8 +43,8 @@ export class RaftTracing {
   sending(outgoing: OutgoingRequest): TracedRequest {
     const { request } = outgoing;
     if (request.type === 'fetch') return { ...outgoing, request: this.#follower.withTraces(request) };
-    const trace = this.election.sending(outgoing);
-    return trace === undefined ? outgoing : { ...outgoing, trace };
+    const span = this.election.sending(outgoing);
+    return span === undefined ? outgoing : { ...outgoing, span };
   }
 
   responded(request: OutgoingRequest, response: RaftResponse): void {
@@ -62,9 +58,8 @@ export class RaftTracing {
   }
 
   /** Returns `CommittedBatch.trace` for the batch that ends at `lastOffset`. */
-  traceOf(lastOffset: Offset): BatchTrace | undefined {
-    const parent = this.#follower.traceOf(lastOffset) ?? this.leader.traceOf(lastOffset);
-    return parent && { parent, nodeName: this.#nodeName };
+  traceOf(lastOffset: Offset): TraceContext | undefined {
+    return this.#follower.traceOf(lastOffset) ?? this.leader.traceOf(lastOffset);
   }
 
   /** Records that every listener has received everything before `end`. */

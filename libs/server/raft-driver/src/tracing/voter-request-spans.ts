@@ -1,7 +1,8 @@
-import type { Span, TraceContext, Tracer } from '@milena/platform';
+import { beginQuorumEpochRpc, endQuorumEpochRpc, voteRpc } from '@milena/cluster-protocol';
+import { startRpcSpan, type Span, type TraceContext, type Tracer } from '@milena/platform';
 import type { OutgoingRequest, RaftRequest, RaftResponse } from '@milena/raft';
 
-/** Attempts per request and voter that get RPC spans. A voter that is down is retried every 20 ms. */
+/** Attempts per request and voter that can get a server span. A voter that is down is retried every 20 ms. */
 const TRACED_ATTEMPTS_MAX = 3;
 
 /** One request to one voter, with its retries. */
@@ -14,32 +15,33 @@ interface VoterRequest {
   isEnded: boolean;
 }
 
-/** Traces the requests of an election: one span per request and voter, such as `request vote from controller 102`. */
+/** Traces the requests of an election: one client span per request and voter, which covers the retries. */
 export class VoterRequestSpans {
-  /** The requests of the current election, by span name. */
+  /** The requests of the current election, by span name and voter. */
   readonly #current = new Map<string, VoterRequest>();
   /** The requests with an attempt in flight, by correlation id. They may outlast their election. */
   readonly #inFlight = new Map<number, VoterRequest>();
 
   constructor(private readonly tracer: Tracer) {}
 
-  /** Records a request that is sent during `election`. Returns the parent of its RPC span, if it gets one. */
-  sending({ nodeId, correlationId, request }: OutgoingRequest, election: Span): TraceContext | undefined {
-    const action = actionOf(request);
-    if (action === undefined) return undefined;
-    const name = `${action} controller ${nodeId}`;
-    let sent = this.#current.get(name);
+  /** Records a request that is sent during an election. Returns its client span, if this attempt is traced. */
+  sending({ nodeId, correlationId, request }: OutgoingRequest, parent: TraceContext | undefined): Span | undefined {
+    const rpc = rpcOf(request);
+    if (rpc === undefined) return undefined;
+    const { method, name } = rpc;
+    const key = `${name} ${nodeId}`;
+    let sent = this.#current.get(key);
     if (sent === undefined) {
       const attributes = { 'milena.peer.node.id': nodeId };
-      const span = this.tracer.startSpan(name, { parent: election.context, attributes });
+      const span = startRpcSpan(this.tracer, method, { kind: 'client', name, parent, attributes });
       sent = { span, attempts: 0, inFlight: undefined, lastFailure: undefined, isEnded: false };
-      this.#current.set(name, sent);
+      this.#current.set(key, sent);
     }
     if (sent.isEnded) return undefined;
     sent.attempts += 1;
     sent.inFlight = correlationId;
     this.#inFlight.set(correlationId, sent);
-    return sent.attempts <= TRACED_ATTEMPTS_MAX ? sent.span.context : undefined;
+    return sent.attempts <= TRACED_ATTEMPTS_MAX ? sent.span : undefined;
   }
 
   responded(correlationId: number, response: RaftResponse): void {
@@ -85,8 +87,9 @@ function end(sent: VoterRequest, error: string | undefined): void {
   sent.span.end(error);
 }
 
-function actionOf(request: RaftRequest): string | undefined {
-  if (request.type === 'vote') return request.preVote ? 'request pre-vote from' : 'request vote from';
-  if (request.type === 'beginQuorumEpoch') return 'announce leader to';
-  return request.type === 'endQuorumEpoch' ? 'announce resignation to' : undefined;
+/** The method and the span name of a request; undefined if the request is not part of an election. */
+function rpcOf(request: RaftRequest): { readonly method: string; readonly name: string } | undefined {
+  if (request.type === 'vote') return { method: voteRpc.method, name: request.preVote ? 'PreVote' : 'Vote' };
+  if (request.type === 'beginQuorumEpoch') return { method: beginQuorumEpochRpc.method, name: 'BeginQuorumEpoch' };
+  return request.type === 'endQuorumEpoch' ? { method: endQuorumEpochRpc.method, name: 'EndQuorumEpoch' } : undefined;
 }

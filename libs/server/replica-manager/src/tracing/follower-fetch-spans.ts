@@ -14,7 +14,7 @@ interface FetchTimes {
 
 /**
  * Traces the follower's side of the replica Fetch stream to one leader. For each traced batch in a response it records
- * `replicate to broker N`, with the Fetch and the append as children. All spans are recorded after the append, so none
+ * `replicate`, with the Fetch and the append as children. All spans are recorded after the append, so none
  * is ever left open.
  */
 export class FollowerFetchSpans {
@@ -23,7 +23,7 @@ export class FollowerFetchSpans {
   #clientTraceparents: string[] | undefined;
 
   constructor(
-    private readonly options: { readonly tracer: Tracer; readonly nodeId: number; readonly leaderId: number },
+    private readonly options: { readonly tracer: Tracer; readonly leaderId: number },
     private readonly partitions: Pick<FetchedPartitions, 'find'>,
   ) {}
 
@@ -53,21 +53,21 @@ export class FollowerFetchSpans {
   }
 
   #record(batch: TracedBatch, { sentMs, receivedMs, appendedMs }: FetchTimes, isFramed: boolean): void {
-    const { tracer, nodeId, leaderId } = this.options;
+    const { tracer, leaderId } = this.options;
     const waiting = incomingTrace(batch.traceparent);
     const partition = this.partitions.find(batch);
     if (waiting === undefined || partition === undefined) return;
     const startMs = longPollStartMs({ sentMs, receivedMs, parkedMs: batch.parkedMs, serverStartMs: batch.startMs });
     const { logEndOffset } = partition.log;
     const error = logEndOffset > batch.baseOffset ? undefined : 'batch not appended';
-    const attributes = { ...partitionAttributes(partition.topicPartition, batch.baseOffset), 'milena.node.id': nodeId };
+    const attributes = partitionAttributes(partition.topicPartition, batch.baseOffset);
 
-    const replicate = tracer.startSpan(`replicate to broker ${nodeId}`, { parent: waiting, startMs, attributes });
+    const replicate = tracer.startSpan('replicate', { parent: waiting, startMs, attributes });
     const parent = replicate.context;
     const fetch = replicaFetchSpan(tracer, { kind: 'client', parent, startMs, peerId: leaderId, isFramed });
     fetch.end(undefined, receivedMs);
     if (fetch.context !== undefined) (this.#clientTraceparents ??= []).push(fetch.context.traceparent);
-    const append = tracer.startSpan(`append on broker ${nodeId}`, { parent, startMs: receivedMs, attributes });
+    const append = tracer.startSpan('append', { parent, startMs: receivedMs, attributes });
     append.setAttribute('milena.log_end_offset', logEndOffset);
     append.end(error, appendedMs);
     replicate.end(error, appendedMs);

@@ -2,7 +2,7 @@ import { noTracer } from '@milena/platform';
 import { createRecordingTracer } from '@milena/platform/testing';
 import { ReplicaFixture } from '../testing/replica-fixture';
 
-const FETCH = 'milena.replica.v1.ReplicaService/Fetch';
+const FETCH = 'Fetch';
 
 /** Starts three brokers that replicate one partition, led by broker 1. Their fetches are parked. */
 async function tracedReplicas(untracedBroker?: number) {
@@ -27,10 +27,10 @@ async function tracedReplicas(untracedBroker?: number) {
 }
 
 const follower = (id: number) => [
-  `    ${id}: replicate to broker ${id}`,
+  `    ${id}: replicate`,
   `      ${id}: ${FETCH}`,
   `        1: ${FETCH}`,
-  `      ${id}: append on broker ${id}`,
+  `      ${id}: append`,
 ];
 const LEADER = ['1: produce', '  1: append', '  1: wait for replication'];
 const HIGH_WATERMARK = '    1: advance high watermark';

@@ -26,12 +26,13 @@ async function started() {
     await fixture.time.advance(2 * SESSION_MS);
     return spans.filter(({ traceId, endMs = Infinity }) => traceId === root.traceId && endMs > root.endMs!);
   }
-  return { fixture, former, others: ALL.filter((id) => id !== former), failover, ended, uncovered };
+  const pushesTo = (id: number) => spans.filter(({ attributes }) => attributes['milena.peer.node.id'] === id);
+  return { fixture, former, pushesTo, others: ALL.filter((id) => id !== former), failover, ended, uncovered };
 }
 
 describe('the trace of a controller failover', () => {
   it('covers the load, the leader elections and the LeaderAndIsr to each broker', async () => {
-    const { fixture, former, others, ended, uncovered } = await started();
+    const { fixture, former, others, ended, uncovered, pushesTo } = await started();
     fixture.kill(former);
     const root = await ended();
     expect([root.error, await uncovered(root)]).toEqual([undefined, []]);
@@ -40,24 +41,25 @@ describe('the trace of a controller failover', () => {
     expect(names.slice(0, 2)).toEqual(['controller failover', '  read metadata from ZooKeeper']);
     expect(names).toContain('  elect partition leaders');
     for (const id of others) {
-      expect(names).toEqual(expect.arrayContaining(PUSHES.map((type) => `  ${type} to broker ${id}`)));
       // The first push is the full image. The new leaders follow, below `elect partition leaders`.
-      expect(names.join('\n')).toMatch(new RegExp(` {4}LeaderAndIsr to broker ${id}`));
+      const full = pushesTo(id).filter(({ parent }) => parent === root.context.traceparent);
+      expect(full.map(({ name }) => name)).toEqual(expect.arrayContaining(PUSHES));
+      expect(pushesTo(id).some((span) => span.name === 'LeaderAndIsr' && !full.includes(span))).toBe(true);
       expect(lines.join('\n')).toMatch(new RegExp(`broker ${id}: .*apply`));
     }
-    expect(lines.join('\n')).toContain('write metadata to ZooKeeper');
+    expect(lines.join('\n')).toContain('write to ZooKeeper');
   });
 
   it('does not wait for a dead broker that is still registered, and marks the request to it', async () => {
-    const { fixture, others, ended, uncovered } = await started();
+    const { fixture, others, ended, uncovered, pushesTo } = await started();
     const [dead = 0] = others;
     fixture.kill(dead);
     await fixture.time.resolve(fixture.operator().request(callTo.delete('/controller')));
     const root = await ended();
     expect(root.endMs! - root.startMs).toBeLessThan(1_000);
     expect([root.error, await uncovered(root)]).toEqual([undefined, []]);
-    expect(fixture.tracer.outline(root).filter((line) => line.includes(`to broker ${dead}`))).toEqual([
-      `  ${root.node}: LeaderAndIsr to broker ${dead} [refused]`,
+    expect(pushesTo(dead)).toMatchObject([
+      { name: 'LeaderAndIsr', parent: root.context.traceparent, error: 'refused' },
     ]);
   });
 
@@ -74,6 +76,6 @@ describe('the trace of a controller failover', () => {
     const { fixture } = await started();
     await fixture.time.advance(30_000);
     const roots = fixture.tracer.spans.filter(({ parent }) => parent === undefined);
-    expect(roots.filter(({ name }) => /failover|to broker|ZooKeeper/.test(name))).toEqual([]);
+    expect(roots.filter(({ name }) => /failover|LeaderAndIsr|UpdateMetadata|ZooKeeper/.test(name))).toEqual([]);
   });
 });

@@ -42,7 +42,7 @@ export class FencedWriter {
     if (!multis.ok || multis.value.length === 0) return !this.#isOver;
     const [parent, ...links] = causes;
     const attributes = { 'milena.zookeeper.multis': multis.value.length };
-    const span = parent && this.tracer.startSpan('write metadata to ZooKeeper', { parent, links, attributes });
+    const span = parent && this.tracer.startSpan('write to ZooKeeper', { parent, links, attributes });
     for (const multi of multis.value) await this.#writeOne(multi);
     span?.end(this.#isOver ? 'controller leadership ended' : undefined);
     return !this.#isOver;

@@ -1,7 +1,14 @@
 import { leaderAndIsrRpc, stopReplicaRpc, updateMetadataRpc } from '@milena/cluster-protocol';
 import type { BrokerRegistration } from '@milena/metadata';
 import type { Failure, Result } from '@milena/model';
-import { sleep, type Channel, type Connector, type Platform, type TraceContext } from '@milena/platform';
+import {
+  sleep,
+  withClientSpan,
+  type Channel,
+  type Connector,
+  type Platform,
+  type TraceContext,
+} from '@milena/platform';
 import { BrokerPushes, type ImageChange, type PushRequest } from '@milena/zookeeper-controller';
 import { pushedOffset } from '../metadata-offsets';
 import { PushTraces } from './push-traces';
@@ -104,10 +111,9 @@ export class BrokerPusher {
     const bytes = rpc.encodeRequest(
       isKraftController ? { ...request, metadataOffset: pushedOffset(metadataOffset, controllerEpoch) } : request,
     );
-    this.traces.startRequest(change, request);
+    this.traces.startRequest(change, rpc.method, request);
     while (!this.#isClosed) {
-      const trace = this.traces.context;
-      const call = { timeoutMs: ATTEMPT_MS, ...(trace === undefined ? {} : { trace }) };
+      const call = { timeoutMs: ATTEMPT_MS, ...withClientSpan(this.traces.span) };
       const outcome = await channel.unary(rpc.method, bytes, call);
       if (outcome.ok) {
         const response = rpc.decodeResponse(outcome.value);

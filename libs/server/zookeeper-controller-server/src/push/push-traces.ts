@@ -1,5 +1,5 @@
 import type { BrokerRegistration } from '@milena/metadata';
-import type { Span, TraceContext, Tracer } from '@milena/platform';
+import { startRpcSpan, type Span, type TraceContext, type Tracer } from '@milena/platform';
 import type { PushRequest } from '@milena/zookeeper-controller';
 
 /** Number of attempts of one request that are traced. The pusher itself retries until the broker's znode is gone. */
@@ -11,8 +11,8 @@ interface Change {
 }
 
 /**
- * Traces the pushes to one broker: each request gets a span such as `LeaderAndIsr to broker 2`, the parent of the RPC
- * spans of its attempts. If the broker does not respond, the span fails and no push is traced until the broker responds
+ * Traces the pushes to one broker: each request gets a client span, such as `LeaderAndIsr`, which covers all of its
+ * attempts. If the broker does not respond, the span fails and no push is traced until the broker responds
  * again. A dead broker therefore neither holds a trace open nor adds spans to it later.
  */
 export class PushTraces {
@@ -27,9 +27,9 @@ export class PushTraces {
     private readonly broker: Pick<BrokerRegistration, 'id' | 'epoch'>,
   ) {}
 
-  /** The parent for the next attempt of the request in flight; undefined if the attempt is not traced. */
-  get context(): TraceContext | undefined {
-    return this.#span?.context;
+  /** The client span of the request in flight; undefined if its next attempt is not traced. */
+  get span(): Span | undefined {
+    return this.#span;
   }
 
   /** Records that a change was queued. */
@@ -43,7 +43,8 @@ export class PushTraces {
     this.#changes.delete(change);
   }
 
-  startRequest(change: Change, { type, records, isFull }: PushRequest): void {
+  /** Starts the span of a request. `method` is `/package.Service/Method`. */
+  startRequest(change: Change, method: string, { records, isFull }: PushRequest): void {
     this.#failedAttempts = 0;
     if (!this.#changes.has(change)) return;
     const attributes = {
@@ -52,7 +53,7 @@ export class PushTraces {
       'milena.push.records': records.length,
       'milena.push.full_image': isFull,
     };
-    this.#span = this.tracer.startSpan(`${type} to broker ${this.broker.id}`, { parent: change.trace, attributes });
+    this.#span = startRpcSpan(this.tracer, method, { kind: 'client', parent: change.trace, attributes });
   }
 
   /** Ends the span of the request in flight. `error` is the Kafka error name in the response. */

@@ -85,7 +85,7 @@ export class PushedMetadataLog extends LogWithoutQuorum implements MetadataLog {
         epoch: last.epoch,
         timestamp,
         records: values,
-        ...(trace === undefined ? {} : { trace: { parent: trace, nodeName: `broker ${this.nodeId}` } }),
+        ...(trace === undefined ? {} : { trace }),
       });
     }
     for (const _ of steps ?? []) await sleep(this.platform.timers, 0);

@@ -65,7 +65,7 @@ export class ShimTestCluster {
       epoch: change.epoch,
       timestamp: timestampMs(change.timestampMs),
       records: records.map((record) => encodeMetadataRecord(record)),
-      ...(trace && { traceparent: trace.traceparent, trace: { parent: trace, nodeName: 'shim' } }),
+      ...(trace && { traceparent: trace.traceparent, trace }),
     };
     this.#deliver((listener) => listener.onCommitted(batch));
     return baseOffset;

@@ -18,8 +18,6 @@ export function traceBatch(tracer: Tracer, roots: readonly Span[], writeCount: n
   for (const root of roots) root.setAttribute('milena.zookeeper.batch.size', writeCount);
   const spans = roots
     .slice(1)
-    .map(({ context }) =>
-      tracer.startSpan('write in the batch of a linked trace', { parent: context, links: [parent] }),
-    );
+    .map(({ context }) => tracer.startSpan('write in a linked trace', { parent: context, links: [parent] }));
   return { parent, end: () => spans.forEach((span) => span.end()) };
 }

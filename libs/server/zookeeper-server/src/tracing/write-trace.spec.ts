@@ -54,11 +54,8 @@ it('links the later writes of a batch to the trace of the first', async () => {
   for (const path of ['/a', '/b']) client.send('create', bodyOf.create(path));
   await fixture.time.settle();
   const [first, second] = named('zookeeper create');
-  expect(tracer.outline(second!)).toEqual([
-    'shim 1: zookeeper create',
-    '  shim 1: write in the batch of a linked trace',
-  ]);
-  expect(named('write in the batch of a linked trace')).toMatchObject([{ links: [first?.context], endMs: 0 }]);
+  expect(tracer.outline(second!)).toEqual(['shim 1: zookeeper create', '  shim 1: write in a linked trace']);
+  expect(named('write in a linked trace')).toMatchObject([{ links: [first?.context], endMs: 0 }]);
   expect(second?.attributes['milena.zookeeper.batch.size']).toBe(2);
 });
 
