@@ -1,14 +1,13 @@
 import { deepStrictEqual, equal, match, rejects } from 'node:assert/strict';
-import { join } from 'node:path';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.mjs';
 import { withBrowser } from '../harness/browser.mjs';
-import { Cluster, milena, root } from '../harness/cluster.mjs';
+import { milena } from '../harness/cluster.mjs';
 import { consoleUrl } from '../harness/console/admin-calls.mjs';
 import { openConsole } from '../harness/console/console-tab.mjs';
+import { freeAddress, GATEWAY_ID, startGateway } from '../harness/live-migration/gateway.mjs';
 import { CONTROLLER_IDS, Operator } from '../harness/live-migration/operator.mjs';
 import { milenaExits } from '../harness/page-commands.mjs';
 import { run as runProcess, until } from '../harness/process.mjs';
-import { reservePort, writeProperties } from '../harness/properties.mjs';
 import { startZookeeperMode } from '../harness/zookeeper-mode.mjs';
 
 export const title =
@@ -23,28 +22,9 @@ export const covers = [
   'libs/server/zookeeper-migration/',
 ];
 
-const GATEWAY_ID = 201;
 const WITHIN_MS = 90_000;
 
-const freeAddress = async () => `127.0.0.1:${await reservePort()}`;
 const text = async (...args) => (await runProcess(process.execPath, [milena, ...args])).stdout;
-
-async function startGateway({ data, errors }, controllers) {
-  const config = join(data, 'gateway.properties');
-  const listeners = { HTTP: await freeAddress(), monitor: await freeAddress() };
-  writeProperties(config, {
-    'process.roles': 'gateway',
-    'controller.listener.names': 'CONTROLLER',
-    'controller.quorum.bootstrap.servers': controllers.join(),
-    'admin.listeners': `GRPC://${await freeAddress()},HTTP://${listeners.HTTP}`,
-    'monitor.listeners': `HTTP://${listeners.monitor}`,
-  });
-  const argv = [process.execPath, milena, 'server', '--config', config];
-  const processes = [{ role: 'gateway', id: GATEWAY_ID, listeners, argv, cwd: root }];
-  const gateway = new Cluster({ ready: { bootstrap: '', processes }, data: join(data, 'gateway'), errors });
-  gateway.restart('gateway', GATEWAY_ID);
-  return gateway;
-}
 
 async function checkBeforeCopy(operator, call, controllers) {
   await until('the status to name the broker', WITHIN_MS, async () => {

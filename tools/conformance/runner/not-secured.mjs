@@ -4,6 +4,7 @@
 export const NOT_SECURED = {
   'configures TLS, SASL or ACLs itself': [
     'admin/debug-bundle',
+    'admin/health-findings',
     'console/access-control',
     'console/pages',
     'deployment/auto-format',
