@@ -59,8 +59,10 @@ function singleReplicaFindings(
   const isDefault = nodes
     .flatMap(({ replicationSettings }) => replicationSettings)
     .some(({ key, value }) => key === 'default.replication.factor' && value === '1');
+  // The dry run warns if producers would be rejected during the copy, as they are with min.insync.replicas=2.
+  const command = `milena topic set-replication-factor ${topic} ${factor}`;
   const sentences = [
-    `Run \`milena topic set-replication-factor ${topic} ${factor} --wait\`${agreeing(topics.length, '', ' for each topic')}.`,
+    `${agreeing(topics.length, 'Check', 'For each topic, check')} the warnings of \`${command} --dry-run\`, then run \`${command} --wait\`.`,
     isDefault && `For new topics, set \`default.replication.factor=${factor}\` on all controllers and brokers.`,
     !topics.every(isInternalTopic) &&
       `If one copy is intended, state that with \`milena config set topic ${topic} min.insync.replicas=1\`.`,

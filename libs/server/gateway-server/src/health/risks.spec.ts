@@ -36,7 +36,7 @@ describe('the quorum', () => {
   it('lacks a running controller that only observes', async () => {
     const found = await health({ voterLagsMs: [0, 0], observerLagsMs: { 1: 0, 104: 0 }, nodes: { 1: {}, 104: {} } });
     expect(codes(found)).toEqual(['CONTROLLER_NOT_VOTER', 'QUORUM_TOO_SMALL < CONTROLLER_NOT_VOTER']);
-    expect(found.findings?.[0]?.action).toContain('`milena quorum add-controller 104`');
+    expect(found.findings?.[0]?.action).toContain('`milena quorum add-controller 104 --endpoint controller104:9093`');
   });
 
   it('does not lack a controller that has stopped, or that observed with an earlier disk', async () => {
@@ -46,7 +46,9 @@ describe('the quorum', () => {
   it('expects the old disk of a controller', async () => {
     const found = await health({ voterLagsMs: [0, 0, 11_000], observerLagsMs: { 103: 0 }, nodes: { 103: {} } });
     expect(codes(found)).toEqual(['CONTROLLER_NOT_VOTER', 'CONTROLLER_BEHIND < CONTROLLER_NOT_VOTER']);
-    expect(found.findings?.[0]?.action).toContain('`milena quorum replace-controller 103`');
+    expect(found.findings?.[0]?.action).toContain(
+      '`milena quorum replace-controller 103 --endpoint controller103:9093`',
+    );
   });
 });
 
@@ -55,7 +57,7 @@ describe('a topic with one replica', () => {
     for (const record of [placed([1]), placed([1, 2], { isr: [1], addingReplicas: [2], removingReplicas: [1] })]) {
       expect(await firstOf({ records: [record] })).toMatchObject({
         code: 'SINGLE_REPLICA_TOPICS',
-        action: expect.stringMatching(/^Run `milena topic set-replication-factor orders 2 --wait`/),
+        action: expect.stringMatching(/then run `milena topic set-replication-factor orders 2 --wait`/),
       });
     }
   });

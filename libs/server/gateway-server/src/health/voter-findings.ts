@@ -1,4 +1,5 @@
 import type { MetadataImage } from '@milena/metadata';
+import { endpointText } from '@milena/model';
 import type { DescribeQuorumResponse, ReplicaProgress } from '@milena/raft';
 import { nodeName } from '../requests/resource-name';
 import { agreeing, named, type Finding, type NodeReport } from './finding';
@@ -27,7 +28,7 @@ export function voterFindings(
   );
   return [
     ...behindFindings(idsOf(behind), voters.length),
-    ...observerFindings(idsOf(observing), idsOf(voters)),
+    ...observerFindings(observing, idsOf(voters)),
     ...sizeFindings(image, idsOf(voters), idsOf(observing)),
   ];
 }
@@ -48,12 +49,16 @@ function behindFindings(behind: readonly number[], voterCount: number): readonly
   ];
 }
 
-function observerFindings(observing: readonly number[], voterIds: readonly number[]): readonly Finding[] {
+function observerFindings(observers: readonly ReplicaProgress[], voterIds: readonly number[]): readonly Finding[] {
+  const observing = idsOf(observers);
   const [id] = observing;
   if (id === undefined) return [];
+  // A command that connects to a broker cannot find out the endpoint.
+  const endpoint = observers.find(({ replica }) => replica.id === id)?.endpoint;
+  const target = `${id} --endpoint ${endpoint === undefined ? 'HOST:PORT' : endpointText(endpoint)}`;
   const remedy = voterIds.includes(id)
-    ? `Controller ${id} has a new disk, and the quorum still expects the old one: run \`milena quorum replace-controller ${id}\`.`
-    : `Run \`milena quorum add-controller ${id}\`, or stop the controller if it was removed on purpose.`;
+    ? `Controller ${id} has a new disk, and the quorum still expects the old one: run \`milena quorum replace-controller ${target}\`.`
+    : `Run \`milena quorum add-controller ${target}\`, or stop the controller if it was removed on purpose.`;
   const verb = agreeing(observing.length, 'is only an observer, so it does', 'are only observers, so they do');
   return [
     {
@@ -85,7 +90,7 @@ function sizeFindings(
       action: isAddingEnough
         ? 'Restart no controller until the quorum has three voters.'
         : 'Add controllers until the quorum has three voters. Format each one with `milena storage format --config FILE ' +
-          '--cluster-id=CLUSTER_ID --no-initial-controllers`, start it, and run `milena quorum add-controller ID`.',
+          '--cluster-id=CLUSTER_ID --no-initial-controllers`, start it, and run `milena quorum add-controller ID --endpoint HOST:PORT`.',
       resources: voterIds.map(nodeName),
       ...(isAddingEnough && { cause: 'CONTROLLER_NOT_VOTER' }),
     },

@@ -89,6 +89,7 @@ export async function cluster(scenario: Scenario = {}): Promise<GatewayFixture> 
 function quorumOf({ voterLagsMs = [0, 0, 0], observerLagsMs = {} }: Scenario) {
   const progress = (id: number, lagMs: number) => ({
     replica: { id, directoryId: testUuid(id) },
+    endpoint: { host: `controller${id}`, port: 9093 },
     logEndOffset: 1,
     lastFetchTimestamp: 100_000 - lagMs,
     lastCaughtUpTimestamp: 100_000 - lagMs,
