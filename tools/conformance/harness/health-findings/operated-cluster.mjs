@@ -59,7 +59,9 @@ export class OperatedCluster {
       .map(([, text]) => text)
       .find((text) => pattern.test(text));
     expect(command !== undefined, `the action names no command that matches ${pattern}: ${action}`);
-    const args = command.split(' ').map((word) => word.replace(/\b[A-Z][A-Z_]*$/, (name) => `${values[name] ?? name}`));
+    const args = command
+      .split(' ')
+      .map((word) => word.replace(/\b[A-Z][A-Z_]*\b/g, (name) => `${values[name] ?? name}`));
     return this.milena(edit(args), code);
   }
 

@@ -32,7 +32,10 @@ export const placementRows = {
     {
       code: 'SINGLE_REPLICA_TOPICS',
       produce: (cluster) => cluster.createTopic('single', [[1], [2]]),
-      remedy: (cluster, finding) => cluster.follow(finding, /^topic set-replication-factor/),
+      async remedy(cluster, finding) {
+        await cluster.follow(finding, /--dry-run/);
+        await cluster.follow(finding, /--wait/);
+      },
     },
     {
       code: 'SINGLE_REPLICA_TOPICS',

@@ -15,7 +15,7 @@ async function removeVoter(operated, id) {
 async function eraseDisk(operated, id) {
   rmSync(logDirOf(operated.cluster, 'controller', id), { recursive: true });
   const { clusterId } = await describeQuorum(operated.cluster, [101, 102]);
-  return { FILE: operated.configOf(id), CLUSTER_ID: clusterId, ID: id };
+  return { FILE: operated.configOf(id), CLUSTER_ID: clusterId };
 }
 
 /** The steps of "Give up the newer log" in the manual. */
@@ -79,7 +79,8 @@ export const quorumRows = {
         const values = await eraseDisk(operated, LAST);
         await operated.follow(finding, /^storage format/, { values });
         operated.cluster.restart('controller', LAST);
-        await operated.follow(finding, /^quorum add-controller/, { values });
+        const [HOST, PORT] = operated.cluster.listener('controller', LAST, 'CONTROLLER').split(':');
+        await operated.follow(finding, /^quorum add-controller/, { values: { ID: LAST, HOST, PORT } });
       },
     },
     {
