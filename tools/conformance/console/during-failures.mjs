@@ -123,7 +123,7 @@ async function stopGateway({ page, check, checkLayout, withFailedRequests }, clu
       await page.getByText('Stale: as of').waitFor();
       await expectNoVerdict(page);
       await check();
-      for (const path of [...VIEWS, '/quorum']) {
+      for (const path of [...VIEWS, '/topics/orders']) {
         await navigate(page, path);
         await expectNoVerdict(page);
       }
@@ -132,7 +132,7 @@ async function stopGateway({ page, check, checkLayout, withFailedRequests }, clu
       cluster.signal('gateway', gateway, 'SIGCONT');
     }
     await banner.waitFor({ state: 'detached' });
-    await page.getByText('Live', { exact: true }).waitFor();
+    await page.getByText('first order').waitFor();
     await page.getByText('Stale: as of').waitFor({ state: 'detached' });
     await page.getByRole('banner').getByText('Cluster unavailable').waitFor();
   });

@@ -59,6 +59,8 @@ export function ScannedRecords({
 
 function describeScan({ newestFirst, filter }: RecordQuery, scan: RecordScan): string {
   const { records, dropped, state } = scan;
+  // A count of 0 would look like an empty topic.
+  if (scan.error !== undefined && scan.calls === 0 && records.length === 0) return 'The records are unknown.';
   const count = filter === undefined ? plural(records.length, 'record') : plural(records.length, 'match', 'matches');
   const found = dropped === 0 ? count : `${count} after the first ${dropped}`;
   const rest = { running: 'Reading…', paused: 'Not finished.', full: 'More may follow.', complete: '' }[state];

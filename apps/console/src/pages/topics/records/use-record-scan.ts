@@ -2,7 +2,9 @@ import { createClient, type Transport } from '@connectrpc/connect';
 import { useTransport } from '@connectrpc/connect-query';
 import { RecordService, type Record as KafkaRecord } from '@milena/proto/admin/record';
 import { useEffect, useState } from 'react';
+import { isGatewayUnreachable } from '../../../api/describe-error';
 import type { ListWindow } from '../../../api/use-local-pages';
+import { useOutage } from '../../../api/use-outage';
 import { BYTES_MAX, heldBytes, RECORDS_MAX } from './record-limits';
 import type { RecordQuery } from './record-query';
 
@@ -64,6 +66,13 @@ export function useRecordScan(query: RecordQuery): ScanControls {
       .then((next) => stopping.signal.aborted || setScan(next));
     return () => stopping.abort();
   }, [transport, scan]);
+  const resume = (): void => setScan({ ...scan, state: 'running', error: undefined, calls: 0 });
+  const isGatewayLost = useOutage()?.unreachable === 'gateway';
+  const [wasGatewayLost, setGatewayLost] = useState(isGatewayLost);
+  if (wasGatewayLost !== isGatewayLost) {
+    setGatewayLost(isGatewayLost);
+    if (!isGatewayLost && isGatewayUnreachable(scan.error)) resume();
+  }
   const enter = (visited: readonly RecordScan[]): void => {
     setReturning(visited.length < windows.length);
     setWindows(visited);
@@ -76,7 +85,7 @@ export function useRecordScan(query: RecordQuery): ScanControls {
   return {
     scan,
     stop: () => setScan({ ...scan, state: 'paused' }),
-    resume: () => setScan({ ...scan, state: 'running', error: undefined, calls: 0 }),
+    resume,
     window: {
       skipped: scan.dropped,
       isLast: scan.state === 'complete',
