@@ -18,11 +18,8 @@ function selects({ matchLabels = {}, matchExpressions = [] }, labels) {
   );
 }
 
-function matchesPeer(
-  { podSelector = {}, namespaceSelector, ipBlock },
-  policyNamespace,
-  { namespace, labels, address },
-) {
+function matchesPeer({ podSelector = {}, namespaceSelector, ipBlock }, policyNamespace, source) {
+  const { namespace, labels, address } = source;
   if (ipBlock !== undefined) {
     const [network, prefix] = ipBlock.cidr.split('/');
     const block = new BlockList();
