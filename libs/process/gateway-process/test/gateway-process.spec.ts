@@ -136,6 +136,8 @@ describe('a gateway process', () => {
       topic: {
         name: 'topics/orders',
         uid: TOPIC_ID,
+        health: 'HEALTH_UNSPECIFIED',
+        affectedPartitionCount: 0,
         partitionCount: 1,
         replicationFactor: 1,
         configs: { 'retention.ms': '5' },
