@@ -4,6 +4,9 @@ import { GatewayConnection } from './gateway-connection';
 
 const gatewayError = Object.assign(new ConnectError('denied', Code.Unauthenticated), { details: [{}] });
 
+// eslint-disable-next-line no-restricted-globals -- the timers are Jest's fake ones
+const elapse = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
+
 /** A gateway that responds to probes according to `state`, and to a call after the given time. */
 function fixture() {
   const gateway = { state: 'running' as 'running' | 'hanging' | 'down' | 'denying', calls: 0 };
@@ -11,7 +14,7 @@ function fixture() {
     if (gateway.state === 'down') throw new TypeError('Failed to fetch');
     if (gateway.state === 'denying') throw gatewayError;
     if (gateway.state === 'running') return;
-    await new Promise((resolve) => setTimeout(resolve, timeoutMs));
+    await elapse(timeoutMs);
     throw new ConnectError('timed out', Code.DeadlineExceeded);
   });
   const call = (durationMs: number): Promise<string> =>
@@ -21,7 +24,7 @@ function fixture() {
         return new Promise((resolve, reject) => {
           if (gateway.state === 'down') reject(ConnectError.from(new TypeError('Failed to fetch')));
           signal.addEventListener('abort', () => reject(signal.reason as Error));
-          setTimeout(() => resolve({} as UnaryResponse), durationMs);
+          void elapse(durationMs).then(() => resolve({} as UnaryResponse));
         });
       })({ signal: new AbortController().signal } as UnaryRequest)
       .then(
