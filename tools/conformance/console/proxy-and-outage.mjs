@@ -23,7 +23,9 @@ export async function run(note, { startCluster }) {
   const [gateway] = cluster.ids('gateway');
   const proxy = await startProxy(consoleUrl(cluster));
   try {
-    await adminCalls(consoleUrl(cluster))('TopicService/CreateTopic', { topic: { name: 'topics/orders' } });
+    await adminCalls(consoleUrl(cluster))('TopicService/CreateTopic', {
+      topic: { name: 'topics/orders', replicationFactor: 2 },
+    });
     await cluster.kill9('gateway', gateway);
     cluster.restart('gateway', gateway, ['--set', 'admin.read.only=true']);
     await cluster.isReady('gateway', gateway, 60_000);

@@ -24,6 +24,7 @@ import { label } from './operated-cluster.mjs';
  * @property {Row[]} rows
  */
 
+/** @param {Row} row */
 const nameOf = ({ code, variant }) => (variant === undefined ? code : `${code}:${variant}`);
 
 /**
