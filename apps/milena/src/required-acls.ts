@@ -58,6 +58,7 @@ export const REQUIRED_ACLS: Readonly<Record<string, NeedsOf>> = {
   'quorum describe': cluster('DESCRIBE'),
   'quorum add-controller': cluster('ALTER'),
   'quorum remove-controller': cluster('ALTER'),
+  'quorum replace-controller': cluster('ALTER'),
   'migrate offsets': () => ({ GROUP: 'READ on the groups', TOPIC: "READ on the groups' topics" }),
 };
 

@@ -14,7 +14,8 @@ import { until } from './until';
 jest.setTimeout(120_000);
 
 const dir = mkdtempSync(join(tmpdir(), 'milena-mistakes-'));
-const [auditLog, aliceConfig] = [join(dir, 'audit.log'), join(dir, 'alice.properties')];
+const auditLog = join(dir, 'audit.log');
+const aliceConfig = join(dir, 'alice.properties');
 const cluster = new InProcessCluster({
   'offsets.topic.replication.factor': '1',
   'offsets.topic.num.partitions': '1',
@@ -120,7 +121,8 @@ describe('a mistake that Kafka accepts', () => {
 });
 
 it.each(['admin', 'controller'] as const)('changes a dedicated controller through the %s address', async (name) => {
-  const [node, limit] = [`broker ${CONTROLLER_ID}`, `${500 + name.length}`];
+  const node = `broker ${CONTROLLER_ID}`;
+  const limit = `${500 + name.length}`;
   const at = `-b ${addresses[name]}`;
   expect(await milena(`config set ${node} max.connections=${limit} ${at}`)).toMatchObject({ message: '' });
   await until(async () => (await milena(`config get ${node} max.connections ${at}`)).stdout.includes(limit));

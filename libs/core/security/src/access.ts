@@ -17,7 +17,7 @@ export const OPERATIONS = {
 export type AuthorizedResourceType = keyof typeof OPERATIONS;
 
 /** The Kafka authorization error of a resource type. */
-export type Denial = `${AuthorizedResourceType}_AUTHORIZATION_FAILED`;
+type Denial = `${AuthorizedResourceType}_AUTHORIZATION_FAILED`;
 
 /** Authorizes the operations of one request for its caller. The resource name may be omitted for the cluster. */
 export class Access {

@@ -1,4 +1,4 @@
-export { Access, type Denial, type Operation } from './access';
+export { Access, type Operation } from './access';
 export { AclIndex } from './acl-index';
 export { parseAccessCheck, parseAclInput, type AclInput } from './acl-input';
 export { AUDITED_CHARACTERS_MAX, withoutSecrets, type AdmitChange, type Audit, type AuditEvent } from './audit';

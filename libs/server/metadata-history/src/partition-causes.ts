@@ -6,7 +6,7 @@ const UNCLEAN_ELECTION_KEY = 'unclean.leader.election.enable';
 const MIN_ISR_KEY = 'min.insync.replicas';
 
 /** The roles of a partition's replicas, by broker id. */
-export interface ReplicaRoles {
+interface ReplicaRoles {
   readonly leader: number;
   readonly isr: readonly number[];
   /** The eligible leader replicas (KIP-966). */

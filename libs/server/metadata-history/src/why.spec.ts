@@ -142,7 +142,8 @@ const mode = (brokerId: number, name: 'NORMAL' | 'MAINTENANCE' | 'JOINING'): Met
 });
 const orders: MetadataRecord = { type: 'TopicRecord', name: 'orders', topicId: NEW };
 const ORDERS_0: HistorySubject = { kind: 'partition', topic: 'orders', partition: 0 };
-const [UNCLEAN, MIN_ISR] = ['unclean.leader.election.enable', 'min.insync.replicas'];
+const UNCLEAN = 'unclean.leader.election.enable';
+const MIN_ISR = 'min.insync.replicas';
 const offline = change(0, { leader: -1, isr: [] });
 const shrunk = change(0, { isr: [1], elr: [2] });
 const cleared: MetadataRecord = { type: 'ClearElrRecord', topicName: 'orders' };
@@ -221,9 +222,11 @@ describe('with unrelated records in every batch and trace', () => {
     timeMs: 1,
     changes: [{ kind: 'create', path: '/a', data: undefined, acl: [], lifetime: { sessionId: 7 } }],
   };
-  const [minIsr, threads] = [config('orders', MIN_ISR), config('4', 'num.io.threads')];
+  const minIsr = config('orders', MIN_ISR);
+  const threads = config('4', 'num.io.threads');
   const clearAll: MetadataRecord[] = [config('', MIN_ISR), { type: 'ClearElrRecord' }];
-  const [first, added] = [partition(NEW, 0), partition(NEW, 1)];
+  const first = partition(NEW, 0);
+  const added = partition(NEW, 1);
   const batches = [clearAll, [orders, minIsr, first], clearAll, [added], clearAll, [fence(4), threads], [znode]];
   const log = history(...batches.map((own) => ({ records: [...UNRELATED, ...own, ...UNRELATED], trace: 'a' })));
 

@@ -13,7 +13,8 @@ const NOTE_INDENT = ' '.repeat(25);
 
 /** Formats the table of `milena why`. A cause precedes its change in `lines`, and follows it in the text. */
 export function explanationText(lines: readonly ExplanationLine[]): string {
-  let [result, causes] = ['', ''];
+  let result = '';
+  let causes = '';
   for (const { text, isCause, isCauseUnknown, traceId } of lines) {
     if (isCause) {
       causes += `${BECAUSE}${text}`;
