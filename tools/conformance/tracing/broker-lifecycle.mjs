@@ -13,7 +13,8 @@ export const covers = [
 ];
 
 const topic = 'orders';
-const [broker, controller] = ['broker', 'controller'];
+const broker = 'broker';
+const controller = 'controller';
 const ofBroker3 = { 'milena.broker.id': '3' };
 
 const has = (spans, role, pattern) => spans.some((span) => span.role === role && pattern.test(span.operation));

@@ -47,7 +47,7 @@ function traceOf({ cluster, jaeger }, outcome) {
       'markers on each broker': cluster.ids('broker').every(hasMarkers),
       'no marker before the decision is committed': markers
         .filter(({ parent }) => parent === root.id)
-        .every(({ instance, startMs }) => startMs >= prepare?.startMs + prepare?.durationMs - ROUNDING_MS),
+        .every(({ startMs }) => startMs >= prepare?.startMs + prepare?.durationMs - ROUNDING_MS),
       'both sides of the RPCs': ['client', 'server'].every((kind) =>
         rpcs.some((rpc) => rpc.tags['span.kind'] === kind),
       ),

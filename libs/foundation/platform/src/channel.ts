@@ -49,6 +49,7 @@ export interface CallOptions extends CallOrigin {
    * A client span that the caller starts and ends, so that it can cover retries or describe the response. The channel
    * adds its attributes to this span instead of starting one. Set it with `withClientSpan`.
    */
+  // eslint-disable-next-line house/required-callbacks -- the span of one call, like `trace`, and not a port
   readonly clientSpan?: Span;
 }
 
