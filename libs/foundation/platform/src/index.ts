@@ -50,7 +50,6 @@ export {
   noTracer,
   type Span,
   type SpanAttributes,
-  type SpanOptions,
   type TraceContext,
   type Tracer,
 } from './tracer';
