@@ -209,7 +209,9 @@ export default tseslint.config(
       'no-restricted-imports': [
         'error',
         {
-          patterns: [{ regex: '^(node:|@milena/(?!proto/admin/))', message: 'Use the public admin API only.' }],
+          patterns: [
+            { regex: '^(node:|@milena/(?!proto/admin/|model/quantity$))', message: 'Use the public admin API only.' },
+          ],
         },
       ],
     },

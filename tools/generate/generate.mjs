@@ -10,7 +10,6 @@ import { updateDescriptorSet } from '../build/descriptor-set.mjs';
 import { adminApiPage, renderAdminApiPage } from './admin-api.mjs';
 import { cliPage, renderCliPage } from './cli.mjs';
 import { configurationPage, renderConfigurationPage } from './configuration.mjs';
-import { consoleQuantityModule, renderConsoleQuantity } from './console-quantity.mjs';
 import { renderDashboards } from './dashboards.mjs';
 import { licencesPage, renderLicencesPage } from './licences.mjs';
 import { packageNamesModule, renderPackageNames } from './package-names.mjs';
@@ -49,7 +48,6 @@ async function renderPages() {
     [adminApiPage, await renderAdminApiPage()],
     [cliPage, await renderCliPage()],
     [configurationPage, await renderConfigurationPage()],
-    [consoleQuantityModule, renderConsoleQuantity()],
     [licencesPage, renderLicencesPage()],
     [packageNamesModule, await renderPackageNames()],
     ...(await renderCoveragePages()),

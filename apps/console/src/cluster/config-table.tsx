@@ -1,3 +1,4 @@
+import { unitOfKey } from '@milena/model/quantity';
 import { BrokerService } from '@milena/proto/admin/broker';
 import { ConfigSource, type ConfigEntry } from '@milena/proto/admin/config';
 import { GroupService } from '@milena/proto/admin/group';
@@ -7,7 +8,6 @@ import { filterLiteral } from '../api/filter-literal';
 import { isSecretName } from '../api/grpcurl-command';
 import { usePagedList } from '../api/use-paged-list';
 import { configHint, configText, describeTyped, parseConfigValue } from '../format/config-value';
-import { unitOfKey } from '../format/quantity';
 import { useMay } from '../caller/caller';
 import type { ResourceType } from '../caller/permissions';
 import { ActionButton, ActionForm } from '../ui/action';

@@ -1,5 +1,5 @@
+import { parseQuantity, quantityText, unitOfKey, withoutUnit } from '@milena/model/quantity';
 import { formatBytes, formatCount } from './numbers';
-import { parseQuantity, quantityText, unitOfKey, withoutUnit } from './quantity';
 
 const UNIT_NAMES = { ms: 'ms', s: 'seconds', min: 'minutes', h: 'hours', B: 'bytes', 'B/s': 'bytes per second' };
 

@@ -1,6 +1,6 @@
+import { parseQuantity, quantitySyntax } from '@milena/model/quantity';
 import { useState, type ReactNode } from 'react';
 import { parseInt32 } from '../../format/numbers';
-import { parseQuantity, quantitySyntax } from '../../format/quantity';
 import { TextField } from '../../ui/fields';
 
 /** The form fields that limit replica moves. `limits` returns their values for a request, and throws if one is invalid. */

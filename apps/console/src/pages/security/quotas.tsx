@@ -1,10 +1,10 @@
+import { unitOfKey, withoutUnit } from '@milena/model/quantity';
 import { QuotaService } from '@milena/proto/admin/quota';
 import { useState, type ReactNode } from 'react';
 import { filterLiteral } from '../../api/filter-literal';
 import { usePagedList } from '../../api/use-paged-list';
 import { useMay } from '../../caller/caller';
 import { configText } from '../../format/config-value';
-import { unitOfKey, withoutUnit } from '../../format/quantity';
 import { ActionButton, ActionForm } from '../../ui/action';
 import type { Column } from '../../ui/data-table';
 import { SearchField, Select, TextField } from '../../ui/fields';

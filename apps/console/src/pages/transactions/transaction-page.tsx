@@ -1,11 +1,11 @@
 import { durationMs } from '@bufbuild/protobuf/wkt';
 import { useQuery } from '@connectrpc/connect-query';
+import { quantityText } from '@milena/model/quantity';
 import { TransactionService } from '@milena/proto/admin/transaction';
 import type { ReactNode } from 'react';
 import { useLocalPages } from '../../api/use-local-pages';
 import { useMay } from '../../caller/caller';
 import { CoordinatorLink } from '../../cluster/links';
-import { quantityText } from '../../format/quantity';
 import { formatAge, formatTime } from '../../format/time';
 import { DataTable } from '../../ui/data-table';
 import { Facts } from '../../ui/facts';

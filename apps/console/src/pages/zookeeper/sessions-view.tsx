@@ -1,9 +1,9 @@
 import { durationMs } from '@bufbuild/protobuf/wkt';
+import { quantityText } from '@milena/model/quantity';
 import { ZnodeService, type ZnodeSession } from '@milena/proto/admin/znode';
 import type { ReactNode } from 'react';
 import { usePagedList } from '../../api/use-paged-list';
 import { formatCount, UNKNOWN } from '../../format/numbers';
-import { quantityText } from '../../format/quantity';
 import type { Column } from '../../ui/data-table';
 import { ListTable } from '../../ui/list-table';
 import { Badge } from '../../ui/notices';
