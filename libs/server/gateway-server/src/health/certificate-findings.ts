@@ -1,3 +1,5 @@
+import { toJson } from '@bufbuild/protobuf';
+import { timestampFromMs, TimestampSchema } from '@bufbuild/protobuf/wkt';
 import { nodeName } from '../requests/resource-name';
 import { agreeing, namedNodes, type Finding, type NodeReport } from './finding';
 
@@ -35,7 +37,8 @@ export function certificateFindings(
     if (first === undefined) return [];
     const affected = [...new Set(expiries.map(({ node }) => node))];
     const subject = `${namedNodes('Node', affected)} ${agreeing(affected.length, 'has', 'have')} ${what}`;
-    const time = `${new Date(first.expiresMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+    // The JSON of a Timestamp is an RFC 3339 time in UTC.
+    const time = toJson(TimestampSchema, timestampFromMs(Math.max(0, first.expiresMs)));
     const problem =
       `${subject} that ${first.expiresMs <= nowMs ? 'has expired' : 'expires soon'}. New connections that depend on it ` +
       `fail from ${time}, first at listener ${first.listener} of node ${first.node.nodeId}.`;

@@ -151,7 +151,11 @@ describe('nodes that differ', () => {
 
 it.each([
   ['keystore', 15, undefined],
-  ['keystore', 13, /^CERTIFICATE_EXPIRING Node 201 .* expires soon.* listener GRPC .*--role gateway --force/],
+  [
+    'keystore',
+    13,
+    /^CERTIFICATE_EXPIRING Node 201 .* expires soon.* from \d{4}-\d\d-\d\dT.*Z, .* listener GRPC .*--role gateway --force/,
+  ],
   ['keystore', -1, /^CERTIFICATE_EXPIRING .* has expired/],
   ['truststore', 13, /^CA_EXPIRING /],
 ])('checks the %s of a gateway that expires in %i days', async (store, days, expected) => {
