@@ -288,6 +288,11 @@ export function grpcRequests(cluster, methods) {
       largeRequest,
     ),
     admin('RecordService/ListRecords', page, { parent: 'topics/small', pageSize }),
+    admin('RecordService/ListRecords', `${page}, newest first`, {
+      parent: 'topics/small',
+      pageSize,
+      newestFirst: true,
+    }),
     admin(
       'RecordService/SearchRecords',
       'large regular expression',
