@@ -30,7 +30,8 @@ const offsets =
  * operation that the whole command needs, and not the DESCRIBE that it implies, although that may be denied first.
  */
 export const REQUIRED_ACLS: Readonly<Record<string, NeedsOf>> = {
-  produce: topic('WRITE'),
+  // A broker denies InitProducerId on the cluster, although WRITE on any topic allows it.
+  produce: ([name]) => ({ TOPIC: on('WRITE', 'topic', name), CLUSTER: on('WRITE', 'topic', name) }),
   consume: ([names], { group }) => ({ TOPIC: on('READ', 'topic', names), GROUP: on('READ', 'group', group) }),
   'topic create': topic('CREATE'),
   'topic describe': topic('DESCRIBE'),

@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { withCluster } from '@milena/cli-runtime/kafka';
 import { createAcls } from '@milena/kafka-protocol';
 import { numberedAcl } from '@milena/metadata';
@@ -169,6 +170,26 @@ describe('a denied command', () => {
     } finally {
       for (const acl of acls) await admin(`acl remove ${acl}`);
     }
+  });
+
+  it('names WRITE on the topic if a reader may not get a producer id', async () => {
+    const stdin = jest.spyOn(process, 'stdin', 'get');
+    stdin.mockImplementation(() => Readable.from([Buffer.from('record\n')]) as typeof process.stdin);
+    await prepare('acl allow alice READ topic orders');
+    try {
+      expect((await alice('produce orders')).message).toMatch(/; the command needs WRITE on topic orders$/);
+    } finally {
+      stdin.mockRestore();
+      await admin('acl remove alice READ topic orders');
+    }
+  });
+
+  it.each([
+    'quorum add-controller 7',
+    'quorum replace-controller 7',
+    'quorum remove-controller --controller-id 7 --controller-directory-id uferH3LvQsaQVA1djHVGFg',
+  ])('%s names ALTER on the cluster', async (line) => {
+    expect((await alice(line)).message).toMatch(/; the command needs ALTER on the cluster$/);
   });
 
   it('does not reveal whether its resource exists', async () => {

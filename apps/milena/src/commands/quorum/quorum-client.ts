@@ -1,4 +1,4 @@
-import { CommandFailure, type OutputFormat } from '@milena/cli-runtime';
+import { CommandFailure, DenialFailure, type OutputFormat } from '@milena/cli-runtime';
 import { controllerConnection } from '@milena/cli-runtime/controller';
 import { withCluster, type CommandConfig } from '@milena/cli-runtime/kafka';
 import { createQuorumAdmin, createQuorumLeaderChannel, type QuorumAdmin } from '@milena/controller-client';
@@ -20,8 +20,13 @@ export async function withQuorum<Value>(
   options: QuorumOptions,
   run: (admin: QuorumAdmin) => Promise<Result<Value>>,
 ): Promise<Value> {
-  if (!('bootstrapController' in options))
-    return valueOf(await withCluster(options, ({ any }) => run(quorumThroughBroker(any))));
+  if (!('bootstrapController' in options)) {
+    const result = await withCluster(options, ({ any }) => run(quorumThroughBroker(any)));
+    // Only a broker checks ACLs. A controller denies a certificate without the role.
+    if (!result.ok && result.error.code === 'CLUSTER_AUTHORIZATION_FAILED')
+      throw new DenialFailure('CLUSTER', `${result.error.code}: ${result.error.message}`);
+    return valueOf(result);
+  }
   const channel = createQuorumLeaderChannel(await controllerConnection(options));
   try {
     return valueOf(await run(createQuorumAdmin(channel)));
