@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createServer as createHttpsServer } from 'node:https';
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -78,4 +79,15 @@ describe('a command whose security.protocol does not match the port', () => {
       server.close();
     }
   });
+});
+
+it('reports a TLS port that does not speak HTTP/2 in one line', async () => {
+  await certificates.issue('server', { roles: ['gateway'], hosts: ['127.0.0.1'] });
+  const pem = readFileSync(certificates.path('server.pem'));
+  const server = createHttpsServer({ key: pem, cert: pem, ALPNProtocols: ['h2'] });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const health = run('milena', 'cluster', 'health', '--admin-server', address, ...WITH_TLS);
+  const { stderr } = await health.finally(() => server.close());
+  expect(stderr).toMatch(/^milena: .*check that this is the gateway's gRPC port\n$/);
 });

@@ -81,12 +81,26 @@ function basicAuthentication({ username, password }: NonNullable<ClientSecurity[
   };
 }
 
+/**
+ * A connection that fails emits its error after its calls have failed. `abort` has removed the library's listener by
+ * then, so the error would end the process.
+ */
+class GatewaySession extends Http2SessionManager {
+  override async request(...call: Parameters<Http2SessionManager['request']>) {
+    const stream = await super.request(...call);
+    stream.session?.off('error', ignoreError).on('error', ignoreError);
+    return stream;
+  }
+}
+
+const ignoreError = () => undefined;
+
 async function connectToAny(endpoints: readonly Endpoint[], security: ClientSecurity) {
   const { tls } = security;
   const problems: string[] = [];
   for (const endpoint of endpoints) {
     const address = endpointText(endpoint);
-    const session = new Http2SessionManager(`http${tls ? 's' : ''}://${address}`, PINGS, tls?.options(endpoint.host));
+    const session = new GatewaySession(`http${tls ? 's' : ''}://${address}`, PINGS, tls?.options(endpoint.host));
     const timeout = new Error(`timed out after ${CONNECT_TIMEOUT_MS} ms`);
     const timer = setTimeout(() => session.abort(timeout), CONNECT_TIMEOUT_MS);
     const state = await session.connect();
