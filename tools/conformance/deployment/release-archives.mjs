@@ -3,7 +3,6 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, sta
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { SERVICE_OF } from '../../build/services.mjs';
 import { loadSource } from '../../generate/load-source.mjs';
 import { version } from '../../release/archives.mjs';
 import { startArchiveCluster, WITHOUT_NODE } from '../harness/archive-cluster.mjs';
@@ -99,10 +98,8 @@ async function checkTraces(cluster, receiver) {
   const call = adminCallers['JSON over HTTP']({ http: cluster.listener('gateway', 201, 'HTTP') });
   await call('TopicService/ListTopics', {});
   await openZookeeperSession(cluster.listener('zookeeper', 301, 'ZOOKEEPER'));
-  for (const service of Object.values(SERVICE_OF))
-    await until(`a span of ${service}`, 30_000, () =>
-      receiver.spans.some((span) => span.service === `milena-${service}`),
-    );
+  for (const name of ['controller', 'broker', 'gateway', 'shim'])
+    await until(`a span of a ${name}`, 30_000, () => receiver.spans.some(({ service }) => service.startsWith(name)));
 }
 
 /** Sends a ConnectRequest and a getChildren request for `/`, and waits for a response. */
