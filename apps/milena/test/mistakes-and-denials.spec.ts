@@ -1,7 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
 import { withCluster } from '@milena/cli-runtime/kafka';
 import { createAcls } from '@milena/kafka-protocol';
 import { numberedAcl } from '@milena/metadata';
@@ -9,6 +8,7 @@ import { endpointText } from '@milena/model';
 import { reservePort } from '@milena/platform-node';
 import { runCommand } from '../src/run-command';
 import { capturing, commandOutcome } from './command-outcome';
+import { buildBundles, runWithInput } from './dev-process';
 import { CONTROLLER_ID, InProcessCluster } from './in-process-cluster';
 import { until } from './until';
 
@@ -41,6 +41,7 @@ async function prepare(line: string): Promise<string> {
 }
 
 beforeAll(async () => {
+  buildBundles();
   addresses.controller = endpointText(await cluster.startController());
   addresses.admin = `127.0.0.1:${await reservePort()}`;
   addresses.alice = `127.0.0.1:${await reservePort()}`;
@@ -173,13 +174,12 @@ describe('a denied command', () => {
   });
 
   it('names WRITE on the topic if a reader may not get a producer id', async () => {
-    const stdin = jest.spyOn(process, 'stdin', 'get');
-    stdin.mockImplementation(() => Readable.from([Buffer.from('record\n')]) as typeof process.stdin);
     await prepare('acl allow alice READ topic orders');
     try {
-      expect((await alice('produce orders')).message).toMatch(/; the command needs WRITE on topic orders$/);
+      const connection = ['-b', addresses.alice, '--command-config', aliceConfig];
+      const { stderr } = await runWithInput('record\n', 'milena', 'produce', 'orders', ...connection);
+      expect(stderr).toMatch(/CLUSTER_AUTHORIZATION_FAILED.*; the command needs WRITE on topic orders\n$/);
     } finally {
-      stdin.mockRestore();
       await admin('acl remove alice READ topic orders');
     }
   });
