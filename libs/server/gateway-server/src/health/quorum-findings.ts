@@ -4,7 +4,8 @@ import { nodeName } from '../requests/resource-name';
 import { agreeing, named, type Finding, type NodeReport } from './finding';
 
 const RESTORE_QUORUM =
-  'Start the controllers until a majority runs, or repair the network between them and to the gateway. ' +
+  'Start the controllers until a majority of the voters runs, or repair the network between them and to the gateway. ' +
+  'A controller with a new disk is not a voter. ' +
   'Only if a majority is lost for good, use `milena quorum recover`.';
 
 const RESOLVE_AHEAD =
