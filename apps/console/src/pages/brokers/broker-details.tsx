@@ -80,7 +80,7 @@ function Process({ broker }: { readonly broker: Broker }): ReactNode {
               </span>
             </div>
           )),
-          Host: node?.hostname,
+          Host: node?.host,
           Version: node?.version,
           Started: node && `${formatTime(node.startTime)} (${formatAge(node.startTime)})`,
           'Broker epoch': `${broker.brokerEpoch}`,

@@ -35,8 +35,8 @@ const COLUMNS: readonly Column<Service>[] = [
   {
     title: 'Host',
     cell: ({ node }) => (
-      <span className="overview-name" title={node?.hostname}>
-        {node?.hostname}
+      <span className="overview-name" title={node?.host}>
+        {node?.host}
       </span>
     ),
   },

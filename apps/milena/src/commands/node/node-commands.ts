@@ -17,7 +17,7 @@ export async function listNodes(options: ListOptions): Promise<void> {
   await printMessages(options.output, NodeSchema, nodes, [
     { heading: 'NODE', cell: ({ nodeId }) => nodeId },
     { heading: 'ROLES', cell: ({ roles }) => roles.join() },
-    { heading: 'HOST', cell: ({ hostname }) => hostname },
+    { heading: 'HOST', cell: ({ host }) => host },
     { heading: 'VERSION', cell: ({ version }) => version },
     { heading: 'STARTED', cell: ({ startTime }) => timeCell(startTime) },
     { heading: 'LOG LEVEL', cell: ({ logLevel }) => logLevel },

@@ -8,7 +8,7 @@ export function addNode(program: MilenaCommand): void {
   const list = adminCommand(node, 'list', 'List the running brokers, controllers, gateways and ZooKeeper shims')
     .example('Show the version of every node', 'milena node list')
     .example('Find nodes whose log level was changed', "milena node list --filter 'log_level != info'");
-  addListOptions(list, 'node_id, roles, version, hostname, log_level').action(async (options: ListOptions) =>
+  addListOptions(list, 'node_id, roles, version, host, hostname, log_level').action(async (options: ListOptions) =>
     (await commands()).listNodes(options),
   );
   adminCommand(node, 'describe', 'Show the roles, version, start time and log level of a running node')

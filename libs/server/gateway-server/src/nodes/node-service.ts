@@ -18,6 +18,7 @@ const FIELDS: ListFields<Plain<GetNodeResponse>> = {
   node_id: { type: 'number', of: (node) => node.nodeId },
   roles: { type: 'strings', of: (node) => node.roles },
   version: { type: 'string', of: (node) => node.version },
+  host: { type: 'string', of: (node) => node.host },
   hostname: { type: 'string', of: (node) => node.hostname },
   log_level: { type: 'string', of: (node) => node.logLevel },
 };

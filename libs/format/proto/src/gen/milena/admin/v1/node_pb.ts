@@ -40,7 +40,7 @@ export type ListNodesRequest = Message<"milena.admin.v1.ListNodesRequest"> & {
 
   /**
    * Returns only the nodes that match (AIP-160), e.g. `roles:broker AND log_level != info`. Fields: `node_id`, `roles`,
-   * `version`, `hostname`, `log_level`.
+   * `version`, `host`, `hostname`, `log_level`.
    *
    * @generated from field: string filter = 3;
    */
