@@ -45,14 +45,7 @@ export { RateLimitedWarning } from './rate-limited-warning';
 export { Waiters } from './waiters';
 export { longPollStartMs } from './long-poll-start';
 export { incomingTrace, startRpcSpan, withClientSpan } from './rpc-span';
-export {
-  clipAttribute,
-  noTracer,
-  type Span,
-  type SpanAttributes,
-  type TraceContext,
-  type Tracer,
-} from './tracer';
+export { clipAttribute, noTracer, type Span, type SpanAttributes, type TraceContext, type Tracer } from './tracer';
 export {
   noMeter,
   type Counter,

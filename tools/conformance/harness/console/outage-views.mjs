@@ -52,5 +52,8 @@ export async function expectNoVerdict(page) {
   );
   const verdicts = [...(claims ?? []), ...(await colouredTexts(page))];
   expect(verdicts.length === 0, `without a gateway, ${page.url()} shows: ${verdicts.join('; ')}`);
-  expect(/last responded at .* \((\d+ \w+ ago|just now)\)/.test(text), `${page.url()} does not show the age of its data`);
+  expect(
+    /last responded at .* \((\d+ \w+ ago|just now)\)/.test(text),
+    `${page.url()} does not show the age of its data`,
+  );
 }
