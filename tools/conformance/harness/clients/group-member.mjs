@@ -97,7 +97,9 @@ export function startMember(client, { bootstrap, topic, group, set = {} }) {
   function start() {
     output = '';
     child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
-    createInterface({ input: child.stdout }).on('line', onLine);
+    const { stdout } = child;
+    // A killed member can leave an incomplete line, which readline reports when the stream ends.
+    createInterface({ input: stdout }).on('line', (line) => stdout.readableEnded || onLine(line));
     createInterface({ input: child.stderr }).on('line', onErrorLine);
     child.once('close', (code, signal) => {
       if (isWanted && code === 1 && gaveUp.test(output)) return start();
