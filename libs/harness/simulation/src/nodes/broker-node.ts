@@ -197,7 +197,17 @@ export class BrokerNode implements WatchedBroker {
   }
 
   replicas(): readonly PartitionLog[] {
-    return this.machine.isRunning ? this.#logs.flatMap((logs) => [...logs.logs()]) : [];
+    if (!this.machine.isRunning) return [];
+    return this.#logs.flatMap((logs) => [...logs.logs()].filter((log) => !this.#hasLongerCopy(logs, log)));
+  }
+
+  /**
+   * A failed directory retains the log of a replica that a reassignment re-creates in the other directory. After its next
+   * start, the broker removes one of the two logs, so the checkers still notice if it retains the wrong one.
+   */
+  #hasLongerCopy(directory: LogDirectory, { topicPartition, topicId, logEndOffset }: PartitionLog): boolean {
+    const copy = this.#logs.find((each) => each !== directory)?.get(topicPartition);
+    return copy !== undefined && copy.topicId === topicId && copy.logEndOffset > logEndOffset;
   }
 
   replica(topicPartition: TopicPartition): PartitionLog | undefined {
