@@ -18,9 +18,9 @@ const everythingBut = (...names) =>
 const brokerTiers = [
   ['broker-lifecycle'],
   ['replica-manager'],
-  ['coordinator-runtime', 'log-scrubber'],
+  ['coordinator-runtime', 'log-scrubber', 'remote-log-manager'],
   ['group-coordinator', 'transaction-coordinator', 'share-coordinator'],
-  ['kafka-apis'],
+  ['kafka-apis', 'cluster-backup'],
   ['broker-server'],
 ];
 const forbid = (source, targets) => ({

@@ -84,3 +84,4 @@ export {
   type SchemaReference,
   type SchemaType,
 } from './schema';
+export type { RemoteLogState } from './remote-log-state';
