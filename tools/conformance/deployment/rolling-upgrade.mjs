@@ -6,9 +6,10 @@ import { buildArchives, buildArchivesOf, unpackArchives } from '../harness/archi
 import { readAll } from '../harness/clients/kcat.mjs';
 import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
+import { registryCalls } from '../harness/schema-registry.mjs';
 
 export const title =
-  'no record is lost or fails while each node is upgraded from the archives of the previous commit, and downgraded again';
+  'no record or schema is lost or fails while each node is upgraded from the archives of the previous commit, and downgraded again';
 export const needs = ['kcat', 'python'];
 export const tier = 'full';
 export const timeoutMs = 1_800_000;
@@ -39,6 +40,24 @@ async function createTopic(cluster, release, name) {
   await runCommand(release.cli.command, ['topic', 'create', name, ...settings, '-b', cluster.bootstrap]);
 }
 
+/** Registers a new schema at each registry, and checks that every registry returns all schemas in `ids`, a map by id. */
+async function registerSchemas(cluster, ids) {
+  const registries = cluster.ids('registry').map((id) => registryCalls(cluster, id));
+  for (const call of registries) {
+    const name = `Schema${ids.size}`;
+    const schema = JSON.stringify({ type: 'record', name, fields: [] });
+    const { status, body } = await call('POST', `/subjects/${name}/versions`, { schema });
+    expect(status === 200 && !ids.has(body.id), `registering ${name} returned ${JSON.stringify(body)}`);
+    ids.set(body.id, name);
+  }
+  for (const call of registries) {
+    for (const [id, name] of ids) {
+      const { body } = await call('GET', `/schemas/ids/${id}`);
+      expect(body.schema?.includes(`"${name}"`), `schema ${id} is not ${name}: ${JSON.stringify(body)}`);
+    }
+  }
+}
+
 export async function run(note) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-upgrade-'));
   const at = (name) => join(directory, name);
@@ -50,12 +69,14 @@ export async function run(note) {
     const previous = await unpackArchives(at('previous'), at('previous'));
     const current = await unpackArchives(at('current'), at('current'));
     mkdirSync(at('data'));
-    const counts = { controller: 3, broker: 3, gateway: 1, zookeeper: 1 };
+    const counts = { controller: 3, broker: 3, gateway: 1, zookeeper: 1, registry: 2 };
     started = await startArchiveCluster({ release: previous, counts, directory: at('data') });
     const { cluster, switchTo } = started;
     await createTopic(cluster, previous, topic);
     load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 200, directory });
     await untilRecovered(cluster, load);
+    const schemaIds = new Map();
+    await registerSchemas(cluster, schemaIds);
     const roles = Object.keys(counts);
     const directions = [
       { name: 'upgrade', release: current, order: roles },
@@ -67,11 +88,12 @@ export async function run(note) {
         for (const id of cluster.ids(role)) {
           await switchTo(release, role, id);
           await untilRecovered(cluster, load);
+          await registerSchemas(cluster, schemaIds);
         }
         // Metadata that is written by this mix of versions must be readable by all later ones.
         await createTopic(cluster, release, `${name}-${role}`);
       }
-      note(`${name} of 8 nodes: ${((performance.now() - startedMs) / 1000).toFixed(0)} s`);
+      note(`${name} of 10 nodes: ${((performance.now() - startedMs) / 1000).toFixed(0)} s`);
     }
     const rows = await load.stop();
     const failed = rows.filter(({ error }) => error !== undefined);
