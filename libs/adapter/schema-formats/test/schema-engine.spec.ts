@@ -5,10 +5,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { buildSync } from 'esbuild';
 import type { ResolvedSchema, Result } from '@milena/model';
-import { createSchemaEngine, type SchemaEngineOptions } from '../src';
+import { createSchemaEngine, SHARED_ENGINE_LIMITS, type SchemaEngineOptions } from '../src';
 
 const MIB = 1024 * 1024;
 const OPTIONS = { framing: 'plain', messageName: undefined } as const;
+/** `RecordDecoder` sends a payload again only after this error. */
+const POSTPONED = /^THROTTLING_QUOTA_EXCEEDED: Other payloads/;
 const directory = mkdtempSync(join(tmpdir(), 'schema-engine-'));
 
 const engineWith = (limits: SchemaEngineOptions = {}) =>
@@ -20,7 +22,7 @@ const textOf = (result: Result<string>) => (result.ok ? result.value : `${result
 async function decode(limits: SchemaEngineOptions, ...texts: string[]): Promise<string[]> {
   const results = await engineWith(limits).decode(schema('s'), payloads(...texts), OPTIONS);
   if (!results.ok) throw new Error(results.error.message);
-  return results.value.map((each) => (each.ok ? each.value.json : each.error.message));
+  return results.value.map((each) => (each.ok ? each.value.json : textOf(each)));
 }
 
 beforeAll(() => {
@@ -133,17 +135,27 @@ describe('the payloads of one call', () => {
 
   it('stop at most three threads', async () => {
     const results = await decode({ cpuMsMax: 50 }, ...Array<string>(100).fill('spin'));
-    expect(results.filter((each) => each.startsWith('The input exceeds'))).toHaveLength(3);
-    expect(results[99]).toMatch(/^Other payloads of the same call used up/);
+    expect(results.filter((each) => each.includes('The input exceeds'))).toHaveLength(3);
+    expect(results[99]).toMatch(/^POLICY_VIOLATION: Other payloads of the same call used up/);
   });
 
   it('are left to another call when the turn of this one is over', async () => {
-    const results = await decode({ cpuMsMax: 50, decodeTurnCpuMs: 50 }, 'spin', 'a');
-    expect(results).toEqual([expect.stringMatching(/CPU time limit/), expect.stringMatching(/^Other payloads/)]);
+    const results = await decode({ ...SHARED_ENGINE_LIMITS, cpuMsMax: 100 }, 'spin', 'a');
+    expect(results).toEqual([expect.stringMatching(/CPU time limit/), expect.stringMatching(POSTPONED)]);
   });
 
   it('are not converted beyond the limit on output', async () => {
     const results = await decode({ payloadBytesMax: 3_000, outputBytesMax: 3_000 }, 'large', 'large', 'a');
     expect(results[2]).toMatch(/limit of 3000 bytes of output/);
+    expect(results[2]).toMatch(POSTPONED);
+  });
+
+  it('return about a megabyte from a shared engine', async () => {
+    const results = await decode(
+      { ...SHARED_ENGINE_LIMITS, decodeTurnCpuMs: Infinity },
+      ...Array<string>(2_000).fill('large'),
+    );
+    expect(results.filter((each) => !POSTPONED.test(each)).join('').length).toBeLessThanOrEqual(2 * MIB);
+    expect(results.at(-1)).toMatch(POSTPONED);
   });
 });

@@ -1,6 +1,7 @@
 import type { RequestOptions } from 'node:https';
 import {
   failure,
+  SCHEMA_IMPORTS_MAX,
   SCHEMA_TYPES,
   success,
   type Result,
@@ -12,7 +13,6 @@ import type { FoundSchema, SchemaLocator, SchemaSource } from '@milena/platform'
 import { httpGet, type ByteBudget } from './http-get';
 
 const LOOKUP_BYTES_MAX = 8 * 1024 * 1024;
-const REFERENCES_MAX = 1_000;
 
 /** The address of a registry's REST API, and how to connect to it. */
 export interface RestRegistry {
@@ -71,8 +71,8 @@ async function withImports(locator: SchemaLocator, get: Get): Promise<Result<Fou
   const addImports = async ({ references }: RestSchema): Promise<Result<null>> => {
     for (const { name, subject, version } of references) {
       if (seen.has(name)) continue;
-      if (seen.add(name).size > REFERENCES_MAX)
-        return failure('INVALID_REQUEST', `${describe(locator)} has more than ${REFERENCES_MAX} references`);
+      if (seen.add(name).size > SCHEMA_IMPORTS_MAX)
+        return failure('INVALID_REQUEST', `${describe(locator)} has more than ${SCHEMA_IMPORTS_MAX} references`);
       const referenced = await get({ subject, version }, { isReference: true });
       if (!referenced.ok) return referenced;
       const added = await addImports(referenced.value);

@@ -74,6 +74,7 @@ export { meetsMinIsr, type MachineLookup } from './meets-min-isr';
 export {
   prefixedSchemaId,
   SCHEMA_ID_PREFIX_BYTES,
+  SCHEMA_IMPORTS_MAX,
   SCHEMA_TYPES,
   type RecordPart,
   type DecodedPayload,

@@ -12,6 +12,9 @@ export interface SchemaReference {
   readonly version: number;
 }
 
+/** The most direct and indirect references of one schema. It also bounds the depth of a recursion over them. */
+export const SCHEMA_IMPORTS_MAX = 1000;
+
 /** The text of a schema that another schema references, under the name of that reference. */
 export interface SchemaImport {
   readonly name: string;

@@ -6,7 +6,7 @@ import { GatewayServer, REQUEST_BYTES_MAX } from '@milena/gateway-server';
 import { invariant } from '@milena/model';
 import type { Timer } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
-import { createSchemaEngine } from '@milena/schema-formats';
+import { createSchemaEngine, SHARED_ENGINE_LIMITS } from '@milena/schema-formats';
 import {
   ApiListeners,
   createNodeAttachment,
@@ -82,13 +82,7 @@ export class GatewayProcess {
       audit: security.audit,
       admitChange: security.auditLog.admitChange,
       newScramCredential,
-      // A payload of a few bytes can decode to megabytes. Every call in flight holds its own results, and checks its
-      // deadline only between two turns.
-      schemaEngine: createSchemaEngine({
-        payloadBytesMax: 4 * 1024 * 1024,
-        outputBytesMax: 1024 * 1024,
-        decodeTurnCpuMs: 100,
-      }),
+      schemaEngine: createSchemaEngine(SHARED_ENGINE_LIMITS),
       externalRegistry: externalRegistry(config.server),
       clusterId: () => this.#node.clusterId(),
     });

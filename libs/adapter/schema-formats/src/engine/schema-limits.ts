@@ -33,3 +33,13 @@ export const DEFAULT_LIMITS: SchemaLimits = {
   queuedBytesMax: 128 * MIB,
   idleMs: 30_000,
 };
+
+/**
+ * The limits of an engine that decodes records for many callers at once. A payload of a few bytes can decode to
+ * megabytes. Every call in flight holds its own results, and its caller checks its deadline only between two calls.
+ */
+export const SHARED_ENGINE_LIMITS: Partial<SchemaLimits> = {
+  payloadBytesMax: 4 * MIB,
+  outputBytesMax: MIB,
+  decodeTurnCpuMs: 100,
+};

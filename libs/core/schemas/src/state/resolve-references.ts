@@ -1,10 +1,8 @@
-import type { SchemaImport, SchemaReference } from '@milena/model';
+import { SCHEMA_IMPORTS_MAX, type SchemaImport, type SchemaReference } from '@milena/model';
 import { registryFailure, registrySuccess, type RegistryResult } from '../registry-error';
 import { findVersion } from './find-versions';
 import type { SchemaState } from './schema-state';
 
-/** The most direct and indirect references of one schema. It also bounds the depth of the recursion. */
-const IMPORTS_MAX = 1000;
 /** The most characters in all schemas that one schema references, which are copied to the parser's thread. */
 const IMPORTED_CHARACTERS_MAX = 16 * 1024 * 1024;
 
@@ -28,7 +26,7 @@ export function pinReferences(
   references: readonly ReferenceInput[],
   guard: ReferenceGuard,
 ): RegistryResult<readonly SchemaReference[]> {
-  if (references.length > IMPORTS_MAX) return tooMany();
+  if (references.length > SCHEMA_IMPORTS_MAX) return tooMany();
   const pinned: SchemaReference[] = [];
   for (const reference of references) {
     const { name, subject, version } = reference;
@@ -63,7 +61,7 @@ export function resolveImports(
       const schema = state.version(subject, version)?.schema;
       if (schema === undefined) return missing(reference);
       characters += schema.text.length;
-      if (names.size > IMPORTS_MAX || characters > IMPORTED_CHARACTERS_MAX) return tooMany();
+      if (names.size > SCHEMA_IMPORTS_MAX || characters > IMPORTED_CHARACTERS_MAX) return tooMany();
       const failed = visit(schema.references);
       if (failed !== undefined) return failed;
       imports.push({ name, text: schema.text });
@@ -74,6 +72,6 @@ export function resolveImports(
 }
 
 function tooMany() {
-  const limits = `${IMPORTS_MAX} schemas or ${IMPORTED_CHARACTERS_MAX} characters`;
+  const limits = `${SCHEMA_IMPORTS_MAX} schemas or ${IMPORTED_CHARACTERS_MAX} characters`;
   return registryFailure('INVALID_SCHEMA', `Invalid schema: it references more than ${limits}.`);
 }
