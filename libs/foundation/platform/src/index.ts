@@ -71,3 +71,4 @@ export type {
   StoreErrorKind,
   StoreResult,
 } from './object-store';
+export { isObjectKey, OBJECT_KEYS_MAX } from './object-store';

@@ -41,9 +41,9 @@ export interface ObjectPage {
 }
 
 /**
- * The objects below one URL of an object store such as S3. Keys are relative to that URL, and consist of letters,
- * digits, `-`, `_`, `.` and `/`. An object is visible completely or not at all, and reads and listings see every
- * finished write.
+ * The objects below one URL of an object store such as S3. Keys are relative to that URL and satisfy `isObjectKey`;
+ * a key must not be the directory of another key, as `a` is of `a/b`. An object is visible completely or not at all,
+ * and reads and listings see every finished write.
  *
  * No method rejects or retries. Every call ends: it fails as `unavailable` if it makes no progress for the store's
  * timeout. A write that failed as `unavailable` or `aborted` may have taken effect, or may take effect later.
@@ -67,4 +67,18 @@ export interface ObjectStore {
   delete(keys: readonly string[], signal: AbortSignal): Promise<StoreResult<void>>;
   /** Copies the object `key` of `source`, a store of the same service, to the same key here, without downloading it. */
   copyFrom(source: ObjectStore, key: string, signal: AbortSignal): Promise<StoreResult<void>>;
+}
+
+/** The most keys in one page of `ObjectStore.list` and in one `ObjectStore.delete`, which is the limit of S3. */
+export const OBJECT_KEYS_MAX = 1_000;
+
+const OBJECT_KEY = /^[\w-][\w.-]{0,254}(?:\/[\w-][\w.-]{0,254})*$/;
+const OBJECT_KEY_LENGTH_MAX = 512;
+
+/**
+ * Whether an `ObjectStore` accepts `key`: at most 512 letters, digits, `-`, `_`, `.` and `/`, in which no name between
+ * slashes is empty or begins with a dot. A call with another key fails as `rejected`, and listings omit such objects.
+ */
+export function isObjectKey(key: string): boolean {
+  return key.length <= OBJECT_KEY_LENGTH_MAX && OBJECT_KEY.test(key);
 }
