@@ -1,1 +1,22 @@
-export {};
+export { findSegment, referencedKeys, type PageLoader } from './find-segment';
+export {
+  rangeOfManifest,
+  stateOfManifest,
+  type Manifest,
+  type ManifestPage,
+  type RemoteRange,
+  type RemoteSegment,
+} from './format/manifest';
+export {
+  newObjectName,
+  objectKey,
+  parseObjectKey,
+  partitionPrefix,
+  topicPrefix,
+  TOPICS_PREFIX,
+  type ParsedKey,
+  type RemotePartition,
+} from './format/object-keys';
+export type { Chunk, SegmentIndex } from './format/segment-index';
+export { readChunk, readIndex, readManifest, readPage, type RemoteAccess } from './read-objects';
+export type { RemoteError, RemoteResult } from './remote-result';

@@ -22,7 +22,7 @@ import { LogScrubber } from '@milena/log-scrubber';
 import { SUPPORTED_FEATURES, type MetadataDelta, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { MetadataFollower } from '@milena/metadata-follower';
 import { randomUuid, type Endpoint, type Steps, type Uuid } from '@milena/model';
-import type { Connector, Platform, ServiceHost } from '@milena/platform';
+import type { Connector, ObjectStore, Platform, ServiceHost } from '@milena/platform';
 import { removeMetadataLog, snapshotTriggers, type MetadataLog } from '@milena/raft-driver';
 import {
   cleanShutdownEpochOf,
@@ -67,6 +67,10 @@ export interface BrokerServerOptions {
    */
   readonly stateDir: string;
   readonly abandonedReplicas?: AbandonedReplicas | undefined;
+  /** The store at `remote.log.storage.url`. Unset unless `remote.log.storage.system.enable` is true. */
+  readonly remoteStore?: ObjectStore | undefined;
+  /** The store at `remote.log.restore.url`, if that key is set. */
+  readonly restoreStore?: ObjectStore | undefined;
   /** Called with the effective configuration whenever a per-broker or cluster-wide dynamic broker config changes. */
   readonly onConfigured: (server: EffectiveServerConfig) => void;
   /** Creates the Kafka API handler: `createApiHandler`, or a fake in specs. */

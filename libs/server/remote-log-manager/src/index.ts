@@ -1,1 +1,8 @@
-export {};
+export type {
+  LastError,
+  LocalRetentionReason,
+  RemoteLogStatus,
+  RemotePartitionStatus,
+  StoreState,
+  StoreStatus,
+} from './remote-log-status';

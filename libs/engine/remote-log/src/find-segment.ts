@@ -1,0 +1,44 @@
+import type { Offset } from '@milena/model';
+import type { Manifest, ManifestPage, RemoteRange, RemoteSegment } from './format/manifest';
+import { objectKey } from './format/object-keys';
+import type { RemoteResult } from './remote-result';
+
+/** Returns the segments of a page: `readPage`, or a cache in front of it. */
+export type PageLoader = (page: ManifestPage) => Promise<RemoteResult<readonly RemoteSegment[]>>;
+
+/**
+ * Finds the first segment that ends after offset `from` and, if `timestamp` is given, has a record with at least that
+ * timestamp. Returns undefined if there is none. It loads at most one page for an offset, and two for a timestamp.
+ */
+export async function findSegment(
+  manifest: Manifest,
+  { from, timestamp = -1 }: { readonly from: Offset; readonly timestamp?: number },
+  loadPage: PageLoader,
+): Promise<RemoteResult<RemoteSegment | undefined>> {
+  const matches = (range: RemoteRange): boolean => range.endOffset > from && range.maxTimestamp >= timestamp;
+  for (const page of manifest.pages) {
+    if (!matches(page)) continue;
+    const segments = await loadPage(page);
+    if (!segments.ok) return segments;
+    const found = segments.value.find(matches);
+    if (found !== undefined) return { ok: true, value: found };
+  }
+  return { ok: true, value: manifest.segments.find(matches) };
+}
+
+/** Returns the keys of all objects that a manifest refers to, with its own key last. It loads every page. */
+export async function referencedKeys(manifest: Manifest, loadPage: PageLoader): Promise<RemoteResult<string[]>> {
+  const keys: string[] = [];
+  const add = (segments: readonly RemoteSegment[]): void => {
+    for (const { name } of segments) keys.push(objectKey(manifest, name, 'log'), objectKey(manifest, name, 'index'));
+  };
+  for (const page of manifest.pages) {
+    const segments = await loadPage(page);
+    if (!segments.ok) return segments;
+    add(segments.value);
+    keys.push(objectKey(manifest, page.name, 'page'));
+  }
+  add(manifest.segments);
+  keys.push(objectKey(manifest, manifest.name, 'manifest'));
+  return { ok: true, value: keys };
+}

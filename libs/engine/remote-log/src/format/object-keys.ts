@@ -1,0 +1,66 @@
+import { isUuid, type Uuid } from '@milena/model';
+import type { Random } from '@milena/platform';
+
+/** The prefix of the objects of all topics. */
+export const TOPICS_PREFIX = 'topics/';
+
+/** Identifies the remote log of a partition. A topic that is deleted and created again has another id. */
+export interface RemotePartition {
+  readonly topicId: Uuid;
+  readonly partition: number;
+}
+
+/** What an object of a remote log holds: a segment's batches, its index, a manifest, or a full page of a manifest. */
+export type ObjectKind = 'log' | 'index' | 'manifest' | 'page';
+
+/** The commit that an object was written for. */
+export interface ObjectOrigin {
+  /** The `RemoteLogState.version` that the commit has, or would have had. */
+  readonly version: number;
+  /** The leader epoch of the writer. */
+  readonly leaderEpoch: number;
+}
+
+/** The parts of the key of an object of a remote log. */
+export interface ParsedKey extends RemotePartition, ObjectOrigin {
+  readonly name: string;
+  readonly kind: ObjectKind;
+}
+
+const NAME = /^(\d{12})-(\d{10})-[0-9a-f]{16}$/;
+const KEY = /^topics\/([^/]+)\/(0|[1-9]\d{0,9})\/([^/.]+)\.(log|index|manifest|page)$/;
+
+/** Returns a name that no other attempt has used: `VERSION-EPOCH-RANDOM`. Names sort by version, then by epoch. */
+export function newObjectName({ version, leaderEpoch }: ObjectOrigin, random: Random): string {
+  const unique = Buffer.from(random.bytes(8)).toString('hex');
+  return `${String(version).padStart(12, '0')}-${String(leaderEpoch).padStart(10, '0')}-${unique}`;
+}
+
+/** Returns the version and the leader epoch in an object name, or undefined if `name` is not one. */
+export function parseObjectName(name: string): ObjectOrigin | undefined {
+  const match = NAME.exec(name);
+  return match === null ? undefined : { version: Number(match[1]), leaderEpoch: Number(match[2]) };
+}
+
+/** Returns the prefix of all objects of a topic, with a slash at the end. */
+export function topicPrefix(topicId: Uuid): string {
+  return `${TOPICS_PREFIX}${topicId}/`;
+}
+
+/** Returns the prefix of all objects of a partition, with a slash at the end. */
+export function partitionPrefix({ topicId, partition }: RemotePartition): string {
+  return `${topicPrefix(topicId)}${partition}/`;
+}
+
+/** Returns the key of an object: `topics/TOPIC-ID/PARTITION/NAME.KIND`. */
+export function objectKey(partition: RemotePartition, name: string, kind: ObjectKind): string {
+  return `${partitionPrefix(partition)}${name}.${kind}`;
+}
+
+/** Splits a key into its parts. Returns undefined for a key that `objectKey` does not produce. */
+export function parseObjectKey(key: string): ParsedKey | undefined {
+  const [, topicId = '', partition, name = '', kind] = KEY.exec(key) ?? [];
+  const origin = parseObjectName(name);
+  if (origin === undefined || !isUuid(topicId)) return undefined;
+  return { topicId, partition: Number(partition), name, kind: kind as ObjectKind, ...origin };
+}

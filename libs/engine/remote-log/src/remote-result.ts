@@ -1,0 +1,16 @@
+import type { StoreErrorKind } from '@milena/platform';
+
+/** A failed call to the object store, or an object that is `corrupt`: not what was written under its key. */
+export interface RemoteError {
+  readonly kind: StoreErrorKind | 'corrupt';
+  readonly message: string;
+}
+
+/** The outcome of an operation on a remote log. Every `StoreResult` is one. */
+export type RemoteResult<T> =
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: RemoteError };
+
+/** Returns the failure for an object whose content is wrong. `problem` completes "The object KEY is corrupt: ". */
+export function corruptObject(key: string, problem: string): { readonly ok: false; readonly error: RemoteError } {
+  return { ok: false, error: { kind: 'corrupt', message: `The object ${key} is corrupt: ${problem}.` } };
+}
