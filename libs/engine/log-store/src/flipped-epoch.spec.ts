@@ -2,7 +2,7 @@ import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
 import { batchesOf } from '@milena/record-batch';
 import { writeFile } from './checkpoints/small-file';
 import type { PartitionLog } from './partition-log';
-import { at, batch, contents, DIR, fill, logName, open, valueOf } from './testing/log-fixture';
+import { at, batch, contents, DIR, fill, logName, open, valueOf, readAsync } from './testing/log-fixture';
 
 const BATCH_BYTES = batch(2).length;
 /** The leader epochs of six batches of two records. The second segment begins with the fourth batch. */
@@ -29,7 +29,7 @@ function flipEpoch(disk: MemoryDisk, { index, bit }: { index: number; bit: numbe
 async function servedEpochs(log: PartitionLog): Promise<readonly number[]> {
   const epochs: number[] = [];
   for (let from = at(0); from < log.logEndOffset;) {
-    const read = valueOf(await log.readAsync({ from, upTo: log.logEndOffset, maxBytes: 1000, minOneBatch: true }));
+    const read = valueOf(await readAsync(log, { from, upTo: log.logEndOffset, maxBytes: 1000, minOneBatch: true }));
     for (const { header } of batchesOf(read.records)) epochs.push(header.partitionLeaderEpoch);
     from = read.nextOffset;
   }

@@ -3,7 +3,7 @@ export type { LogAppend, LogRead, LogReadResult, TimestampedOffset } from './par
 export type { CleanablePart } from './compaction/cleanable-part';
 export type { Compaction } from './compaction/compaction-request';
 export type { AbortedTransaction } from './segments/transaction-index';
-export type { FetchedRecords } from './disk-reads/read-batches';
+export { awaitFetch, isDeferred, type DeferredFetch, type FetchedRecords, type LogFetch } from './fetch-records';
 export { openPartitionLog } from './open-partition-log';
 export type { RecoveryRules } from './recovery-rules';
 export type { LogDirectory } from './directory/log-directory';

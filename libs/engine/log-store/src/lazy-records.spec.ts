@@ -1,6 +1,6 @@
 import { materializeBytes } from '@milena/bytes';
 import fc from 'fast-check';
-import { at, batch, fill, open, valueOf } from './testing/log-fixture';
+import { at, batch, fill, open, valueOf, locate } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
 const complete = { maxBytes: 10_000, minOneBatch: true };
@@ -23,7 +23,7 @@ describe('records that are read lazily', () => {
         fc.boolean(),
         (from, upTo, maxBytes, one) => {
           const read = { from, upTo, maxBytes, minOneBatch: one };
-          const { records, upTo: end } = valueOf(log.locate(read, 0));
+          const { records, nextOffset: end } = valueOf(locate(log, read, 0));
           const expected = valueOf(log.read(read));
           expect(materializeBytes(records).equals(expected.records)).toBe(true);
           expect(end).toBeGreaterThanOrEqual(expected.nextOffset);
@@ -36,7 +36,7 @@ describe('records that are read lazily', () => {
   it('are read immediately when they are small', () => {
     const log = filled();
     const read = { from: at(0), upTo: log.logEndOffset, ...complete };
-    expect([0, 1000].map((readNowMax) => Buffer.isBuffer(valueOf(log.locate(read, readNowMax)).records))).toEqual([
+    expect([0, 1000].map((readNowMax) => Buffer.isBuffer(valueOf(locate(log, read, readNowMax)).records))).toEqual([
       false,
       true,
     ]);
@@ -45,7 +45,7 @@ describe('records that are read lazily', () => {
   it('remain readable while the log grows and rolls', () => {
     const log = filled();
     const read = { from: log.logStartOffset, upTo: log.logEndOffset, ...complete };
-    const located = valueOf(log.locate(read, 0)).records;
+    const located = valueOf(locate(log, read, 0)).records;
     const expected = valueOf(log.read(read)).records;
     fill(log, 100);
     expect(materializeBytes(located).equals(expected)).toBe(true);
@@ -57,7 +57,7 @@ describe('records that are read lazily', () => {
     ['replaced', (log: PartitionLog) => log.truncateFullyAndStartAt(at(0))],
   ])('never return other records after the log was %s', (_, change) => {
     const log = filled();
-    const { records: located } = valueOf(log.locate({ from: at(0), upTo: log.logEndOffset, ...complete }, 0));
+    const { records: located } = valueOf(locate(log, { from: at(0), upTo: log.logEndOffset, ...complete }, 0));
     change(log);
     fill(log, 60);
     expect(() => materializeBytes(located)).toThrow('ESTALE');

@@ -1,4 +1,3 @@
-import type { LazyBytes } from '@milena/bytes';
 import type { Offset, TimestampMs, TopicPartition, Uuid } from '@milena/model';
 import type { Clock, Disk, Logger } from '@milena/platform';
 import type { DiskReads } from './disk-reads/disk-reads';
@@ -98,13 +97,6 @@ export interface LogReadResult {
   readonly records: Buffer;
   /** The offset to read next. Equals the requested offset if `records` is empty. */
   readonly nextOffset: Offset;
-}
-
-/** Records located in a log, either already read or to be read later. */
-export interface LocatedRecords {
-  readonly records: Buffer | LazyBytes;
-  /** Exclusive upper bound of the offsets in `records`. */
-  readonly upTo: Offset;
 }
 
 /** The result of a timestamp lookup. `leaderEpoch` is -1 if unknown. */

@@ -2,7 +2,6 @@ import {
   failure,
   maxOffset,
   minOffset,
-  success,
   type Offset,
   type ProducerId,
   type Result,
@@ -20,24 +19,14 @@ import type { Compaction, CompactionRequest } from './compaction/compaction-requ
 import { findCleanablePart } from './compaction/find-cleanable-part';
 import { deleteOldSegments, deleteRecordsBefore } from './segments/delete-segments';
 import { LogIntegrity } from './integrity/log-integrity';
-import { fetchAsync, findAborted, readLogAsync, type FetchedRecords } from './disk-reads/read-batches';
 import type { LogCorruption } from './disk-reads/read-verified';
-import { runRead } from './disk-reads/run-read';
 import { offsetForTimestampAsync, offsetOfMaxTimestampAsync } from './disk-reads/search-by-time';
+import { fetchRecords, type FetchAttempt, type LogFetch } from './fetch-records';
 import type { LogConfig } from './log-config';
 import type { LogState } from './log-state';
-import type {
-  LocatedRecords,
-  LogAppend,
-  LogRead,
-  LogReadResult,
-  LogRecovery,
-  TimestampedOffset,
-} from './partition-log-types';
+import type { LogAppend, LogRead, LogReadResult, LogRecovery, TimestampedOffset } from './partition-log-types';
 import {
   abortedTransactions,
-  isRecent,
-  locateRecords,
   offsetForTimestamp,
   offsetOfMaxTimestamp,
   segmentWithMaxTimestamp,
@@ -175,15 +164,18 @@ export class PartitionLog {
     return abortedTransactions(this.#working(), from, upTo);
   }
 
-  #guarded<T>(run: () => Result<T>): Result<T> {
+  /** The KAFKA_STORAGE_ERROR that methods return because the log has failed or is closed; otherwise undefined. */
+  get unusable(): Result<never> | undefined {
     if (this.failure !== undefined) return failure('KAFKA_STORAGE_ERROR', this.failure.message);
-    if (this.#isClosed) return failure('KAFKA_STORAGE_ERROR', `the log in ${this.dir} is closed`);
-    return run();
+    return this.#isClosed ? failure('KAFKA_STORAGE_ERROR', `the log in ${this.dir} is closed`) : undefined;
+  }
+
+  #guarded<T>(run: () => Result<T>): Result<T> {
+    return this.unusable ?? run();
   }
 
   async #guardedAsync<T>(run: () => Promise<Result<T>>): Promise<Result<T>> {
-    const usable = this.#guarded(() => success(undefined));
-    return usable.ok ? run() : usable;
+    return this.unusable ?? run();
   }
 
   #working(): LogState {
@@ -233,57 +225,35 @@ export class PartitionLog {
   }
 
   /**
-   * Reads complete batches from one segment. Errors: OFFSET_OUT_OF_RANGE outside [log start offset, log end offset],
-   * KAFKA_STORAGE_ERROR.
+   * Reads complete batches from one segment: the entry point for every reader in a running broker (decision 64).
+   *
+   * The tail of the log, which this process wrote within `tailMs` and `tailBytes`, is read at once. For older records it
+   * returns a `DeferredFetch`, which reads off the event loop and verifies every batch: its result ends before a corrupt
+   * batch, and a corrupt leader epoch is corrected from the leader epoch cache.
+   *
+   * Errors: OFFSET_OUT_OF_RANGE outside [log start offset, log end offset], CORRUPT_MESSAGE if the first batch is
+   * corrupt, KAFKA_STORAGE_ERROR. Reading `LazyBytes` throws DiskError if the records have been deleted or truncated.
+   */
+  fetch(read: LogFetch & { readonly readNowMax?: never }): FetchAttempt<Buffer>;
+  fetch(read: LogFetch): FetchAttempt;
+  fetch(read: LogFetch): FetchAttempt {
+    return fetchRecords(this.log, read, this);
+  }
+
+  /**
+   * Reads complete batches from one segment on the event loop, however old they are, and without verifying them. For
+   * callers that cannot wait, such as Raft. Errors: those of `fetch`. Throws DiskError.
    */
   read(read: LogRead): Result<LogReadResult> {
     return this.#guarded(() => readLog(this.log, read));
   }
 
-  /**
-   * Like `read`, but a result larger than `readNowMax` bytes is read from disk only when it is needed. That later read
-   * throws DiskError if the records have been deleted or truncated.
-   */
-  locate(read: LogRead, readNowMax: number): Result<LocatedRecords> {
-    return this.#guarded(() => locateRecords(this.log, read, readNowMax));
-  }
-
-  /**
-   * Whether offset `from` is in the tail of the log: the part of the active segment that this process wrote within
-   * `tailMs` and `tailBytes`. Only there may a running broker use the synchronous reads, which block on a cache miss.
-   */
-  isRecent(from: Offset): boolean {
-    return isRecent(this.log, from);
-  }
-
-  /**
-   * Like `read`, but off the event loop, and every batch is verified. The result ends before a corrupt batch, or is
-   * CORRUPT_MESSAGE if the first one is corrupt. A corrupt leader epoch is corrected from the leader epoch cache. An I/O
-   * error resolves to KAFKA_STORAGE_ERROR.
-   */
-  readAsync(read: LogRead): Promise<Result<LogReadResult>> {
-    return this.#guardedAsync(() => readLogAsync(this.log, read));
-  }
-
-  /**
-   * Like `readAsync`, for a response that a client may be slow to receive: the records stay in the log directory's
-   * bounded buffers. With `listsAborted`, the result includes the aborted transactions.
-   */
-  fetchAsync(read: LogRead, listsAborted: boolean): Promise<Result<FetchedRecords>> {
-    return this.#guardedAsync(() => fetchAsync(this.log, read, listsAborted));
-  }
-
-  /** Like `abortedTransactions`, but off the event loop. An I/O error resolves to KAFKA_STORAGE_ERROR. */
-  abortedTransactionsAsync(from: Offset, upTo: Offset): Promise<Result<readonly AbortedTransaction[]>> {
-    return this.#guardedAsync(() => runRead(this.log, async () => success(await findAborted(this.log, from, upTo))));
-  }
-
-  /** Like `offsetForTimestamp`, but off the event loop and with the errors of `readAsync`. */
+  /** Like `offsetForTimestamp`, but off the event loop and with the errors of `fetch`. */
   offsetForTimestampAsync(timestamp: TimestampMs, from?: Offset): Promise<Result<TimestampedOffset | undefined>> {
     return this.#guardedAsync(() => offsetForTimestampAsync(this.log, timestamp, from));
   }
 
-  /** Like `offsetOfMaxTimestamp`, but off the event loop and with the errors of `readAsync`. */
+  /** Like `offsetOfMaxTimestamp`, but off the event loop and with the errors of `fetch`. */
   offsetOfMaxTimestampAsync(): Promise<Result<TimestampedOffset | undefined>> {
     return this.#guardedAsync(() => offsetOfMaxTimestampAsync(this.log));
   }

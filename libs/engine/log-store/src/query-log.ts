@@ -3,9 +3,10 @@ import { failure, maxOffset, success, type Offset, type Result, type TimestampMs
 import { LazyRecords } from './disk-reads/lazy-records';
 import { viewOf } from './disk-reads/run-read';
 import { findByTimestamp, findMaxTimestamp, type FoundRecord } from './find-by-timestamp';
+import type { FetchedRecords } from './fetch-records';
 import type { LogSegment } from './segments/log-segment';
 import type { LogState } from './log-state';
-import type { LocatedRecords, LogRead, LogReadResult, TimestampedOffset } from './partition-log-types';
+import type { LogRead, LogReadResult, TimestampedOffset } from './partition-log-types';
 import { locateInSegment, readSegment } from './segments/read-segment';
 import type { AbortedTransaction } from './segments/transaction-index';
 
@@ -41,7 +42,7 @@ export function rangeError({ logStartOffset, logEndOffset }: LogState, from: Off
   return failure('OFFSET_OUT_OF_RANGE', `offset ${from} is outside the log range ${logStartOffset}..${logEndOffset}`);
 }
 
-/** Implements `PartitionLog.isRecent`. */
+/** Whether offset `from` is in the tail of the log, where a read is unlikely to miss the page cache. */
 export function isRecent({ segments, logEndOffset, config, options }: LogState, from: Offset): boolean {
   if (from >= logEndOffset || segments.isEmpty) return true;
   const { tail, size } = segments.active;
@@ -72,8 +73,8 @@ export function readLog(log: LogState, read: LogRead): Result<LogReadResult> {
   return found.ok ? success(found.value ?? { records: EMPTY, nextOffset: read.from }) : found;
 }
 
-/** Implements `PartitionLog.locate`: finds batches and defers reading them if they exceed `readNowMax` bytes. */
-export function locateRecords(log: LogState, read: LogRead, readNowMax: number): Result<LocatedRecords> {
+/** Finds batches, and reads them only when they are needed if they exceed `readNowMax` bytes. */
+export function locateRecords(log: LogState, read: LogRead, readNowMax: number): Result<FetchedRecords> {
   const found = readable(log, read, (segment, wanted) => {
     const view = viewOf(log, segment);
     return locateInSegment(
@@ -83,7 +84,7 @@ export function locateRecords(log: LogState, read: LogRead, readNowMax: number):
       (start, length) => new LazyRecords(log, view, { start, length }),
     );
   });
-  return found.ok ? success(found.value ?? { records: EMPTY, upTo: read.from }) : found;
+  return found.ok ? success(found.value ?? { records: EMPTY, nextOffset: read.from }) : found;
 }
 
 /** Implements `PartitionLog.abortedTransactions`: returns the aborted transactions with records in [from, upTo). */

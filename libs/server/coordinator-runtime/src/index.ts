@@ -3,6 +3,5 @@ export { CoordinatorPartitions } from './coordinator-partitions';
 export { CoordinatorTopic, type CoordinatorLocation, type CoordinatorTopicOptions } from './coordinator-topic';
 export { decodeEntries } from './decode-entries';
 export { GroupConfigs } from './group-configs';
-export { readOldBatches, readRecentBatches, type BatchesRead, type BatchesWithAborted } from './read-batches';
 export { isAborted } from './record-chunk';
 export { recordsOnly, ReplicatedCoordinator, type CoordinatorDependencies } from './replicated-coordinator';

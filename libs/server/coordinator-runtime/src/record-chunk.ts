@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import type { AbortedTransaction, PartitionLog } from '@milena/log-store';
+import { isDeferred, type AbortedTransaction, type PartitionLog } from '@milena/log-store';
 import { failure, NO_PRODUCER_ID, success, type LogEntry, type Offset, type Result } from '@milena/model';
 import {
   batchesOf,
@@ -9,7 +9,6 @@ import {
   type BatchHeader,
   type BatchView,
 } from '@milena/record-batch';
-import { readOldBatches, readRecentBatches } from './read-batches';
 
 /** Bytes read from the log at a time. */
 const CHUNK_BYTES = 256 * 1024;
@@ -38,10 +37,10 @@ export interface ChunkRange {
 export async function readRecordChunk(log: PartitionLog, range: ChunkRange): Promise<Result<RecordChunk>> {
   const { upTo, isStable = false } = range;
   const from = range.from < log.logStartOffset ? log.logStartOffset : range.from;
-  const wanted = { from, upTo, maxBytes: CHUNK_BYTES, minOneBatch: true, isStable };
-  const read = log.isRecent(from) ? readRecentBatches(log, wanted) : await readOldBatches(log, wanted);
+  const attempt = log.fetch({ from, upTo, maxBytes: CHUNK_BYTES, minOneBatch: true, listsAborted: isStable });
+  const read = isDeferred(attempt) ? await attempt.run() : attempt;
   if (!read.ok) return read;
-  const { records, nextOffset, aborted } = read.value;
+  const { records, nextOffset, abortedTransactions: aborted = [] } = read.value;
   const entries: LogEntry[] = [];
   for (const batch of batchesOf(records)) {
     if (isStable && (batch.header.isControl || isAborted(batch.header, aborted))) continue;

@@ -1,10 +1,5 @@
-import {
-  isAborted,
-  readOldBatches,
-  readRecentBatches,
-  type BatchesRead,
-  type BatchesWithAborted,
-} from '@milena/coordinator-runtime';
+import { isAborted } from '@milena/coordinator-runtime';
+import { isDeferred, type DeferredFetch, type FetchedRecords, type LogFetch } from '@milena/log-store';
 import { success, type Offset, type Result } from '@milena/model';
 import type { Timer, Timers } from '@milena/platform';
 import { batchesOf } from '@milena/record-batch';
@@ -55,10 +50,10 @@ export class ShareReader {
    * `read_committed`, aborted ones as skipped.
    */
   read(range: ShareRange): Result<ShareRead> {
-    const { log } = this.options.partition;
-    if (log.isRecent(range.from as Offset)) return toShareRead(readRecentBatches(log, this.#logRead(range)));
+    const attempt = this.options.partition.log.fetch(this.#logRead(range));
+    if (!isDeferred(attempt)) return toShareRead(attempt);
     const buffered = this.#takeBuffered(range);
-    if (buffered === undefined && !this.#isReading) void this.#fill(range);
+    if (buffered === undefined && !this.#isReading) void this.#fill(range, attempt);
     return buffered ?? success(NOTHING);
   }
 
@@ -67,10 +62,10 @@ export class ShareReader {
     this.#drop();
   }
 
-  #logRead({ from, isolation, bytes }: ShareRange): BatchesRead {
+  #logRead({ from, isolation, bytes }: ShareRange): Omit<LogFetch, 'readNowMax'> {
     const upTo = this.options.partition.readableEnd(isolation);
     const maxBytes = Math.min(bytes, READ_BYTES);
-    return { from: from as Offset, upTo, maxBytes, minOneBatch: true, isStable: isolation === 'committed' };
+    return { from: from as Offset, upTo, maxBytes, minOneBatch: true, listsAborted: isolation === 'committed' };
   }
 
   #takeBuffered({ from, isolation, bytes }: ShareRange): Result<ShareRead> | undefined {
@@ -85,10 +80,10 @@ export class ShareReader {
     return applies && range.from === from ? result : undefined;
   }
 
-  async #fill(range: ShareRange): Promise<void> {
-    const { partition, timers, onRead } = this.options;
+  async #fill(range: ShareRange, deferred: DeferredFetch<Buffer>): Promise<void> {
+    const { timers, onRead } = this.options;
     this.#isReading = true;
-    const read = await readOldBatches(partition.log, this.#logRead({ ...range, bytes: READ_BYTES }));
+    const read = await deferred.run({ maxBytes: READ_BYTES, minOneBatch: true });
     this.#isReading = false;
     if (this.#isClosed) return;
     this.#buffered = { range, result: toShareRead(read) };
@@ -102,9 +97,9 @@ export class ShareReader {
   }
 }
 
-function toShareRead(read: Result<BatchesWithAborted>): Result<ShareRead> {
+function toShareRead(read: Result<FetchedRecords<Buffer>>): Result<ShareRead> {
   if (!read.ok) return read;
-  const { records, aborted } = read.value;
+  const { records, abortedTransactions: aborted = [] } = read.value;
   const batches = [...batchesOf(records)].map(({ header }) => ({
     firstOffset: header.baseOffset,
     lastOffset: header.lastOffset,

@@ -3,7 +3,7 @@ import { limitOpenFiles, type Compressor, type Disk } from '@milena/platform';
 import { createMemoryDisk, memoryCompressor, type MemoryDisk } from '@milena/platform/testing';
 import { BATCH_HEADER_BYTES, batchesOf } from '@milena/record-batch';
 import { compact, recordsOf, TableWriter } from '../testing/keyed-log';
-import { at, batch, DIR, open, SMALL, valueOf } from '../testing/log-fixture';
+import { at, batch, DIR, open, SMALL, valueOf, locate } from '../testing/log-fixture';
 import type { PartitionLog } from '../partition-log';
 
 const SEGMENTS = { ...SMALL, segmentBytes: 600 };
@@ -46,7 +46,7 @@ describe('a log during compaction', () => {
     const ranges = [];
     for (const key of ['b', 'c']) {
       const complete = { from: at(0), upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true };
-      ranges.push({ bytes: valueOf(log.read(complete)).records, late: valueOf(log.locate(complete, 0)).records });
+      ranges.push({ bytes: valueOf(log.read(complete)).records, late: valueOf(locate(log, complete, 0)).records });
       await update(log, 10, key, writer);
       await compact(log);
     }
@@ -66,7 +66,7 @@ describe('a log during compaction', () => {
     expect(first?.header).toMatchObject({ baseOffset: 0, recordCount: 0 });
     for (const found of [
       valueOf(log.read({ ...read, skipsEmpty: true })).records,
-      materializeBytes(valueOf(log.locate({ ...read, skipsEmpty: true }, 0)).records),
+      materializeBytes(valueOf(locate(log, { ...read, skipsEmpty: true }, 0)).records),
     ]) {
       expect([...batchesOf(found)][0]?.header.recordCount).toBe(1);
     }

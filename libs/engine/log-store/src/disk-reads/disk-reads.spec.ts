@@ -3,9 +3,23 @@ import { producerId, timestampMs } from '@milena/model';
 import { createMemoryDisk, createVirtualTime } from '@milena/platform/testing';
 import { batchesOf, encodeTransactionMarker } from '@milena/record-batch';
 import fc from 'fast-check';
+import { isDeferred } from '../fetch-records';
 import type { PartitionLog } from '../partition-log';
 import { compact } from '../testing/keyed-log';
-import { at, batch, corruptFile, fileBytes, fill, logName, NOW, open, SMALL, valueOf } from '../testing/log-fixture';
+import {
+  at,
+  batch,
+  corruptFile,
+  fileBytes,
+  fill,
+  logName,
+  NOW,
+  open,
+  SMALL,
+  valueOf,
+  readAsync,
+  fetchForClient,
+} from '../testing/log-fixture';
 import { DiskReads } from './disk-reads';
 
 const MIB = 1024 * 1024;
@@ -17,6 +31,8 @@ const rest = (log: PartitionLog, from = 0) => ({
   maxBytes: MIB,
   minOneBatch: true,
 });
+
+const isInTail = (log: PartitionLog, from: number) => !isDeferred(log.fetch(rest(log, from)));
 
 /** Each read of a memory disk takes a few microtasks, so a delay in microtasks selects a point within a log read. */
 async function microtasks(count: number): Promise<void> {
@@ -33,19 +49,19 @@ describe('the tail of a log', () => {
     const time = createVirtualTime();
     const log = open(undefined, { clock: time.clock, config: { ...SMALL, tailMs: 1000, tailBytes: 400 } });
     fill(log, 2);
-    expect(log.isRecent(at(0))).toBe(true);
+    expect(isInTail(log, at(0))).toBe(true);
     await time.advance(1000);
-    expect(log.isRecent(at(2))).toBe(false);
+    expect(isInTail(log, at(2))).toBe(false);
     fill(log, 8);
-    expect([4, 18].map((from) => log.isRecent(at(from)))).toEqual([false, true]);
+    expect([4, 18].map((from) => isInTail(log, at(from)))).toEqual([false, true]);
     log.roll();
-    expect(log.isRecent(at(18))).toBe(false);
+    expect(isInTail(log, at(18))).toBe(false);
   });
 
   it('is empty with log.tail.ms=0', () => {
     const log = open(undefined, { config: { ...SMALL, tailMs: 0 } });
     fill(log, 1);
-    expect(log.isRecent(at(0))).toBe(false);
+    expect(isInTail(log, at(0))).toBe(false);
   });
 });
 
@@ -58,7 +74,7 @@ describe('an asynchronous read', () => {
     const anyRead = fc.record({ from: anyOffset, upTo: anyOffset, maxBytes: fc.nat(2000), minOneBatch: fc.boolean() });
     await fc.assert(
       fc.asyncProperty(anyRead, fc.nat(55), async (read, laterMs) => {
-        expect(await log.readAsync(read)).toEqual(log.read(read));
+        expect(await readAsync(log, read)).toEqual(log.read(read));
         const time = timestampMs(NOW + laterMs);
         expect(await log.offsetForTimestampAsync(time, read.from)).toEqual(log.offsetForTimestamp(time, read.from));
       }),
@@ -73,7 +89,7 @@ describe('an asynchronous read', () => {
     const sizes: number[] = [];
     const allocate = (bytes: number) => Buffer.alloc(bytes, sizes.push(bytes));
     for (const from of [0, 1, 2])
-      await log.readAsync({ ...rest(log, from), maxBytes: 50_000, skipsEmpty: true, allocate });
+      await readAsync(log, { ...rest(log, from), maxBytes: 50_000, skipsEmpty: true, allocate });
     expect(sizes.map((bytes) => Math.round(bytes / 1000))).toEqual([50, 100, 100, 100]);
   });
 
@@ -91,12 +107,12 @@ describe('an asynchronous read', () => {
       const before = Math.floor(position / batchBytes);
       const isInEpoch = position % batchBytes >= 12 && position % batchBytes < 16;
       if (isInEpoch) {
-        expect([valueOf(await log.readAsync(rest(log))).records, reported]).toEqual([intact, [2 * before]]);
+        expect([valueOf(await readAsync(log, rest(log))).records, reported]).toEqual([intact, [2 * before]]);
         continue;
       }
       if (before > 0)
-        expect(valueOf(await log.readAsync(rest(log))).records).toEqual(intact.subarray(0, before * batchBytes));
-      expect(await log.readAsync(rest(log, 2 * before))).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
+        expect(valueOf(await readAsync(log, rest(log))).records).toEqual(intact.subarray(0, before * batchBytes));
+      expect(await readAsync(log, rest(log, 2 * before))).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
       expect(reported).toEqual([2 * before]);
     }
   });
@@ -113,7 +129,7 @@ describe('an asynchronous read', () => {
       fill(log, 30);
       const read = rest(log, 10);
       const before = log.read(read);
-      const reading = log.readAsync(read);
+      const reading = readAsync(log, read);
       await microtasks(delay);
       change(log);
       fill(log, 30, { records: 3, epoch: 1 });
@@ -131,7 +147,7 @@ describe('an asynchronous read', () => {
     const marker = encodeTransactionMarker({ ...producer, outcome: 'abort', coordinatorEpoch: 1, timestamp: NOW });
     valueOf(log.appendAsLeader(marker, 0));
     corruptFile(disk, logName(0).replace('.log', '.txnindex'), () => Buffer.alloc(0));
-    expect(await log.fetchAsync(rest(log), true)).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
+    expect(await fetchForClient(log, rest(log), true)).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
   });
 
   it('never returns aborted records without their transaction when compaction removes both', async () => {
@@ -157,10 +173,10 @@ describe('an asynchronous read', () => {
     valueOf(log.appendAsLeader(marker, 0));
     log.roll();
     const fetchAborted = async () => {
-      const fetched = valueOf(await log.fetchAsync(rest(log), true));
+      const fetched = valueOf(await fetchForClient(log, rest(log), true));
       const headers = [...batchesOf(await loadBytes(fetched.records))].map(({ header }) => header);
       const hasRecords = headers.some(({ isControl, recordCount }) => !isControl && recordCount > 0);
-      return { hasRecords, transactions: fetched.abortedTransactions.length };
+      return { hasRecords, transactions: fetched.abortedTransactions?.length };
     };
     expect(await fetchAborted()).toEqual({ hasRecords: true, transactions: 1 });
     duringRead = () => compact(log);
@@ -173,7 +189,7 @@ describe('records that wait for a slow client', () => {
     const disk = createMemoryDisk();
     const log = open(disk, { config: LARGE });
     fillLarge(log, 10);
-    const fetchAll = async () => valueOf(await log.fetchAsync(rest(log), false)).records;
+    const fetchAll = async () => valueOf(await fetchForClient(log, rest(log), false)).records;
     const first = await fetchAll();
     if (Buffer.isBuffer(first)) throw new Error('the records are not lazy');
     expect(first.availableBytes?.(0)).toBe(first.length);
@@ -189,7 +205,7 @@ describe('records that wait for a slow client', () => {
 
   it('keep their memory while it is lent to a socket', async () => {
     const { log } = await displaced();
-    const fetchFrom = async (from: number) => valueOf(await log.fetchAsync(rest(log, from), false)).records;
+    const fetchFrom = async (from: number) => valueOf(await fetchForClient(log, rest(log, from), false)).records;
     const lent = ((await fetchFrom(0)) as LazyBytes).lend();
     for (let client = 0; client < 40; client += 1) await fetchFrom(1);
     expect(lent.bytes.equals(valueOf(log.read(rest(log))).records)).toBe(true);

@@ -1,7 +1,8 @@
 import { success, type Offset, type Result } from '@milena/model';
 import { readBatchExtent, readBatchHeader } from '@milena/record-batch';
+import type { FetchedRecords, LogFetch } from '../fetch-records';
 import type { LogState } from '../log-state';
-import type { LocatedRecords, LogRead, LogReadResult } from '../partition-log-types';
+import type { LogRead, LogReadResult } from '../partition-log-types';
 import { rangeError } from '../query-log';
 import { LazyRecords } from './lazy-records';
 import type { AbortedTransaction } from '../segments/transaction-index';
@@ -19,11 +20,6 @@ const COPIED_BYTES_MAX = 4096;
 interface FoundBatches extends LogReadResult {
   readonly view: SegmentView;
   readonly start: BatchBoundary;
-}
-
-/** Records for a consumer, with the aborted transactions among them if they were requested. */
-export interface FetchedRecords extends LocatedRecords {
-  readonly abortedTransactions: readonly AbortedTransaction[];
 }
 
 async function readInSegment(view: SegmentView, read: LogRead): Promise<FoundBatches | undefined> {
@@ -69,33 +65,26 @@ async function findBatches(log: LogState, read: LogRead): Promise<Result<FoundBa
   return hasOnlyEmpty ? findBatches(log, { ...read, skipsEmpty: false }) : found;
 }
 
-/** Implements `PartitionLog.readAsync`. */
-export function readLogAsync(log: LogState, read: LogRead): Promise<Result<LogReadResult>> {
-  return runRead(log, async () => {
-    const found = await findBatches(log, read);
-    if (!found.ok) return found;
-    return success({ records: found.value?.records ?? EMPTY, nextOffset: found.value?.nextOffset ?? read.from });
-  });
-}
-
-/** Implements `PartitionLog.fetchAsync`. */
-export function fetchAsync(log: LogState, read: LogRead, listsAborted: boolean): Promise<Result<FetchedRecords>> {
+/** Reads and verifies batches off the event loop. With `readNowMax`, they stay in the log directory's bounded buffers. */
+export function fetchAsync(log: LogState, read: LogFetch): Promise<Result<FetchedRecords>> {
   const { buffers } = log.reads;
   return runRead<FetchedRecords>(log, async () => {
-    const taken = buffers.forOneRead();
-    const found = await findBatches(log, { ...read, allocate: taken.allocate });
+    const taken = read.readNowMax === undefined ? undefined : buffers.forOneRead();
+    const found = await findBatches(log, taken === undefined ? read : { ...read, allocate: taken.allocate });
     if (!found.ok) return found;
-    if (found.value === undefined) return success({ records: EMPTY, upTo: read.from, abortedTransactions: [] });
+    if (found.value === undefined) return success({ records: EMPTY, nextOffset: read.from });
     const { view, start, records, nextOffset: upTo } = found.value;
     // In the same attempt as the records, because compaction drops aborted records together with their index entries.
-    const abortedTransactions = listsAborted ? await findAborted(log, read.from, upTo) : [];
+    const aborted = read.listsAborted === true && { abortedTransactions: await findAborted(log, read.from, upTo) };
+    const fetched = { records, nextOffset: upTo, ...aborted };
+    if (taken === undefined) return success(fetched);
     const held = taken.hold();
     if (records.length > COPIED_BYTES_MAX) {
       const lazy = new LazyRecords(log, view, { start, length: records.length, loaded: { held, records } });
-      return success({ records: lazy, upTo, abortedTransactions });
+      return success({ ...fetched, records: lazy });
     }
     buffers.release(held);
-    return success({ records: Buffer.from(records), upTo, abortedTransactions });
+    return success({ ...fetched, records: Buffer.from(records) });
   });
 }
 

@@ -3,7 +3,19 @@ import { silentLogger } from '@milena/platform';
 import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
 import type { PartitionLog } from '../partition-log';
 import { compact, later, recordsOf, TableWriter, type Row } from '../testing/keyed-log';
-import { at, batch, contents, DIR, fileBytes, fill, logName, open, SMALL, valueOf } from '../testing/log-fixture';
+import {
+  at,
+  batch,
+  contents,
+  DIR,
+  fileBytes,
+  fill,
+  logName,
+  open,
+  SMALL,
+  valueOf,
+  readAsync,
+} from '../testing/log-fixture';
 import type { CopySource } from './fetch-copy';
 import { CHUNK_BYTES } from './segment-reader';
 
@@ -60,9 +72,9 @@ describe('LogIntegrity', () => {
     flip(victim, index * BATCH_BYTES + 70);
     await scan(victim);
     const readFrom = (from: number) => ({ from: at(from), upTo: at(60), maxBytes: 1, minOneBatch: true });
-    expect(await victim.log.readAsync(readFrom(index * 2 + 1))).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
+    expect(await readAsync(victim.log, readFrom(index * 2 + 1))).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
     for (let from = 30; from >= index * 2 + 2; from -= 1)
-      expect(await victim.log.readAsync(readFrom(from))).toEqual(intact.log.read(readFrom(from)));
+      expect(await readAsync(victim.log, readFrom(from))).toEqual(intact.log.read(readFrom(from)));
   });
 
   it('checks a part of a segment from any offset, and continues past a corrupt range', async () => {

@@ -3,8 +3,9 @@ import type { Offset } from '@milena/model';
 import { BATCH_HEADER_BYTES, readBatchExtent } from '@milena/record-batch';
 import { scanHeaders, type ScannedBatch } from './batch-scan';
 import type { BatchBoundary } from './batch-boundary';
+import type { FetchedRecords } from '../fetch-records';
 import type { LogSegment } from './log-segment';
-import type { LocatedRecords, LogRead, LogReadResult } from '../partition-log-types';
+import type { LogRead, LogReadResult } from '../partition-log-types';
 
 const EMPTY = Buffer.alloc(0);
 
@@ -26,18 +27,15 @@ export function locateInSegment(
   read: LogRead,
   readNowMax: number,
   defer: (start: BatchBoundary, length: number) => LazyBytes,
-): LocatedRecords | undefined {
+): FetchedRecords | undefined {
   const first = firstBatch(segment, read);
   if (first === undefined) return undefined;
-  if (!isWanted(first, read)) return { records: EMPTY, upTo: read.from };
-  if (readableBytes(segment, first, read) <= readNowMax) {
-    const { records, nextOffset } = readFrom(segment, first, read);
-    return { records, upTo: nextOffset };
-  }
+  if (!isWanted(first, read)) return { records: EMPTY, nextOffset: read.from };
+  if (readableBytes(segment, first, read) <= readNowMax) return readFrom(segment, first, read);
   const { position, upTo } = endOfBatches(segment, first, read);
   return {
     records: defer({ position: first.position, offset: first.header.baseOffset }, position - first.position),
-    upTo,
+    nextOffset: upTo,
   };
 }
 

@@ -14,6 +14,10 @@ import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log-config';
 import { openPartitionLog } from '../open-partition-log';
 import type { PartitionLogOptions } from '../partition-log-types';
 import { segmentFileName } from '../segments/segment-files';
+import { fetchAsync } from '../disk-reads/read-batches';
+import type { FetchedRecords } from '../fetch-records';
+import type { LogRead } from '../partition-log-types';
+import { locateRecords } from '../query-log';
 import type { PartitionLog } from '../partition-log';
 
 /** Partition directory of the log under test. */
@@ -135,4 +139,19 @@ export const logName = (base: number): string => segmentFileName(at(base), 'log'
 /** Removes all but the first batch of a segment that `fill` wrote, as a power failure may. */
 export function loseTail(disk: MemoryDisk, base: number): void {
   corruptFile(disk, logName(base), (bytes) => bytes.subarray(0, batch(2).length));
+}
+
+/** Reads off the event loop, also in the tail of the log. */
+export function readAsync(log: PartitionLog, read: LogRead): Promise<Result<FetchedRecords<Buffer>>> {
+  return fetchAsync(log['log'], read) as Promise<Result<FetchedRecords<Buffer>>>;
+}
+
+/** Reads off the event loop into the shared buffers, as for a consumer, also in the tail of the log. */
+export function fetchForClient(log: PartitionLog, read: LogRead, listsAborted: boolean) {
+  return fetchAsync(log['log'], { ...read, listsAborted, readNowMax: 0 });
+}
+
+/** Finds batches as a consumer's fetch does in the tail of a log, also before it. */
+export function locate(log: PartitionLog, read: LogRead, readNowMax: number) {
+  return locateRecords(log['log'], read, readNowMax);
 }

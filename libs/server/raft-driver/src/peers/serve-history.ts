@@ -5,7 +5,7 @@ import {
   type RetainedHistory,
   type Rpc,
 } from '@milena/cluster-protocol';
-import type { PartitionLog } from '@milena/log-store';
+import { awaitFetch, type PartitionLog } from '@milena/log-store';
 import { failure, offset, success, timestampMs, type Offset, type Result } from '@milena/model';
 import { DiskError, type ServiceHost } from '@milena/platform';
 import type { SnapshotStore } from '../snapshots/snapshot-store';
@@ -49,7 +49,9 @@ export function serveHistory(host: ServiceHost, storage: () => CommittedStorage 
   serve(readHistoryRpc, async (from, { log, highWatermark }): Promise<Result<Uint8Array>> => {
     if (from < log.logStartOffset) return notRetained(log.logStartOffset);
     if (from >= highWatermark) return success(Buffer.alloc(0));
-    const read = await log.readAsync({ from, upTo: highWatermark, maxBytes: READ_BYTES_MAX, minOneBatch: true });
+    const read = await awaitFetch(
+      log.fetch({ from, upTo: highWatermark, maxBytes: READ_BYTES_MAX, minOneBatch: true }),
+    );
     if (from < log.logStartOffset) return notRetained(log.logStartOffset);
     return read.ok ? success(read.value.records) : read;
   });

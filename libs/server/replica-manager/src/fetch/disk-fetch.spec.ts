@@ -1,8 +1,7 @@
 import { materializeBytes } from '@milena/bytes';
 import { NO_EPOCH, offset, success } from '@milena/model';
 import { createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
-import type { LogRead } from '@milena/log-store';
-import type { Partition } from '../partition/partition';
+import type { LogRead, PartitionLog } from '@milena/log-store';
 import { DiskFetch } from './disk-fetch';
 import type { FetchEntry, FetchOutcome, FetchRequest } from './fetch-request';
 import type { OffsetQueryResult } from '../partition/offset-query';
@@ -97,15 +96,15 @@ describe('a fetch of many partitions from disk', () => {
   /** Returns the size of each read, for partitions that have `storedBytes` each and the Java consumer's limits. */
   async function readSizes(partitions: number, storedBytes: number): Promise<number[]> {
     const sizes: number[] = [];
-    const fetchAsync = ({ maxBytes, upTo }: LogRead) => {
+    const run = ({ maxBytes }: LogRead) => {
       const length = Math.min(maxBytes, storedBytes);
       sizes.push(length);
-      return Promise.resolve(success({ records: { length }, upTo, abortedTransactions: [] }));
+      return Promise.resolve(success({ records: { length }, nextOffset: 1 }));
     };
     const disk = new DiskFetch();
     const read = { from: offset(0), upTo: offset(1), maxBytes: MIB, minOneBatch: false };
     for (let index = 0; index < partitions; index += 1)
-      disk.take({} as FetchEntry, { log: { fetchAsync } } as unknown as Partition, read);
+      disk.take({} as FetchEntry, { fetch: () => ({ run }) } as unknown as PartitionLog, read);
     await disk.load({ maxBytes: 50 * MIB, maxWaitMs: 500 } as FetchRequest, createVirtualTime().clock);
     return sizes;
   }

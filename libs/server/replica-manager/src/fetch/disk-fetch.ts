@@ -1,7 +1,12 @@
-import type { FetchedRecords, LogRead } from '@milena/log-store';
+import {
+  isDeferred,
+  type DeferredFetch,
+  type FetchedRecords,
+  type LogFetch,
+  type PartitionLog,
+} from '@milena/log-store';
 import { success, type Result } from '@milena/model';
 import type { Clock } from '@milena/platform';
-import type { Partition } from '../partition/partition';
 import { retriableIfCorrupt } from '../partition/read-records';
 import type { FetchEntry, FetchRequest } from './fetch-request';
 
@@ -17,7 +22,7 @@ const NO_RECORDS = Buffer.alloc(0);
  * reads, `load` runs them off the event loop, and a second pass takes their results.
  */
 export class DiskFetch {
-  readonly #wanted = new Map<FetchEntry, { readonly partition: Partition; readonly read: LogRead }>();
+  readonly #wanted = new Map<FetchEntry, { readonly deferred: DeferredFetch; readonly read: LogFetch }>();
   readonly #loaded = new Map<FetchEntry, Result<FetchedRecords>>();
   /** Whether a log has more records than were read, so that the response need not wait for `fetch.min.bytes`. */
   hasMore = false;
@@ -26,41 +31,38 @@ export class DiskFetch {
     return this.#wanted.size > 0;
   }
 
-  /** Returns the loaded records if they fit the limits of `read`. Otherwise returns none, and notes the read. */
-  take(entry: FetchEntry, partition: Partition, read: LogRead): Result<FetchedRecords> {
+  /** Returns the records that the log has at once, or that were loaded and fit `read`. Otherwise returns none, and notes the read. */
+  take(entry: FetchEntry, log: Pick<PartitionLog, 'fetch'>, read: LogFetch): Result<FetchedRecords> {
     const loaded = this.#loaded.get(entry);
     if (loaded === undefined) {
+      const attempt = log.fetch(read);
+      if (!isDeferred(attempt)) return attempt;
       // In the second pass, these records were left out or have only just left the tail. The next fetch reads them.
       this.hasMore ||= this.#loaded.size > 0;
-      this.#wanted.set(entry, { partition, read });
+      this.#wanted.set(entry, { deferred: attempt, read });
     } else if (!loaded.ok) return loaded;
     else if (loaded.value.records.length <= read.maxBytes || read.minOneBatch) {
-      this.hasMore ||= loaded.value.records.length > 0 && loaded.value.upTo < read.upTo;
+      this.hasMore ||= loaded.value.records.length > 0 && loaded.value.nextOffset < read.upTo;
       return loaded;
     }
-    return success({ records: NO_RECORDS, upTo: read.from, abortedTransactions: [] });
-  }
-
-  /** Whether `take` has a result for the partition. */
-  has(entry: FetchEntry): boolean {
-    return this.#loaded.has(entry);
+    return success({ records: NO_RECORDS, nextOffset: read.from });
   }
 
   /**
    * Reads one partition at a time, so that a fetch with many partitions does not fill the queue of a directory. Stops
    * after `maxWaitMs` if it has records, so that the client does not time out and an abandoned fetch ends.
    */
-  async load({ maxBytes, maxWaitMs, isolation }: FetchRequest, clock: Clock): Promise<void> {
+  async load({ maxBytes, maxWaitMs }: FetchRequest, clock: Clock): Promise<void> {
     const deadlineMs = clock.monotonicMs() + Math.max(maxWaitMs, READ_MS_MIN);
     const served = this.#partitionsWithin(maxBytes);
     const share = Math.min(PARTITION_BYTES.max, Math.max(PARTITION_BYTES.min, Math.floor(RESPONSE_BYTES_MAX / served)));
     let bytes = 0;
     let sharesLeft = served;
-    for (const [entry, { partition, read }] of this.#wanted) {
+    for (const [entry, { deferred, read }] of this.#wanted) {
       const left = Math.min(maxBytes, 2 * RESPONSE_BYTES_MAX) - bytes;
       if (bytes > 0 && (left <= 0 || sharesLeft <= 0 || clock.monotonicMs() >= deadlineMs)) return;
-      const limited = { ...read, maxBytes: Math.min(read.maxBytes, share, left), minOneBatch: true };
-      const loaded = retriableIfCorrupt(await partition.log.fetchAsync(limited, isolation === 'committed'));
+      const limited = { maxBytes: Math.min(read.maxBytes, share, left), minOneBatch: true };
+      const loaded = retriableIfCorrupt(await deferred.run(limited));
       this.#loaded.set(entry, loaded);
       const loadedBytes = loaded.ok ? loaded.value.records.length : 0;
       bytes += loadedBytes;

@@ -1,15 +1,15 @@
-import type { FetchedRecords, LogRead } from '@milena/log-store';
-import { success, type ErrorName, type Result } from '@milena/model';
+import type { FetchedRecords } from '@milena/log-store';
+import type { ErrorName } from '@milena/model';
 import { divergenceOf } from '@milena/replication';
 import type { DiskFetch } from './disk-fetch';
 import type { FetchEntry, FetchOutcome } from './fetch-request';
 import type { Isolation } from '../partition/isolation';
-import { onDisk } from '../partition/on-disk';
 import type { Partition } from '../partition/partition';
 import { toRead, type LazyReadBudget } from '../partition/read-records';
 
 const NO_RECORDS = Buffer.alloc(0);
-const NOTHING_FOUND = { records: NO_RECORDS, abortedTransactions: [] };
+const NONE_ABORTED = [] as const;
+const NOTHING_FOUND = { records: NO_RECORDS };
 
 /** One partition of a consumer's fetch, with what applies to the whole request. */
 interface ClientRead {
@@ -42,33 +42,18 @@ export function readForClient(
   if (!wanted.ok) return failedFetch(entry, wanted.error.code, partition);
   if (wanted.value === undefined) return fetchOutcome(partition, entry);
   const { from, upTo, maxBytes, minOneBatch } = wanted.value;
-  const read = { from, upTo, maxBytes, minOneBatch, skipsEmpty: true };
-  const found =
-    partition.log.isRecent(fetchOffset) && !disk.has(entry)
-      ? onDisk(() => readTail(partition, read, isolation, budget))
-      : disk.take(entry, partition, read);
+  const { readNowMax } = budget;
+  const listsAborted = isolation === 'committed';
+  const read = { from, upTo, maxBytes, minOneBatch, skipsEmpty: true, listsAborted, readNowMax };
+  const found = disk.take(entry, partition.log, read);
   if (!found.ok) return failedFetch(entry, found.error.code, partition);
   return fetchOutcome(partition, entry, found.value);
-}
-
-/** Finds batches in the tail of a log. Small results are read at once, large ones only when they are sent. */
-function readTail(
-  { log }: Partition,
-  read: LogRead,
-  isolation: Isolation,
-  { readNowMax }: LazyReadBudget,
-): Result<FetchedRecords> {
-  const found = log.locate(read, readNowMax);
-  if (!found.ok) return found;
-  const { records, upTo } = found.value;
-  const listsAborted = isolation === 'committed' && records.length > 0;
-  return success({ records, upTo, abortedTransactions: listsAborted ? log.abortedTransactions(read.from, upTo) : [] });
 }
 
 function fetchOutcome(
   partition: Partition,
   { topicPartition, topicId }: FetchEntry,
-  { records, abortedTransactions }: Omit<FetchedRecords, 'upTo'> = NOTHING_FOUND,
+  { records, abortedTransactions = NONE_ABORTED }: Omit<FetchedRecords, 'nextOffset'> = NOTHING_FOUND,
 ): FetchOutcome {
   return {
     topicPartition,

@@ -1,4 +1,4 @@
-import type { LogRead, LogReadResult, PartitionLog } from '@milena/log-store';
+import { isDeferred, type LogRead, type LogReadResult, type PartitionLog } from '@milena/log-store';
 import { failure, success, type Result } from '@milena/model';
 
 /**
@@ -9,8 +9,9 @@ export async function copySlice(from: PartitionLog, to: PartitionLog, maxBytes: 
   for (;;) {
     const wanted = nextRead(from, to, maxBytes);
     if (wanted === undefined) return success(0);
+    const attempt = from.fetch(wanted);
     // Without a wait for recent records, the copy catches up with a log that is being written.
-    const read = from.isRecent(wanted.from) ? from.read(wanted) : await from.readAsync(wanted);
+    const read = isDeferred(attempt) ? await attempt.run() : attempt;
     if (isPrefix(to, from)) return append(to, read);
   }
 }

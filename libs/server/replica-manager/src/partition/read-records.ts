@@ -1,9 +1,6 @@
 import { failure, success, type Offset, type Result } from '@milena/model';
 import type { LogRead } from '@milena/log-store';
 import type { Partition } from './partition';
-import { onDisk } from './on-disk';
-
-const NO_RECORDS = Buffer.alloc(0);
 
 /** The remaining size limit of a fetch response. */
 export interface ReadBudget {
@@ -28,15 +25,6 @@ export interface ReadRange {
   readonly from: Offset;
   readonly upTo: Offset;
   readonly maxBytes: number;
-}
-
-/** Reads complete batches into memory. Returns no records if the budget is exhausted. */
-export function readRecords(partition: Partition, range: ReadRange, budget: CopyingBudget): Result<Buffer> {
-  const wanted = toRead(partition, range, budget);
-  if (!wanted.ok || wanted.value === undefined) return wanted.ok ? success(NO_RECORDS) : wanted;
-  const { from, upTo, maxBytes, minOneBatch } = wanted.value;
-  const found = onDisk(() => partition.log.read({ from, upTo, maxBytes, minOneBatch, allocate: budget.allocate }));
-  return found.ok ? success(found.value.records) : found;
 }
 
 /**

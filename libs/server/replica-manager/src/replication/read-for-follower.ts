@@ -1,7 +1,9 @@
+import { isDeferred, type LogRead } from '@milena/log-store';
 import { success, ZERO_OFFSET, type Result } from '@milena/model';
+import { readBatchExtent } from '@milena/record-batch';
 import { divergenceOf, type ReplicaFetchPartition, type ReplicaFetchResult } from '@milena/replication';
 import type { Partition } from '../partition/partition';
-import { readRecords, toRead, type CopyingBudget } from '../partition/read-records';
+import { toRead, type CopyingBudget } from '../partition/read-records';
 import type { CatchUpReads } from './catch-up-reads';
 
 const NO_RECORDS = Buffer.alloc(0);
@@ -41,14 +43,7 @@ export function readForFollower(
   catchUp: CatchUpReads,
 ): ReplicaFetchResult {
   const { logStartOffset, logEndOffset } = partition.log;
-  const range = { from: fetch.fetchOffset, upTo: logEndOffset, maxBytes: fetch.maxBytes };
-  const fromDisk = (): Result<Buffer> => {
-    const wanted = toRead(partition, range, budget);
-    if (!wanted.ok) return wanted;
-    return wanted.value === undefined ? success(NO_RECORDS) : catchUp.take(partition, fetch, wanted.value);
-  };
-  const isInTail = !catchUp.has(partition, fetch) && partition.log.isRecent(fetch.fetchOffset);
-  const read = isInTail ? readRecords(partition, range, budget) : fromDisk();
+  const read = readRecords(partition, fetch, budget, catchUp);
   if (!read.ok) return replicaResult(fetch, { error: read.error.code, logStartOffset, logEndOffset });
   return {
     topicId: fetch.topicId,
@@ -62,6 +57,35 @@ export function readForFollower(
     firstNewProducerId: partition.firstNewProducerId,
     records: read.value,
   };
+}
+
+/** Returns no records if the budget is exhausted, or if they must be read from disk first. */
+function readRecords(
+  partition: Partition,
+  fetch: ReplicaFetchPartition,
+  budget: CopyingBudget,
+  catchUp: CatchUpReads,
+): Result<Buffer> {
+  const range = { from: fetch.fetchOffset, upTo: partition.log.logEndOffset, maxBytes: fetch.maxBytes };
+  const loaded = catchUp.resultAt(partition, fetch);
+  const wanted = toRead(partition, range, budget);
+  if (!wanted.ok || wanted.value === undefined) return wanted.ok ? success(NO_RECORDS) : wanted;
+  if (loaded !== undefined) return loaded.ok ? success(withinLimit(loaded.value, wanted.value)) : loaded;
+  const { from, upTo, maxBytes, minOneBatch } = wanted.value;
+  const attempt = partition.log.fetch({ from, upTo, maxBytes, minOneBatch, allocate: budget.allocate });
+  if (!isDeferred(attempt)) return attempt.ok ? success(attempt.value.records) : attempt;
+  void catchUp.start(partition, fetch, attempt, maxBytes);
+  return success(NO_RECORDS);
+}
+
+/** Returns the leading batches that fit the limits of a read, which may have shrunk since the read began. */
+function withinLimit(records: Buffer, { maxBytes, minOneBatch }: LogRead): Buffer {
+  if (records.length <= maxBytes) return records;
+  for (let end = 0; ;) {
+    const next = end + readBatchExtent(records, end).sizeInBytes;
+    if (next > maxBytes) return records.subarray(0, end === 0 && minOneBatch ? next : end);
+    end = next;
+  }
 }
 
 /** Builds a partition's fetch result from `facts`. The defaults are no error, no records and offsets of -1. */

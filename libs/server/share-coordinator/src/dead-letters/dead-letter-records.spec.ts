@@ -12,7 +12,7 @@ test.each([
   const records = corruption(encodeBatch(batch));
   const partition = {
     topicPartition: { topic: 'events', partition: 0 },
-    log: { logEndOffset: 1, readAsync: () => Promise.resolve(success({ records })) },
+    log: { logEndOffset: 1, fetch: () => success({ records }) },
   } as unknown as DeadLetterSource['partition'];
   const source = { groupId: 'g', partition, copies: true, compressor: memoryCompressor };
   const given = { firstOffset: 0, lastOffset: 0, deliveryCount: 1, isRejected: true };

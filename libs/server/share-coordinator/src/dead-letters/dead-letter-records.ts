@@ -1,4 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
+import { awaitFetch } from '@milena/log-store';
 import type { Offset } from '@milena/model';
 import type { Compressor } from '@milena/platform';
 import { batchesOf, decodeRecords, replaceRecords, type NewRecord } from '@milena/record-batch';
@@ -82,7 +83,7 @@ async function readBatches(
 ): Promise<ReadContents | undefined> {
   const contents = new Map<number, Contents>();
   const range = { from: from as Offset, upTo: partition.log.logEndOffset, maxBytes: READ_BYTES, minOneBatch: true };
-  const read = await partition.log.readAsync(range);
+  const read = await awaitFetch(partition.log.fetch(range));
   const batches = read.ok ? [...batchesOf(read.value.records)] : [];
   for (const { bytes, header } of batches) {
     const opened = await openStoredRecords({ header, bytes }, compressor);

@@ -1,4 +1,4 @@
-import type { LogAppend, LogDirectory, PartitionLog } from '@milena/log-store';
+import { isDeferred, type LogAppend, type LogDirectory, type LogFetch, type PartitionLog } from '@milena/log-store';
 import { failure, minOffset, success, timestampMs } from '@milena/model';
 import { readBatchHeader } from '@milena/record-batch';
 import { withMethods } from '../../with-methods';
@@ -13,8 +13,12 @@ const WRONG_METHODS: Partial<Record<PortBug, (log: PartitionLog) => Partial<Part
     lastStableOffset: (highWatermark) => minOffset(highWatermark, log.lastStableOffset(log.logEndOffset)),
   }),
   'aborted transactions are listed from the fetch offset': (log) => ({
-    abortedTransactions: (from, upTo) =>
-      log.abortedTransactions(from, upTo).filter(({ firstOffset }) => firstOffset >= from),
+    fetch: ((read: LogFetch) => {
+      const found = log.fetch(read);
+      if (isDeferred(found) || !found.ok) return found;
+      const abortedTransactions = found.value.abortedTransactions?.filter((each) => each.firstOffset >= read.from);
+      return success({ ...found.value, abortedTransactions });
+    }) as PartitionLog['fetch'],
   }),
 };
 
