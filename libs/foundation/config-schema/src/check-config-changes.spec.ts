@@ -27,7 +27,7 @@ it.each<[Type, string, string]>([
 it.each<[Type, string, string]>([
   ['TOPIC', 'retention.ms', 'is not set at this level'],
   ['TOPIC', 'min.insync.replicas=3', 'requires only 2 replica(s)'],
-  ['TOPIC', 'local.retention.ms=1', 'has no effect: '],
+  ['TOPIC', 'preallocate=true', 'has no effect: '],
   ['BROKER', 'listener.name.clients.max.connections=5', 'has no effect'],
 ])('warns of %s %s', (type, change, warning) => {
   expect(check(type, change)).toEqual({ ok: true, value: [expect.stringContaining(warning)] });

@@ -4,13 +4,11 @@ import { CLIENT_METRICS_KEYS, GROUP_CONFIG_KEYS, SERVER_KEYS, TOPIC_KEYS } from 
 import type { ConfigOrigin } from './config-value';
 import { groupSynonym } from './group-config';
 import type { KeyDefinition } from './key-definition';
-import { REASSIGNMENT_THROTTLE_KEY } from './keys/topic-throttle-keys';
 import { parseValue } from './parse-value';
 import { normalizeConfigValue } from './normalize-config-value';
-import { TOPIC_SCHEMA_VALIDATION_KEYS } from './keys/schema-validation-keys';
 import { layeredServerConfig, serverKey, type ServerConfigLayers } from './server-config-layers';
 import { serverSynonyms } from './server-synonyms';
-import { resolveTopicConfig } from './topic-config';
+import { isKafkaTopicKey, resolveTopicConfig } from './topic-config';
 import { TOPIC_SYNONYMS } from './topic-synonyms';
 
 const NON_BROKER_SCOPES: readonly KeyDefinition['scope'][] = [...STATELESS_ROLES, 'zookeeper mode'];
@@ -30,8 +28,7 @@ export function describeTopicConfigEntries(
   const config = resolveTopicConfig(own, layeredServerConfig(layers));
   const all = Object.keys(TOPIC_KEYS) as (keyof typeof TOPIC_KEYS)[];
   // Tools copy the described configs to Kafka clusters, which reject a name that they do not know.
-  const isOfKafka = (name: string) => name !== REASSIGNMENT_THROTTLE_KEY && !(name in TOPIC_SCHEMA_VALIDATION_KEYS);
-  const keys = all.filter((name) => isOfKafka(name) || own.has(name));
+  const keys = all.filter((name) => isKafkaTopicKey(name) || own.has(name));
   return keys.map((name) => {
     const [synonym] = TOPIC_SYNONYMS[name] ?? [];
     const inherited = synonym === undefined ? [] : serverSynonyms(synonym.key, layers);

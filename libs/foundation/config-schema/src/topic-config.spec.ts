@@ -24,7 +24,6 @@ describe('validateTopicConfig', () => {
   it.each([
     [[['retention.ms', '-2']], 'retention.ms must be an integer of -1 or more, in milliseconds (got "-2")'],
     [[['retention.msec', '1']], 'unknown topic config retention.msec, did you mean retention.ms?'],
-    [[['remote.storage.enable', 'true']], 'remote.storage.enable must be false (got "true")'],
     [[['constructor', '1']], 'unknown topic config constructor'],
     [[['__proto__', '1']], 'unknown topic config __proto__'],
     [
@@ -52,7 +51,7 @@ describe('topic config values that Kafka accepts', () => {
     ['max.decompressed.message.bytes', ['1', '2147483639'], ['0', '2147483640']],
     ['preallocate', ['true'], ['1']],
     ['remote.copy.lag.ms', ['-1'], ['-2']],
-    ['remote.storage.enable', ['false'], ['true']],
+    ['remote.upload.interval.ms', ['-1', '1'], ['0', '-2']],
     ['retention.bytes', ['-3', '9223372036854775807'], ['9223372036854775808']],
     ['retention.ms', ['-1', '0'], ['-2']],
     ['segment.jitter.ms', ['0'], ['-1']],

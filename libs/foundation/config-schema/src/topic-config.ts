@@ -2,6 +2,8 @@ import { failure, success, type Result } from '@milena/model';
 import { TOPIC_KEYS } from './config-tables';
 import type { ConfigValue } from './config-value';
 import { definitionIn, type KeyDefinition } from './key-definition';
+import { TOPIC_SCHEMA_VALIDATION_KEYS } from './keys/schema-validation-keys';
+import { REASSIGNMENT_THROTTLE_KEY } from './keys/topic-throttle-keys';
 import { nearestKey } from './nearest-key';
 import { validValuesText, parseValue } from './parse-value';
 import { TOPIC_SYNONYMS } from './topic-synonyms';
@@ -65,6 +67,13 @@ export function resolveTopicConfig(own: ReadonlyMap<string, string>, server: Ser
  */
 export function topicKey(key: string): KeyDefinition | undefined {
   return definitionIn(TOPIC_KEYS, key);
+}
+
+/** Whether Apache Kafka has a topic config that is in `TOPIC_KEYS`. */
+export function isKafkaTopicKey(key: string): boolean {
+  return (
+    key !== REASSIGNMENT_THROTTLE_KEY && key !== 'remote.upload.interval.ms' && !(key in TOPIC_SCHEMA_VALIDATION_KEYS)
+  );
 }
 
 function ownValue(key: string, definition: KeyDefinition, own: ReadonlyMap<string, string>): ConfigValue | undefined {

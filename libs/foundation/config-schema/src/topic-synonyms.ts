@@ -40,6 +40,7 @@ export const TOPIC_SYNONYMS: Readonly<Partial<Record<keyof typeof TOPIC_KEYS, re
   preallocate: [{ key: 'log.preallocate', factor: 1 }],
   'remote.copy.lag.bytes': [{ key: 'log.remote.copy.lag.bytes', factor: 1 }],
   'remote.copy.lag.ms': [{ key: 'log.remote.copy.lag.ms', factor: 1 }],
+  'remote.upload.interval.ms': [{ key: 'log.remote.upload.interval.ms', factor: 1 }],
   'retention.bytes': [{ key: 'log.retention.bytes', factor: 1 }],
   'retention.ms': [
     { key: 'log.retention.ms', factor: 1 },

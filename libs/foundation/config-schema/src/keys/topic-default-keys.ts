@@ -15,6 +15,7 @@ export const TOPIC_DEFAULT_KEYS = {
   'log.preallocate': defaultOf('preallocate'),
   'log.remote.copy.lag.bytes': defaultOf('remote.copy.lag.bytes'),
   'log.remote.copy.lag.ms': defaultOf('remote.copy.lag.ms'),
+  'log.remote.upload.interval.ms': defaultOf('remote.upload.interval.ms'),
   'max.decompressed.message.bytes': defaultOf('max.decompressed.message.bytes'),
 } satisfies KeyTable;
 

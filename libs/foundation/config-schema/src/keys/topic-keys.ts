@@ -1,12 +1,18 @@
 import { LONG_MAX_TEXT } from '@milena/model';
+import { idleKeys } from '../idle-keys';
 import type { KeyTable } from '../key-definition';
 import { TOPIC_SCHEMA_VALIDATION_KEYS } from './schema-validation-keys';
-import { TOPIC_IDLE_KEYS } from './topic-idle-keys';
+import { TOPIC_REMOTE_LOG_KEYS } from './topic-remote-log-keys';
 import { TOPIC_THROTTLE_KEYS } from './topic-throttle-keys';
 
 /** All topic configs. A topic that does not set one inherits the synonymous broker config (see topic-synonyms.ts). */
 export const TOPIC_KEYS = {
-  ...TOPIC_IDLE_KEYS,
+  ...TOPIC_REMOTE_LOG_KEYS,
+  ...idleKeys(
+    'Milena does not preallocate segment files; they grow as records are appended.',
+    { preallocate: { type: 'boolean', default: 'false' } },
+    'topic',
+  ),
   ...TOPIC_THROTTLE_KEYS,
   ...TOPIC_SCHEMA_VALIDATION_KEYS,
   'cleanup.policy': {
