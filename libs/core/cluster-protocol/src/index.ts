@@ -75,3 +75,4 @@ export { writeShareStateRpc, type WriteShareState } from './share/write-share-st
 export { addPartitionsRpc, type AddTransactionPartitions } from './transaction/add-partitions-rpc';
 export { writeMarkersRpc, type TxnMarkerEntry } from './transaction/write-markers-rpc';
 export { alterAclsRpc } from './controller/alter-acls-rpc';
+export { claimStorageIdRpc, commitRemoteLogsRpc, removeRemoteTombstoneRpc } from './controller/remote-log-rpcs';

@@ -141,3 +141,12 @@ export { isAllowedWhileSuspended } from './migration/is-allowed-while-suspended'
 export { migrationLoadBatches } from './migration/migration-load-batches';
 export { rollBackMigration } from './migration/roll-back-migration';
 export { sharedMachinePartitions } from './balancing/shared-machine-partitions';
+export {
+  commitRemoteLogs,
+  REMOTE_LOG_COMMITS_MAX,
+  type CommitRemoteLogsRequest,
+  type CommitRemoteLogsResponse,
+  type RemoteLogCommit,
+} from './remote-log/commit-remote-logs';
+export { claimStorageId, type ClaimStorageIdRequest } from './remote-log/claim-storage-id';
+export { removeRemoteTombstone, type RemoveRemoteTombstoneRequest } from './remote-log/remove-remote-tombstone';

@@ -38,6 +38,8 @@ export interface BrokerRegistration {
   /** `broker.machine.id`; absent if the broker is a machine of its own. */
   readonly machineId?: string;
   readonly features: readonly SupportedFeature[];
+  /** True if the broker runs with `remote.log.storage.system.enable=true`. */
+  readonly hasRemoteStorage?: boolean;
   /** A fenced broker leads no partition and joins no ISR, and is soon omitted from the metadata sent to clients. */
   readonly fenced: boolean;
   /** The broker is in controlled shutdown: it cannot become leader or join an ISR, although it is still unfenced. */

@@ -17,11 +17,12 @@ export interface ImageChanges {
   readonly controllers: ReadonlySet<number>;
   readonly topics: ReadonlyMap<Uuid, ReadonlySet<number>>;
   readonly deletedTopics: ReadonlyMap<Uuid, string>;
+  readonly remoteLogs: ReadonlyMap<Uuid, ReadonlySet<number>>;
   readonly configs: readonly ConfigResource[];
   readonly znodes: readonly ZnodeEvent[];
 }
 
-/** Compares the nodes, topics, configs and znodes of two images. */
+/** Compares the nodes, topics, remote logs, configs and znodes of two images. */
 export function imageChanges(before: MetadataImage, after: MetadataImage): ImageChanges {
   const bytesOfBroker = (broker: BrokerRegistration) => encodeMetadataRecord(brokerRecord(broker));
   const bytesOfController = (controller: ControllerRegistration) => encodeMetadataRecord(controllerRecord(controller));
@@ -29,6 +30,7 @@ export function imageChanges(before: MetadataImage, after: MetadataImage): Image
     brokers: changedNodes(before.brokers(), after.brokers(), bytesOfBroker),
     controllers: changedNodes(before.controllers(), after.controllers(), bytesOfController),
     ...topicChanges(before, after),
+    remoteLogs: remoteLogChanges(before, after),
     configs: configChanges(before, after),
     znodes: znodeDifferences(before.znodes, after.znodes),
   };
@@ -78,6 +80,15 @@ function changedPartitions(before: TopicImage, after: TopicImage): ReadonlySet<n
     const known = before.partition(index);
     if (known === undefined || !isSamePartitionState(known, state)) changed.add(index);
     index += 1;
+  }
+  return changed;
+}
+
+function remoteLogChanges(before: MetadataImage, after: MetadataImage): ImageChanges['remoteLogs'] {
+  const changed = new Map<Uuid, Set<number>>();
+  for (const { topicId, partition, state } of after.remoteLogs()) {
+    if (before.remoteLog(topicId, partition)?.version !== state.version)
+      changed.set(topicId, (changed.get(topicId) ?? new Set<number>()).add(partition));
   }
   return changed;
 }

@@ -27,6 +27,7 @@ export function createDraft(parts: ImageParts, options: { readonly tracks: boole
     changedBrokers: new Set(),
     changedControllers: new Set(),
     changedConfigs: new Map(),
+    changedRemoteLogs: new Map(),
     clientRecords: [],
   };
 }

@@ -56,6 +56,7 @@ export {
 export {
   GROUP_VERSION_FEATURE,
   METADATA_VERSION_FEATURE,
+  REMOTE_STORAGE_FEATURE,
   SHARE_VERSION_FEATURE,
   STREAMS_VERSION_FEATURE,
   SUPPORTED_FEATURES,
@@ -88,3 +89,6 @@ export { finalizeBlockers, type MigrationBlocker } from './migration/finalize-bl
 export { machineLookup } from './machine-lookup';
 export { hasPartitionProblem, topicHealth, type TopicHealth } from './partition-problems';
 export { reportedReplicationFactor } from './reported-replication-factor';
+export { remoteLogStateOnWire, type RemoteLogRecord } from './records/remote-log-record-types';
+export { isTieredTopic } from './remote-log/is-tiered-topic';
+export { remoteStorageBroker } from './remote-log/remote-storage-broker';

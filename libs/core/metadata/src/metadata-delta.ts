@@ -64,6 +64,11 @@ export class MetadataDelta {
     return this.#comparison()?.deletedTopics ?? this.#draft.topics.deleted;
   }
 
+  /** The partitions whose remote log changed, by topic id. A remote log is not a change of `changedTopics`. */
+  get changedRemoteLogs(): ReadonlyMap<Uuid, ReadonlySet<number>> {
+    return this.#comparison()?.remoteLogs ?? this.#draft.changedRemoteLogs;
+  }
+
   /** Resources whose configuration changed. Those of deleted topics are not listed. */
   get changedConfigs(): readonly ConfigResource[] {
     return this.#comparison()?.configs ?? [...this.#draft.changedConfigs.values()];

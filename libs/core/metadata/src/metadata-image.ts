@@ -1,5 +1,5 @@
 import type { Map } from 'immutable';
-import { NO_EPOCH, NO_OFFSET, type Offset, type ProducerId, type Uuid } from '@milena/model';
+import { NO_EPOCH, NO_OFFSET, type Offset, type ProducerId, type RemoteLogState, type Uuid } from '@milena/model';
 import type { Balance, BalanceMove } from './balancing/balance';
 import type { BrokerModeState } from './balancing/broker-mode';
 import type { BrokerRegistration } from './broker-registration';
@@ -19,6 +19,7 @@ import { MIGRATION_PARTS, type MigrationParts } from './records/migration-record
 import { NODE_PARTS, type NodeParts } from './records/node-record-types';
 import { PRODUCER_PARTS, type ProducerParts } from './records/producer-record-types';
 import type { PartTable } from './records/record-type';
+import { REMOTE_LOG_PARTS, type RemoteLogParts } from './records/remote-log-record-types';
 import { TOPIC_PARTS, type TopicParts } from './records/topic-record-types';
 import { ZNODE_PARTS, type ZnodeParts } from './records/znode-record-types';
 import { SCRAM_SECRET_KEY, scramCredentialKey, type ScramCredential } from './scram-credential';
@@ -56,6 +57,7 @@ export type ImageParts = FeatureParts &
   ClientParts &
   ZnodeParts &
   BalancingParts &
+  RemoteLogParts &
   ProducerParts;
 
 /** The empty value and the snapshot records of every part of an image, in the order of a snapshot. */
@@ -68,6 +70,7 @@ export const IMAGE_PARTS: PartTable<ImageParts, MetadataRecord> = {
   ...CLIENT_PARTS,
   ...ZNODE_PARTS,
   ...BALANCING_PARTS,
+  ...REMOTE_LOG_PARTS,
   ...PRODUCER_PARTS,
 };
 
@@ -212,6 +215,28 @@ export class MetadataImage {
    */
   preferredReplicaImbalanceCount(): number {
     return this.#contents.topics.nonPreferredLeaderCount();
+  }
+
+  /** The committed state of a partition's remote log; undefined if the partition has never had one. */
+  remoteLog(topicId: Uuid, index: number): RemoteLogState | undefined {
+    return this.#contents.remoteLogs.get(topicId)?.get(index);
+  }
+
+  /** The remote logs of all partitions that have one, in unspecified order. */
+  *remoteLogs(): Iterable<{ readonly topicId: Uuid; readonly partition: number; readonly state: RemoteLogState }> {
+    for (const [topicId, ofTopic] of this.#contents.remoteLogs) {
+      for (const [partition, state] of ofTopic) yield { topicId, partition, state };
+    }
+  }
+
+  /** The id with which the cluster marks its prefix in the object store; undefined until a broker has claimed one. */
+  get remoteStorageId(): Uuid | undefined {
+    return this.#contents.remoteStorageId;
+  }
+
+  /** The deleted topics that may still have objects in the object store: their names by id. */
+  get remoteTombstones(): Map<Uuid, string> {
+    return this.#contents.remoteTombstones;
   }
 
   /** The dynamic configuration of a resource, without defaults; empty if nothing is set. */

@@ -6,6 +6,7 @@ import { MARKER_RECORD_TYPES, type MarkerRecord } from './records/marker-record-
 import { MIGRATION_RECORD_TYPES, type ZkMigrationStateRecord } from './records/migration-record-types';
 import { NODE_RECORD_TYPES, type NodeRecord } from './records/node-record-types';
 import { PRODUCER_RECORD_TYPES, type ProducerIdsRecord } from './records/producer-record-types';
+import { REMOTE_LOG_RECORD_TYPES, type AnyRemoteLogRecord } from './records/remote-log-record-types';
 import { TOPIC_RECORD_TYPES } from './records/topic-record-types';
 import { ZNODE_RECORD_TYPES } from './records/znode-record-types';
 import type { AnyTopicRecord } from './topic-records';
@@ -13,7 +14,7 @@ import type { AnyZnodeRecord } from './znodes/znode-records';
 
 /**
  * Any record of the metadata log: Kafka's record types, with Kafka's names, and those for znodes, ZooKeeper
- * sessions and balancing.
+ * sessions, balancing and tiered storage.
  */
 export type MetadataRecord =
   | FeatureLevelRecord
@@ -24,6 +25,7 @@ export type MetadataRecord =
   | ClientRecord
   | AnyZnodeRecord
   | BalancingRecord
+  | AnyRemoteLogRecord
   | ProducerIdsRecord
   | MarkerRecord;
 
@@ -40,6 +42,7 @@ export const RECORD_TYPES = {
   ...CLIENT_RECORD_TYPES,
   ...ZNODE_RECORD_TYPES,
   ...BALANCING_RECORD_TYPES,
+  ...REMOTE_LOG_RECORD_TYPES,
   ...PRODUCER_RECORD_TYPES,
   ...MARKER_RECORD_TYPES,
 };

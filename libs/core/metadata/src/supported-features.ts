@@ -15,6 +15,9 @@ export const SHARE_VERSION_FEATURE = 'share.version';
 /** The feature that enables the Kafka Streams group protocol (KIP-1071). */
 export const STREAMS_VERSION_FEATURE = 'streams.version';
 
+/** The feature that allows tiered topics, and their records in the metadata log. Not in Apache Kafka. */
+export const REMOTE_STORAGE_FEATURE = 'remote.storage.version';
+
 /**
  * The features and levels that this version supports, numbered as in Kafka.
  * - metadata.version: 31 allows every record type, except those that the features below govern.
@@ -28,6 +31,7 @@ export const STREAMS_VERSION_FEATURE = 'streams.version';
  * counter of a znode.
  * - acl.version (Milena only): 1 allows ACLs, 2 ACLs with a CIDR host (in Kafka: metadata.version 4.4-IV1), 3
  * ACLs on the subjects of the schema registry.
+ * - remote.storage.version (Milena only): 1 allows tiered topics.
  */
 export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
   { name: METADATA_VERSION_FEATURE, minLevel: METADATA_VERSION_MIN, maxLevel: 31 },
@@ -39,4 +43,5 @@ export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
   { name: STREAMS_VERSION_FEATURE, minLevel: 0, maxLevel: 1 },
   { name: 'znodes.version', minLevel: 0, maxLevel: 2 },
   { name: 'acl.version', minLevel: 0, maxLevel: 3 },
+  { name: REMOTE_STORAGE_FEATURE, minLevel: 0, maxLevel: 1 },
 ];

@@ -29,6 +29,10 @@ export class TopicsDelta {
     return this.#edit.apply();
   }
 
+  hasPartition(topicId: Uuid, index: number): boolean {
+    return this.#edit.hasTopic(topicId) && index >= 0 && index < this.#edit.topic(topicId).count;
+  }
+
   createTopic({ topicId, name, hasLegacyKeyHash }: TopicRecord): void {
     const isNew = !this.#edit.hasTopic(topicId) && this.#edit.topicByName(name) === undefined;
     invariant(isNew, 'a new topic must have an unused id and name', { topicId, name });

@@ -390,6 +390,7 @@ export class BrokerServer {
         features: SUPPORTED_FEATURES,
         ...(rack === undefined ? {} : { rack }),
         ...(machineId === undefined ? {} : { machineId }),
+        ...(server.boolean('remote.log.storage.system.enable') && { hasRemoteStorage: true }),
         logDirectories: logDirectories.map(({ id }) => id),
         previousBrokerEpoch: this.#cleanShutdownEpoch ?? -1,
       },

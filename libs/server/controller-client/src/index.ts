@@ -14,3 +14,4 @@ export { createQuorumLeaderChannel, type QuorumLeaderChannel } from './quorum-le
 export type { LeaderInfo, QuorumLink, QuorumView } from './quorum-view';
 export { sendVoterChange } from './send-voter-change';
 export { runRestartCheck } from './run-restart-check';
+export { RemoteLogClient } from './remote-log-client';

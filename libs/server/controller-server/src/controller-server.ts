@@ -11,6 +11,7 @@ import { brokerHeartbeatApi } from './api/broker-heartbeat-api';
 import { apiHandler, serveApi } from './api/controller-api';
 import { registerBrokerApi } from './api/register-broker-api';
 import { registerControllerApi } from './api/register-controller-api';
+import { serveRemoteLogApis } from './api/remote-log-apis';
 import { renewZookeeperSessionsApi } from './znodes/renew-zookeeper-sessions-api';
 import { writeZnodesApi } from './znodes/write-znodes-api';
 import { registerBalancingMetrics } from './balancing/balancing-metrics';
@@ -77,6 +78,7 @@ export function createControllerServer(options: ControllerServerOptions): Contro
   serveApi(serviceHost, controller, alterPartitionApi);
   serveApi(serviceHost, controller, assignDirectoriesApi);
   serveApi(serviceHost, controller, allocateProducerIdsApi);
+  serveRemoteLogApis(serviceHost, controller);
   serveApi(serviceHost, controller, registerControllerApi);
   serveApi(serviceHost, controller, attachZookeeperSessionApi);
   serveApi(serviceHost, controller, renewZookeeperSessionsApi);

@@ -37,6 +37,8 @@ export interface RegisterBrokerRequest {
   readonly rack?: string;
   /** `broker.machine.id`; absent if the broker is a machine of its own. */
   readonly machineId?: string;
+  /** True if the broker runs with `remote.log.storage.system.enable=true`. */
+  readonly hasRemoteStorage?: boolean;
   readonly logDirectories: readonly Uuid[];
   /** Broker epoch of the previous incarnation if it shut down cleanly; otherwise -1. */
   readonly previousBrokerEpoch: number;
@@ -160,6 +162,7 @@ function registrationOf(request: RegisterBrokerRequest, former: BrokerRegistrati
     features: request.features,
     ...(request.rack === undefined ? {} : { rack: request.rack }),
     ...(request.machineId === undefined ? {} : { machineId: request.machineId }),
+    ...(request.hasRemoteStorage === true && { hasRemoteStorage: true }),
     fenced: true,
     inControlledShutdown: false,
     logDirectories: request.logDirectories,

@@ -30,6 +30,8 @@ export interface RegisterBrokerRecord {
   readonly rack?: string;
   /** `broker.machine.id`; absent if the broker is a machine of its own. */
   readonly machineId?: string;
+  /** True if the broker runs with `remote.log.storage.system.enable=true`. */
+  readonly hasRemoteStorage?: boolean;
   readonly fenced: boolean;
   readonly inControlledShutdown: boolean;
   readonly logDirectories: readonly Uuid[];
@@ -123,6 +125,7 @@ export const NODE_RECORD_TYPES: RecordTypes<NodeRecord, NodeDraft> = {
         features: record.features.map(featureToWire),
         ...(record.rack === undefined ? {} : { rack: record.rack }),
         ...(record.machineId === undefined ? {} : { machineId: record.machineId }),
+        hasRemoteStorage: record.hasRemoteStorage === true,
         fenced: record.fenced,
         inControlledShutdown: record.inControlledShutdown,
         logDirs: [...record.logDirectories],
@@ -138,6 +141,7 @@ export const NODE_RECORD_TYPES: RecordTypes<NodeRecord, NodeDraft> = {
         features: message.features.map(featureFromWire),
         ...(message.rack === undefined ? {} : { rack: message.rack }),
         ...(message.machineId === undefined ? {} : { machineId: message.machineId }),
+        ...(message.hasRemoteStorage && { hasRemoteStorage: true }),
         fenced: message.fenced,
         inControlledShutdown: message.inControlledShutdown,
         logDirectories: message.logDirs,
@@ -156,6 +160,7 @@ export const NODE_RECORD_TYPES: RecordTypes<NodeRecord, NodeDraft> = {
         ...(record.rack === undefined ? {} : { rack: record.rack }),
         ...(record.machineId === undefined ? {} : { machineId: record.machineId }),
         features: record.features,
+        ...(record.hasRemoteStorage === true && { hasRemoteStorage: true }),
         fenced: record.fenced,
         inControlledShutdown: record.inControlledShutdown,
         ...(record.isMigratingZkBroker === true && { isMigratingZkBroker: true }),

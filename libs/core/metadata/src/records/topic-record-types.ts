@@ -28,13 +28,14 @@ import { noTopics, type TopicsImage } from '../topics-image';
 import type { ConfigDraft } from './config-record-types';
 import type { ProducerParts } from './producer-record-types';
 import type { PartTable, RecordTypes } from './record-type';
+import { removeRemoteLogs, type RemoteLogDraft } from './remote-log-record-types';
 import { sortedBy } from './sorted-by';
 
 export interface TopicParts {
   topics: TopicsImage;
 }
 
-export interface TopicDraft extends ConfigDraft, ProducerParts {
+export interface TopicDraft extends ConfigDraft, ProducerParts, RemoteLogDraft {
   readonly topics: TopicsDelta;
 }
 
@@ -164,6 +165,7 @@ export const TOPIC_RECORD_TYPES: RecordTypes<AnyTopicRecord, TopicDraft> = {
       const key = configResourceKey({ type: 'TOPIC', name });
       draft.configs = draft.configs.delete(key);
       draft.changedConfigs.delete(key);
+      removeRemoteLogs(draft, { id: topicId, name });
       draft.producers = { ...draft.producers, deletedTopics: draft.producers.deletedTopics.with(name) };
     },
   },

@@ -37,6 +37,7 @@ const CLAIMS: readonly Claim[] = [
       BrokerLifecycleService: 'RegisterBroker BrokerHeartbeat',
       ZkMigrationService: 'AnnounceZkBroker',
       ControllerService: 'AlterPartition AssignDirectories AllocateProducerIds',
+      RemoteLogService: 'CommitRemoteLogs ClaimStorageId RemoveRemoteTombstone',
       ReplicaService: 'Fetch OffsetForLeaderEpoch ReadRange',
       TransactionService: 'AddPartitions',
       ShareStateService: 'ReadState WriteState',

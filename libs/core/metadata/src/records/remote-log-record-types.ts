@@ -1,0 +1,180 @@
+import type { MessageInitShape, MessageShape } from '@bufbuild/protobuf';
+import { Map } from 'immutable';
+import { MalformedInput } from '@milena/bytes';
+import { invariant, type RemoteLogState, type Uuid } from '@milena/model';
+import {
+  RemoteLogRecordSchema,
+  RemoteStorageRecordSchema,
+  RemoteTombstoneRecordSchema,
+  RemoveRemoteTombstoneRecordSchema,
+  type RemoteLogStateSchema,
+} from '@milena/proto/metadata/remote_log_records';
+import { recordMessage } from '../codec/record-message';
+import { longFromWire, offsetFromWire } from '../codec/wire-values';
+import type { TopicsDelta } from '../topics-delta';
+import type { PartTable, RecordTypes } from './record-type';
+import { sortedBy } from './sorted-by';
+
+/** Replaces the state of the remote log of a partition. */
+export interface RemoteLogRecord extends RemoteLogState {
+  readonly type: 'RemoteLogRecord';
+  readonly topicId: Uuid;
+  readonly partitionId: number;
+}
+
+/** Sets the id with which the cluster marks its prefix in the object store. */
+export interface RemoteStorageRecord {
+  readonly type: 'RemoteStorageRecord';
+  readonly storageId: Uuid;
+}
+
+/** A deleted topic that may still have objects. Only in snapshots: in the log, a RemoveTopicRecord implies it. */
+export interface RemoteTombstoneRecord {
+  readonly type: 'RemoteTombstoneRecord';
+  readonly topicId: Uuid;
+  readonly name: string;
+}
+
+/** Removes the tombstone of a deleted topic whose objects have been deleted. */
+export interface RemoveRemoteTombstoneRecord {
+  readonly type: 'RemoveRemoteTombstoneRecord';
+  readonly topicId: Uuid;
+}
+
+export type AnyRemoteLogRecord =
+  RemoteLogRecord | RemoteStorageRecord | RemoteTombstoneRecord | RemoveRemoteTombstoneRecord;
+
+export interface RemoteLogParts {
+  remoteStorageId: Uuid | undefined;
+  /** By topic id and partition index. */
+  remoteLogs: Map<Uuid, Map<number, RemoteLogState>>;
+  /** The names of deleted topics by id. */
+  remoteTombstones: Map<Uuid, string>;
+}
+
+export interface RemoteLogDraft extends RemoteLogParts {
+  readonly topics: TopicsDelta;
+  readonly changedRemoteLogs: globalThis.Map<Uuid, Set<number>>;
+}
+
+/** Converts a RemoteLogState to and from its protobuf message. `fromWire` throws MalformedInput if it is out of range. */
+export const remoteLogStateOnWire = {
+  toWire: (state: RemoteLogState): MessageInitShape<typeof RemoteLogStateSchema> => ({
+    version: BigInt(state.version),
+    startOffset: BigInt(state.startOffset),
+    endOffset: BigInt(state.endOffset),
+    lastEpoch: state.lastEpoch,
+    sizeBytes: BigInt(state.sizeBytes),
+    segmentCount: state.segmentCount,
+    // Producers choose timestamps, and may exceed the range that `fromWire` accepts.
+    maxTimestamp: BigInt(Math.max(-1, Math.min(Math.floor(state.maxTimestamp), Number.MAX_SAFE_INTEGER))),
+    manifest: state.manifest,
+  }),
+  fromWire(message: MessageShape<typeof RemoteLogStateSchema> | undefined): RemoteLogState {
+    if (message === undefined) throw new MalformedInput('the state of the remote log is missing');
+    return {
+      version: longFromWire(message.version),
+      startOffset: offsetFromWire(message.startOffset),
+      endOffset: offsetFromWire(message.endOffset),
+      lastEpoch: message.lastEpoch,
+      sizeBytes: longFromWire(message.sizeBytes),
+      segmentCount: message.segmentCount,
+      maxTimestamp: longFromWire(message.maxTimestamp),
+      manifest: message.manifest,
+    };
+  },
+};
+
+export const REMOTE_LOG_RECORD_TYPES: RecordTypes<AnyRemoteLogRecord, RemoteLogDraft> = {
+  RemoteLogRecord: {
+    id: 107,
+    message: recordMessage(
+      RemoteLogRecordSchema,
+      (record: RemoteLogRecord) => ({
+        topicId: record.topicId,
+        partitionId: record.partitionId,
+        state: remoteLogStateOnWire.toWire(record),
+      }),
+      ({ topicId, partitionId, state }) => ({
+        type: 'RemoteLogRecord',
+        topicId,
+        partitionId,
+        ...remoteLogStateOnWire.fromWire(state),
+      }),
+    ),
+    replay: (draft, { type: _type, topicId, partitionId, ...state }) => {
+      const exists = draft.topics.hasPartition(topicId, partitionId);
+      invariant(exists, 'a remote log must belong to an existing partition', { topicId, partitionId });
+      const ofTopic = draft.remoteLogs.get(topicId) ?? Map<number, RemoteLogState>();
+      draft.remoteLogs = draft.remoteLogs.set(topicId, ofTopic.set(partitionId, state));
+      draft.changedRemoteLogs.set(
+        topicId,
+        (draft.changedRemoteLogs.get(topicId) ?? new Set<number>()).add(partitionId),
+      );
+    },
+  },
+  RemoteStorageRecord: {
+    id: 108,
+    message: recordMessage(
+      RemoteStorageRecordSchema,
+      ({ storageId }: RemoteStorageRecord) => ({ storageId }),
+      ({ storageId }) => ({ type: 'RemoteStorageRecord', storageId }),
+    ),
+    replay: (draft, { storageId }) => {
+      draft.remoteStorageId = storageId;
+    },
+  },
+  RemoteTombstoneRecord: {
+    id: 109,
+    message: recordMessage(
+      RemoteTombstoneRecordSchema,
+      ({ topicId, name }: RemoteTombstoneRecord) => ({ topicId, name }),
+      ({ topicId, name }) => ({ type: 'RemoteTombstoneRecord', topicId, name }),
+    ),
+    replay: (draft, { topicId, name }) => {
+      draft.remoteTombstones = draft.remoteTombstones.set(topicId, name);
+    },
+  },
+  RemoveRemoteTombstoneRecord: {
+    id: 110,
+    message: recordMessage(
+      RemoveRemoteTombstoneRecordSchema,
+      ({ topicId }: RemoveRemoteTombstoneRecord) => ({ topicId }),
+      ({ topicId }) => ({ type: 'RemoveRemoteTombstoneRecord', topicId }),
+    ),
+    replay: (draft, { topicId }) => {
+      draft.remoteTombstones = draft.remoteTombstones.delete(topicId);
+    },
+  },
+};
+
+export const REMOTE_LOG_PARTS: PartTable<RemoteLogParts, AnyRemoteLogRecord> = {
+  remoteStorageId: {
+    empty: undefined,
+    snapshot: (storageId) => (storageId === undefined ? [] : [{ type: 'RemoteStorageRecord', storageId }]),
+  },
+  remoteLogs: {
+    empty: Map(),
+    *snapshot(remoteLogs) {
+      for (const [topicId, ofTopic] of sortedBy(remoteLogs, ([id]) => id)) {
+        for (const [partitionId, state] of sortedBy(ofTopic, ([index]) => index))
+          yield { type: 'RemoteLogRecord', topicId, partitionId, ...state };
+      }
+    },
+  },
+  remoteTombstones: {
+    empty: Map(),
+    *snapshot(tombstones) {
+      for (const [topicId, name] of sortedBy(tombstones, ([id]) => id))
+        yield { type: 'RemoteTombstoneRecord', topicId, name };
+    },
+  },
+};
+
+/** Replaces the remote logs of a deleted topic with a tombstone, if it has any. */
+export function removeRemoteLogs(draft: RemoteLogDraft, topic: { readonly id: Uuid; readonly name: string }): void {
+  if (!draft.remoteLogs.has(topic.id)) return;
+  draft.remoteLogs = draft.remoteLogs.delete(topic.id);
+  draft.changedRemoteLogs.delete(topic.id);
+  draft.remoteTombstones = draft.remoteTombstones.set(topic.id, topic.name);
+}
