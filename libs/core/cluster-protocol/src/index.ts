@@ -3,6 +3,7 @@ export type { Plain } from './admin/plain';
 export {
   authorizerRpcs,
   brokerAdminRpcs,
+  brokerBackupRpcs,
   brokerNodeRpcs,
   brokerRecordRpcs,
   nodeRelayRpcs,

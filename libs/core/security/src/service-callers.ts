@@ -59,6 +59,8 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(BROKER, 'DescribeReplicaLogs', ['gateway', 'controller', 'broker']),
   ...rows(BROKER, 'BatchGetGroupOffsets ListConfigs ListLogDirectories GetTopicSizes GetThroughput', ['gateway']),
   ...rows(BROKER, 'ListStrayDirectories DeleteStrayDirectories', ['gateway']),
+  ...rows('broker.v1.BrokerBackupService', 'GetBackupStatus BackUp StartRestore ReadRestoreReport', ['gateway']),
+  ...rows('broker.v1.BrokerBackupService', 'RestoreOffsets RestoreSchemas', ['broker']),
   ...rows('broker.v1.BrokerNodeService', 'CallNode', ['gateway']),
   ...rows('controller.v1.NodeRelayService', 'CallNode', ['gateway']),
   ...rows('controller.v1.NodeRelayService', 'ListAttachedNodes', ['gateway', 'broker']),

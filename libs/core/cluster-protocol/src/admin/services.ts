@@ -2,6 +2,7 @@
 import type { DescMessage, DescMethod, MessageShape } from '@bufbuild/protobuf';
 import { AuthorizerService } from '@milena/proto/broker/authorizer';
 import { BrokerAdminService } from '@milena/proto/broker/broker_admin';
+import { BrokerBackupService } from '@milena/proto/broker/broker_backup';
 import { BrokerNodeService } from '@milena/proto/broker/broker_node';
 import { BrokerRecordService } from '@milena/proto/broker/broker_records';
 import { TransactionAdminService } from '@milena/proto/broker/transaction_admin';
@@ -37,6 +38,8 @@ function serviceRpcs<Methods extends Record<string, DescMethod>>(service: { meth
 export const authorizerRpcs = serviceRpcs(AuthorizerService);
 /** The RPCs of `milena.broker.v1.BrokerAdminService`. */
 export const brokerAdminRpcs = serviceRpcs(BrokerAdminService);
+/** The RPCs of `milena.broker.v1.BrokerBackupService`. */
+export const brokerBackupRpcs = serviceRpcs(BrokerBackupService);
 /** The RPCs of `milena.broker.v1.BrokerNodeService`. */
 export const brokerNodeRpcs = serviceRpcs(BrokerNodeService);
 /** The RPCs of `milena.broker.v1.BrokerRecordService`. */

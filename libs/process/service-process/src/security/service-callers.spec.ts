@@ -65,7 +65,15 @@ const CLAIMS: readonly Claim[] = [
         DiscardCorruptRecords`,
     },
   ],
-  ['an operator of the admin API', ['gateway'], { ControllerService: 'StartBalance CancelBalance SetBrokerMode' }],
+  [
+    'an operator of the admin API',
+    ['gateway'],
+    {
+      ControllerService: 'StartBalance CancelBalance SetBrokerMode',
+      BrokerBackupService: 'GetBackupStatus BackUp StartRestore ReadRestoreReport',
+    },
+  ],
+  ['a broker that carries out a restore', ['broker'], { BrokerBackupService: 'RestoreOffsets RestoreSchemas' }],
   [
     'an administrator of the quorum',
     ['controller', 'broker', 'gateway', 'operator'],
