@@ -13,7 +13,11 @@ describe('high watermark of a follower', () => {
   });
 
   test('stays within the log after a partial or full truncation', () => {
-    expect(highWatermarkAfterTruncation(offset(9), { logStartOffset: offset(0), logEndOffset: offset(7) })).toBe(7);
-    expect(highWatermarkAfterTruncation(offset(9), { logStartOffset: offset(50), logEndOffset: offset(50) })).toBe(50);
+    expect(highWatermarkAfterTruncation(offset(9), { localLogStartOffset: offset(0), logEndOffset: offset(7) })).toBe(
+      7,
+    );
+    expect(highWatermarkAfterTruncation(offset(9), { localLogStartOffset: offset(50), logEndOffset: offset(50) })).toBe(
+      50,
+    );
   });
 });

@@ -9,10 +9,10 @@ export function followerHighWatermark(known: Offset, leaderHighWatermark: number
   return maxOffset(known, minOffset(offset(leaderHighWatermark), logEndOffset));
 }
 
-/** Returns the high watermark after a truncation: the known one, clamped to the log's new start and end offsets. */
+/** Returns the high watermark after a truncation: the known one, clamped to the log's local start and end offsets. */
 export function highWatermarkAfterTruncation(
   known: Offset,
-  log: { logStartOffset: Offset; logEndOffset: Offset },
+  log: { localLogStartOffset: Offset; logEndOffset: Offset },
 ): Offset {
-  return maxOffset(log.logStartOffset, minOffset(known, log.logEndOffset));
+  return maxOffset(log.localLogStartOffset, minOffset(known, log.logEndOffset));
 }

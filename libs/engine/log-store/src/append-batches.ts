@@ -11,6 +11,7 @@ import {
 import { DiskError } from '@milena/platform';
 import type { BatchHeader } from '@milena/record-batch';
 import { updateProducerState, type LoggedBatch } from './logged-batch';
+import { setLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
 import type { LogAppend } from './partition-log-types';
 import { placeFollowerBatches, placeLeaderBatches, type PlacedBatches } from './place-batches';
@@ -66,7 +67,7 @@ export function appendAsFollower(log: LogState, batches: Buffer): Result<LogAppe
     truncateFullyAndStartAt(log, first.baseOffset);
     // The start offset returns only after the write, so that a failed write does not leave it above the end offset.
     const outcome = append(log, placed.value);
-    log.logStartOffset = logStartOffset;
+    setLogStartOffset(log, logStartOffset);
     return outcome.ok ? success({ ...outcome.value, logStartOffset }) : outcome;
   }
   return append(log, placed.value);

@@ -8,6 +8,7 @@ import { hasExpectedEpoch } from './integrity/segment-reader';
 import { LEADER_EPOCH_FILE } from './log-flusher';
 import { rewriteAfterFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
+import { LogStartMarker } from './checkpoints/log-start-marker';
 import { OffsetMarker } from './checkpoints/offset-marker';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { LogSegment } from './segments/log-segment';
@@ -30,6 +31,7 @@ export interface LoadedLog {
   readonly snapshots: ProducerSnapshots;
   readonly unsyncedMarker: UnsyncedMarker;
   readonly gapMarker: OffsetMarker;
+  readonly startMarker: LogStartMarker;
   /** Closed segments whose indexes were rebuilt and are not yet fsynced. */
   readonly rebuilt: readonly LogSegment[];
   readonly logStartOffset: Offset;
@@ -120,6 +122,9 @@ class LogLoader {
   readonly #rebuildsEpochs: boolean;
   readonly #marker: UnsyncedMarker;
   readonly #gapMarker: OffsetMarker;
+  readonly #startMarker: LogStartMarker;
+  /** The log start offset that was stored. Unless the log is tiered, its first segment may raise it. */
+  readonly #storedStart: Offset;
   /** The checkpointed recovery point, or the marker if that is lower: a truncation may be newer than the checkpoint. */
   readonly #recoveryPoint: Offset;
   #end = ZERO_OFFSET;
@@ -141,6 +146,8 @@ class LogLoader {
     const names = disk.list(dir);
     this.#marker = new UnsyncedMarker(options, names);
     this.#gapMarker = new OffsetMarker(options, 'gaps', names);
+    this.#startMarker = new LogStartMarker(options, names);
+    this.#storedStart = this.#startMarker.offset ?? options.logStartOffset ?? ZERO_OFFSET;
     this.#recoveryPoint = minOffset(recoveryPoint, this.#marker.offset ?? recoveryPoint);
     const epochs = recoveryRules === undefined ? loadEpochs(disk, dir) : undefined;
     this.#epochs = epochs ?? new LeaderEpochCache();
@@ -167,9 +174,11 @@ class LogLoader {
       for (const segment of all) segment.close().catch(() => undefined);
       throw error;
     }
-    if (this.#segments.all.length === 0) this.#createFirst(this.options.logStartOffset ?? ZERO_OFFSET);
+    if (this.#segments.all.length === 0) this.#createFirst(this.#storedStart);
     // Snapshots above the recovery point may describe batches that were truncated later.
-    if (!cleanShutdown) snapshots.removeWhere((at) => at > this.#recoveryPoint);
+    // The one at the start of a tiered log is durable, and nothing else has the producers of the remote records.
+    const durableAt = this.#startMarker.offset === undefined ? undefined : this.#segments.first.baseOffset;
+    if (!cleanShutdown) snapshots.removeWhere((at) => at > this.#recoveryPoint && at !== durableAt);
     return this.#finish(snapshots);
   }
 
@@ -344,10 +353,10 @@ class LogLoader {
   }
 
   #finish(snapshots: ProducerSnapshots): LoadedLog {
-    const { logStartOffset = ZERO_OFFSET, recoveryPoint, cleanShutdown, disk, dir, logger } = this.options;
+    const { recoveryPoint, cleanShutdown, disk, dir, logger } = this.options;
     // The checkpointed recovery point may predate a truncation, unless a clean shutdown wrote it.
     const isLoss = this.#truncatedBytes > 0 || this.#wasEmptied || cleanShutdown;
-    const isShort = maxOffset(this.#end, logStartOffset) < recoveryPoint;
+    const isShort = maxOffset(this.#end, this.#storedStart) < recoveryPoint;
     const lostDurableData = isLoss && isShort;
     if (isShort)
       logger.warn('log end offset is below the checkpointed recovery point; flushed records may be lost', {
@@ -355,7 +364,8 @@ class LogLoader {
         logEndOffset: this.#end,
         recoveryPoint,
       });
-    const start = maxOffset(logStartOffset, this.#segments.first.baseOffset);
+    const localStart = maxOffset(this.#storedStart, this.#segments.first.baseOffset);
+    const start = this.#startMarker.offset ?? localStart;
     if (start > this.#end) {
       // Retention or DeleteRecords had already deleted all remaining records before the broker stopped.
       for (const segment of this.#segments.takeAll()) this.#remove(segment);
@@ -374,7 +384,7 @@ class LogLoader {
     );
     const segments = this.#segments;
     // The scrubber repairs these at once. A consumer that waits for a skipped marker would never read and report it.
-    for (const segment of rebuildProducers({ producers, snapshots, segments, logStartOffset: start, unindexed }))
+    for (const segment of rebuildProducers({ producers, snapshots, segments, localStart, unindexed }))
       markCorrupt(segment, segments.endOf(segments.all.indexOf(segment), this.#end));
     const durableEnd = minOffset(maxOffset(this.#recoveryPoint, this.#lastGapEnd), this.#end);
     return {
@@ -384,6 +394,7 @@ class LogLoader {
       snapshots,
       unsyncedMarker: this.#marker,
       gapMarker: this.#gapMarker,
+      startMarker: this.#startMarker,
       rebuilt,
       logStartOffset: start,
       logEndOffset: this.#end,

@@ -8,6 +8,7 @@ import type { LogFlusher } from './log-flusher';
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import type { PartitionMetadata } from './checkpoints/partition-metadata';
 import type { ProducerSnapshots } from './checkpoints/producer-snapshots';
+import type { LogStartMarker } from './checkpoints/log-start-marker';
 import type { OffsetMarker } from './checkpoints/offset-marker';
 import type { StaleStateMarker } from './checkpoints/stale-state-marker';
 import type { UnsyncedMarker } from './checkpoints/unsynced-marker';
@@ -24,12 +25,14 @@ export interface LogState {
   readonly purgeMarker: OffsetMarker;
   /** Covers every offset gap that compaction or replication has left, so that recovery accepts it (`hasMovedUp`). */
   readonly gapMarker: OffsetMarker;
+  readonly startMarker: LogStartMarker;
   readonly staleState: StaleStateMarker;
   readonly metadata: PartitionMetadata;
   readonly flusher: LogFlusher;
   readonly recovery: LogRecovery;
   config: LogConfig;
   producers: ProducerState;
+  /** Below the first segment if the log is tiered. Change it with `setLogStartOffset`. */
   logStartOffset: Offset;
   logEndOffset: Offset;
   /** The first offset that has not been compacted. Below it, each key occurs at most once. */

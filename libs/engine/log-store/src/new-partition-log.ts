@@ -2,6 +2,7 @@ import { ZERO_OFFSET, type Uuid } from '@milena/model';
 import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
+import { LogStartMarker } from './checkpoints/log-start-marker';
 import { OffsetMarker } from './checkpoints/offset-marker';
 import { parentDirectory } from './checkpoints/small-file';
 import { StaleStateMarker } from './checkpoints/stale-state-marker';
@@ -35,6 +36,7 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     unsyncedMarker: new UnsyncedMarker(options, []),
     purgeMarker: new OffsetMarker(options, 'purged', []),
     gapMarker: new OffsetMarker(options, 'gaps', []),
+    startMarker: new LogStartMarker(options, []),
     staleState: new StaleStateMarker(disk, dir),
     flusher: new LogFlusher(flushed, ZERO_OFFSET, { parents: [parentDirectory(dir)], isAsLeft: false }),
     recovery: { scannedSegments: 0, truncatedBytes: 0, lostDurableData: false },

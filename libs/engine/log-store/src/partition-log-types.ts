@@ -21,7 +21,10 @@ export interface PartitionLogOptions {
   readonly recoveryPoint: Offset;
   /** Whether the owner checkpoints the recovery point and reports that with `recoveryPointCheckpointed` (see UnsyncedMarker). */
   readonly isCheckpointed?: boolean;
-  /** From log-start-offset-checkpoint. The log starts at this offset or at its first segment, whichever is higher. */
+  /**
+   * From log-start-offset-checkpoint. The log starts at this offset or at its first segment, whichever is higher. A
+   * tiered log stores its start itself (`LogStartMarker`).
+   */
   readonly logStartOffset?: Offset;
   /** From cleaner-offset-checkpoint: the log is compacted and durable below this offset. 0 if unknown. */
   readonly firstDirtyOffset?: Offset;

@@ -23,6 +23,7 @@ import type { LogCorruption } from './disk-reads/read-verified';
 import { offsetForTimestampAsync, offsetOfMaxTimestampAsync } from './disk-reads/search-by-time';
 import { fetchRecords, type FetchAttempt, type LogFetch } from './fetch-records';
 import type { LogConfig } from './log-config';
+import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
 import type { LogAppend, LogRead, LogReadResult, LogRecovery, TimestampedOffset } from './partition-log-types';
 import {
@@ -69,8 +70,14 @@ export class PartitionLog {
     return this.log.config;
   }
 
+  /** The first offset that clients may read. */
   get logStartOffset(): Offset {
     return this.log.logStartOffset;
+  }
+
+  /** The first readable offset on this disk. It is above `logStartOffset` only if the records between are tiered. */
+  get localLogStartOffset(): Offset {
+    return localLogStartOffset(this.log);
   }
 
   get logEndOffset(): Offset {
@@ -402,7 +409,10 @@ export class PartitionLog {
       if (this.failure !== undefined) return;
       await flusher.flush();
       if (segments.isEmpty || flusher.isUnchangedSinceShutdown) return;
-      snapshots.write(this.logEndOffset, producers);
+      // The snapshot at the start of a tiered log cannot be rebuilt, so it is never overwritten.
+      const isAtLocalStart =
+        this.log.startMarker.offset !== undefined && this.logEndOffset === segments.first.baseOffset;
+      if (!isAtLocalStart) snapshots.write(this.logEndOffset, producers);
       segments.active.deactivate();
       await segments.active.sync(true);
       await options.disk.fsyncDirectory(this.dir);

@@ -14,7 +14,8 @@ export interface ProducerRebuild {
   readonly producers: ProducerState;
   readonly snapshots: ProducerSnapshots;
   readonly segments: SegmentList;
-  readonly logStartOffset: Offset;
+  /** The local log start offset. */
+  readonly localStart: Offset;
   /** Segments whose transaction index must be rebuilt, in ascending order. */
   readonly unindexed?: readonly LogSegment[];
 }
@@ -24,8 +25,8 @@ export interface ProducerRebuild {
  * skipped corrupt batches: the state may be wrong until they are repaired.
  */
 export function rebuildProducers(rebuild: ProducerRebuild): ReadonlySet<LogSegment> {
-  const { producers, snapshots, segments, logStartOffset, unindexed = [] } = rebuild;
-  const snapshot = snapshots.loadNewest(logStartOffset, unindexed[0]?.baseOffset);
+  const { producers, snapshots, segments, localStart, unindexed = [] } = rebuild;
+  const snapshot = snapshots.loadNewest(localStart, unindexed[0]?.baseOffset);
   producers.restore(snapshot.entries);
   for (const segment of unindexed) segment.transactionIndex.clear();
   const corrupt = new Set<LogSegment>();

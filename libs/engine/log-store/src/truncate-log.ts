@@ -3,6 +3,7 @@ import { maxOffset, minOffset, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import type { ScannedBatch } from './segments/batch-scan';
 import type { LogSegment } from './segments/log-segment';
+import { localLogStartOffset, setLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
 import { rebuildProducers } from './rebuild-producers';
 import { addSegment, createPartitionDirectory } from './roll-log';
@@ -61,7 +62,9 @@ function truncateSegments(log: LogState, to: Offset): boolean {
     return false;
   }
   if (to < log.segments.first.baseOffset) {
-    startOver(log, to, to);
+    // A tiered log has no producer state for such an offset, and must not claim that the records below it are deleted.
+    const start = minOffset(to, log.logStartOffset);
+    startOver(log, start, start);
     return true;
   }
   if (to < log.flusher.recoveryPoint) markTruncation(log, to);
@@ -76,7 +79,7 @@ function truncateSegments(log: LogState, to: Offset): boolean {
   settle(log, end);
   log.snapshots.removeWhere((at) => at > end);
   const { producers, snapshots, segments } = log;
-  if (producers.size > 0) rebuildProducers({ producers, snapshots, segments, logStartOffset: log.logStartOffset });
+  if (producers.size > 0) rebuildProducers({ producers, snapshots, segments, localStart: localLogStartOffset(log) });
   return true;
 }
 
@@ -104,6 +107,8 @@ function firstBatchToTruncate(segment: LogSegment, to: Offset, end: Offset): Sca
 
 function startOver(log: LogState, startOffset: Offset, logStartOffset: Offset): void {
   markTruncation(log, minOffset(log.flusher.recoveryPoint, startOffset));
+  // A crash must not leave a tiered log with its old start, which would pass the skipped offsets off as remote.
+  setLogStartOffset(log, maxOffset(log.logStartOffset, startOffset));
   const before = log.segments.takeAll();
   const isNamesake = ({ baseOffset }: LogSegment): boolean => baseOffset === startOffset;
   removeSegments(log, before.filter(isNamesake));
@@ -119,7 +124,7 @@ function startOver(log: LogState, startOffset: Offset, logStartOffset: Offset): 
   log.epochs.clear();
   log.flusher.epochsChanged();
   settle(log, startOffset);
-  log.logStartOffset = maxOffset(startOffset, logStartOffset);
+  setLogStartOffset(log, maxOffset(startOffset, logStartOffset));
 }
 
 /** A full disk must not prevent a truncation, which frees space. The next roll creates the marker in that case. */
@@ -134,7 +139,7 @@ function markTruncation(log: LogState, at: Offset): void {
 function settle(log: LogState, end: Offset): void {
   log.truncations += 1;
   log.logEndOffset = end;
-  log.logStartOffset = minOffset(log.logStartOffset, end);
+  setLogStartOffset(log, minOffset(log.logStartOffset, end));
   log.firstDirtyOffset = minOffset(log.firstDirtyOffset, end);
   if (log.epochs.truncateFromEnd(end)) log.flusher.epochsChanged();
   if (log.flusher.truncated(end)) log.options.onRecoveryPointLowered();

@@ -204,7 +204,7 @@ export class RepairQueue {
         tracked.state = 'unrepairable';
         if (outcome.ok) platform.logger.error('failed to repair corrupt range; no replica has an intact copy', fields);
         else platform.logger.error('failed to repair corrupt range', { ...fields, error: outcome.error.message });
-      } else if (outcome.ok && tracked.range.upTo > log.logStartOffset) {
+      } else if (outcome.ok && tracked.range.upTo > log.localLogStartOffset) {
         this.#repaired.add(1);
         this.#wastedBytes.current = 0;
         platform.logger.warn('repaired corrupt range from replica', { ...fields, upTo: rest?.from ?? fields.upTo });

@@ -12,7 +12,7 @@ export async function replicaChecksums(
   requested: Offset,
   pause: (bytes: number) => Promise<boolean>,
 ): Promise<Result<Plain<ReadChecksumsResponse>>> {
-  const from = maxOffset(requested, log.logStartOffset);
+  const from = maxOffset(requested, log.localLogStartOffset);
   // A topic may have been compacted under an earlier cleanup.policy.
   const compacted = settings.isCompacted || from < log.firstDirtyOffset;
   const empty = { upTo: from, segmentBaseOffset: from, bytes: 0, batches: [], corruptRanges: [] };

@@ -62,7 +62,7 @@ export async function openLogDirectory(given: LogDirectoryOptions): Promise<Resu
     // A broker that lost records must not register as one that has them all.
     const isIntact = losses.length === 0 && [...found.logs.values()].every((log) => log.recovery.truncatedBytes === 0);
     // After a crash, a non-empty log may end below its checkpointed recovery point merely because it was truncated.
-    const isCertain = (log: PartitionLog): boolean => wasCleanShutdown || log.logEndOffset === log.logStartOffset;
+    const isCertain = (log: PartitionLog): boolean => wasCleanShutdown || log.logEndOffset === log.localLogStartOffset;
     for (const log of losses.filter(isCertain)) await markMissingRecords(options, log);
     const directory = new LogDirectory(options, {
       ...found,
@@ -98,9 +98,9 @@ async function markMissingRecords(
 
 function isStray(
   directory: LogDirectory,
-  { topicId, topicPartition, logStartOffset, logEndOffset }: PartitionLog,
+  { topicId, topicPartition, localLogStartOffset, logEndOffset }: PartitionLog,
 ): boolean {
-  const isEmpty = logStartOffset === logEndOffset && directory.missingRecords(topicPartition) === undefined;
+  const isEmpty = localLogStartOffset === logEndOffset && directory.missingRecords(topicPartition) === undefined;
   return topicId === undefined && isEmpty;
 }
 

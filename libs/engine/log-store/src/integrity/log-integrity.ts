@@ -1,6 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { failure, success, type Offset, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
+import { localLogStartOffset } from '../log-start';
 import type { LogState } from '../log-state';
 import { rollLog } from '../roll-log';
 import type { LogSegment } from '../segments/log-segment';
@@ -76,7 +77,7 @@ export class LogIntegrity {
    * `upTo` to the high watermark.
    */
   readCopy(from: Offset, upTo: Offset): Promise<Result<RangeCopy>> {
-    if (from < this.log.logStartOffset || from >= upTo || upTo > this.log.logEndOffset) {
+    if (from < localLogStartOffset(this.log) || from >= upTo || upTo > this.log.logEndOffset) {
       const { firstDirtyOffset } = this.log;
       return Promise.resolve(
         success({ records: Buffer.alloc(0), nextOffset: from, firstDirtyOffset, corruptUpTo: undefined }),

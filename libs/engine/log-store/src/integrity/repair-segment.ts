@@ -2,6 +2,7 @@ import { maxOffset, minOffset, type Offset } from '@milena/model';
 import type { BatchView } from '@milena/record-batch';
 import { findAborted } from '../disk-reads/read-batches';
 import { WRONG_EPOCH } from '../disk-reads/read-verified';
+import { localLogStartOffset } from '../log-start';
 import type { LogState } from '../log-state';
 import type { LogSegment } from '../segments/log-segment';
 import type { CorruptRange } from './corrupt-range';
@@ -170,7 +171,7 @@ async function hasAbortMarkers(
 
 /** Whether the log has an intact record for every offset from `from` on. */
 async function hasAllRecordsFrom(log: LogState, from: Offset, pause: Pause): Promise<boolean> {
-  let next = maxOffset(from, log.logStartOffset);
+  let next = maxOffset(from, localLogStartOffset(log));
   const end = log.logEndOffset;
   for (const segment of log.segments.from(next)) {
     if (!log.segments.all.includes(segment)) return false;

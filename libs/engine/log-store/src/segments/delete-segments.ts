@@ -1,5 +1,6 @@
 import { failure, invariant, success, type Offset, type Result, type TimestampMs } from '@milena/model';
 import { DiskError } from '@milena/platform';
+import { setLogStartOffset } from '../log-start';
 import type { LogState } from '../log-state';
 import { countDeletableSegments } from '../retention';
 import { rollLog } from '../roll-log';
@@ -51,7 +52,7 @@ function tryRollForDeletion(log: LogState): boolean {
 
 function moveLogStart(log: LogState, to: Offset): void {
   if (to <= log.logStartOffset) return;
-  log.logStartOffset = to;
+  setLogStartOffset(log, to);
   if (log.epochs.truncateFromStart(to)) log.flusher.epochsChanged();
 }
 

@@ -56,9 +56,9 @@ export function completeCopy(from: PartitionLog, to: PartitionLog, maxBytes: num
  * offsets, unless `other` has removed tombstones or transaction markers beyond the end of `log` since the copy began.
  */
 function isPrefix(log: PartitionLog, other: PartitionLog): boolean {
-  if (log.logEndOffset < other.logStartOffset) return false;
+  if (log.logEndOffset < other.localLogStartOffset) return false;
   if (Math.max(log.logEndOffset, log.purgeOffset) < other.purgeOffset) return false;
-  if (log.logEndOffset === log.logStartOffset) return log.logEndOffset <= other.logEndOffset;
+  if (log.logEndOffset === log.localLogStartOffset) return log.logEndOffset <= other.logEndOffset;
   const { epoch, endOffset } = other.endOffsetForEpoch(log.latestEpoch);
   return epoch === log.latestEpoch && log.logEndOffset <= endOffset;
 }

@@ -1,5 +1,5 @@
 import type { MissingRecords, PartitionLog } from '@milena/log-store';
-import { maxOffset, minOffset, NO_EPOCH, NO_NODE, ZERO_OFFSET, type Offset, type Result } from '@milena/model';
+import { minOffset, NO_EPOCH, NO_NODE, ZERO_OFFSET, type Offset, type Result } from '@milena/model';
 import { highWatermarkAfterTruncation, type LeaderState } from '@milena/replication';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
 import { AcknowledgedEnd } from './acknowledged-end';
@@ -45,7 +45,7 @@ export class LocalReplica<Partition extends ReplicaOwner> {
     this.newProducers = new NewProducers(options);
     this.settings = options.settings;
     this.missingRecords = options.missingRecords;
-    this.followerHighWatermark = maxOffset(log.logStartOffset, minOffset(options.highWatermark, log.logEndOffset));
+    this.followerHighWatermark = highWatermarkAfterTruncation(options.highWatermark, log);
     this.#directory = options.directory;
     this.#log = log;
     this.#acknowledged = this.#watchLog();
