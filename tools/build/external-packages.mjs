@@ -3,6 +3,7 @@
  * process. A package that is loaded with `createRequire` must be listed too, or the release archives lack it.
  */
 export const externalPackages = [
+  '@aws-sdk/client-s3',
   '@grpc/grpc-js',
   'pino',
   '@node-rs/crc32',

@@ -1,1 +1,1 @@
-export {};
+export { openObjectStore, type ObjectStoreOptions } from './open-object-store';

@@ -1,0 +1,41 @@
+import type { ByteRange, ObjectPage, StoreErrorKind } from '@milena/platform';
+
+/** A failure whose kind is known. Any other error that a backend throws counts as `unavailable`. */
+export class StoreFailure extends Error {
+  constructor(
+    readonly kind: StoreErrorKind,
+    reason: string,
+  ) {
+    super(reason);
+  }
+}
+
+/** One call to a backend. */
+export interface StoreCall {
+  /** Aborts when the call has failed for any reason, including the timeout and the caller's signal. */
+  readonly signal: AbortSignal;
+  /** Restarts the timeout. */
+  reportProgress(): void;
+}
+
+/** The content of an object. The iteration throws before it would yield more or less than `sizeBytes`. */
+export interface ObjectContent {
+  readonly sizeBytes: number;
+  readonly pieces: AsyncIterable<Uint8Array>;
+}
+
+/** The operations of `ObjectStore` on one kind of storage. They get valid arguments, may throw, and may hang. */
+export interface StoreBackend {
+  put(key: string, content: ObjectContent, options: { readonly ifAbsent: boolean }, call: StoreCall): Promise<void>;
+  get(key: string, bytesMax: number, call: StoreCall): Promise<Buffer>;
+  getRange(key: string, range: ByteRange, call: StoreCall): Promise<Buffer>;
+  list(prefix: string, after: string | undefined, call: StoreCall): Promise<ObjectPage>;
+  delete(keys: readonly string[], call: StoreCall): Promise<void>;
+  /** `sourceUrl` has the scheme of this backend. */
+  copyFrom(sourceUrl: string, key: string, call: StoreCall): Promise<void>;
+}
+
+/** The failure of a `get` whose object exceeds `bytesMax`. */
+export function tooLarge(bytesMax: number): StoreFailure {
+  return new StoreFailure('rejected', `the object is larger than ${bytesMax} bytes`);
+}
