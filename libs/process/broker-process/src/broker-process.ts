@@ -6,6 +6,7 @@ import { retireAbandonedMetadata } from './abandoned-metadata';
 import { createBrokerServers, listen, type BrokerServers } from './broker-servers';
 import { quorumMetadata, type MetadataSource, type MetadataSourceOptions } from './metadata-source';
 import { closeLogs, openLogs, type OpenedLogs } from './open-logs';
+import { openRemoteStores, type RemoteStores } from './open-remote-stores';
 import { createRequestGate, type RequestGate } from './request-gate';
 import { ZookeeperMetadata } from './zookeeper-metadata';
 /**
@@ -28,6 +29,7 @@ export function createBrokerProcess(options: RoleOptions): BrokerProcess {
 export class BrokerProcess {
   readonly #config: NodeConfig;
   readonly #metadata: MetadataSource;
+  readonly #remoteStores: RemoteStores;
   readonly #gate: RequestGate;
   readonly #inSync: InSyncLatch;
   #opening: Promise<OpenedLogs> | undefined;
@@ -37,6 +39,7 @@ export class BrokerProcess {
   constructor(private readonly options: MetadataSourceOptions) {
     const { config } = options;
     this.#config = config;
+    this.#remoteStores = openRemoteStores(config);
     this.#metadata = config.zookeeper === undefined ? quorumMetadata(options) : new ZookeeperMetadata(options);
     this.#gate = createRequestGate(this.#metadata.platform.timers);
     this.#inSync = new InSyncLatch(this.#metadata.platform, () => this.#whyNotInEveryIsr());
@@ -64,6 +67,7 @@ export class BrokerProcess {
       storage,
       metadata,
       logs,
+      remoteStores: this.#remoteStores,
       gate: this.#gate,
     });
     this.#servers = servers;

@@ -27,6 +27,7 @@ import { brokerListeners } from './broker-listeners';
 import { registerIdleGauges } from './idle-gauges';
 import type { MetadataSource } from './metadata-source';
 import type { OpenedLogs } from './open-logs';
+import type { RemoteStores } from './open-remote-stores';
 import type { RequestGate } from './request-gate';
 
 /** Maximum size of an inter-broker gRPC message. A single record batch may exceed every fetch limit. */
@@ -50,6 +51,7 @@ export interface BrokerServersOptions extends Pick<RoleOptions, 'nodeService'> {
   readonly storage: MetaProperties;
   readonly metadata: MetadataSource;
   readonly logs: OpenedLogs;
+  readonly remoteStores: RemoteStores;
   readonly gate: RequestGate;
   readonly onFatal: (error: unknown) => void;
 }
@@ -87,6 +89,7 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
     connector,
     serviceHost: grpc,
     ...logs,
+    ...options.remoteStores,
     stateDir: config.metadataDir,
     abandonedReplicas: readAbandonedReplicas(platform, config.metadataDir),
     requestHandler: (context) =>

@@ -1,0 +1,42 @@
+import type { BrokerServerOptions } from '@milena/broker-server';
+import type { NodeConfig } from '@milena/config';
+import { openObjectStore } from '@milena/object-store';
+import type { ObjectStore } from '@milena/platform';
+
+/** The object stores of a broker. Both are unset if tiered storage is disabled. */
+export type RemoteStores = Pick<BrokerServerOptions, 'remoteStore' | 'restoreStore'>;
+
+type UrlKey = 'remote.log.storage.url' | 'remote.log.restore.url';
+
+function openStore(server: NodeConfig['server'], key: UrlKey): ObjectStore | undefined {
+  const url = server.string(key);
+  if (url === undefined) return undefined;
+  const s3 = {
+    endpoint: server.string('remote.log.storage.s3.endpoint'),
+    region: server.string('remote.log.storage.s3.region'),
+    isPathStyle: server.boolean('remote.log.storage.s3.path.style'),
+  };
+  try {
+    return openObjectStore({ url, s3, timeoutMs: server.number('remote.log.storage.timeout.ms') });
+  } catch (cause) {
+    throw new Error(`cannot use ${key}=${url}: ${(cause as Error).message}`, { cause });
+  }
+}
+
+/** Opens the configured object stores, without accessing them. Throws an error that names the config if one is invalid. */
+export function openRemoteStores({ server }: Pick<NodeConfig, 'server'>): RemoteStores {
+  if (!server.boolean('remote.log.storage.system.enable')) return {};
+  const remoteStore = openStore(server, 'remote.log.storage.url');
+  const restoreStore = openStore(server, 'remote.log.restore.url');
+  if (remoteStore === undefined) throw new Error('remote.log.storage.system.enable=true needs remote.log.storage.url');
+  if (restoreStore === undefined) return { remoteStore };
+  if (restoreStore.url === remoteStore.url) return { remoteStore, restoreStore: remoteStore };
+  const both = `remote.log.restore.url=${restoreStore.url} and remote.log.storage.url=${remoteStore.url}`;
+  if (restoreStore.url.split(':')[0] !== remoteStore.url.split(':')[0]) {
+    throw new Error(`${both} must both be in S3 or both be directories, because a restore copies within the store`);
+  }
+  if (remoteStore.url.startsWith(`${restoreStore.url}/`) || restoreStore.url.startsWith(`${remoteStore.url}/`)) {
+    throw new Error(`${both} must be equal, or else neither may contain the other`);
+  }
+  return { remoteStore, restoreStore };
+}
