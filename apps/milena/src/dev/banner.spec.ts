@@ -15,7 +15,7 @@ const PROCESSES = [
   processOf('zookeeper', 301, { ZOOKEEPER: '127.0.0.1:2181', GRPC: '127.0.0.1:9095', monitor: '127.0.0.1:9407' }),
   processOf('registry', 401, { HTTP: '127.0.0.1:8081', GRPC: '127.0.0.1:9645', monitor: '127.0.0.1:9408' }),
 ];
-const FACTS = { data: '/data', milena: 'milena', readyAfterMs: 499.6, demo: false };
+const FACTS = { data: '/data', milena: 'milena', readyAfterMs: 499.6, demo: false, tiered: false };
 
 describe('the ready line', () => {
   it('lists the address of each protocol and the monitor address of each process', () => {
@@ -53,7 +53,8 @@ describe('the banner', () => {
 
   it('omits services that are not running, and describes the demo', () => {
     const plain = banner(PROCESSES.slice(0, 3), FACTS);
-    for (const word of ['grpcurl', 'zkCli', 'curl', 'demo', 'console']) expect(plain).not.toContain(word);
+    for (const word of ['grpcurl', 'zkCli', 'curl', 'demo', 'console', 'tiered', 'object store'])
+      expect(plain).not.toContain(word);
     expect(banner(PROCESSES, { ...FACTS, demo: true })).toContain(
       'demo-analytics (lags on purpose); stops with the cluster',
     );

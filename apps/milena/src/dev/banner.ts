@@ -1,6 +1,7 @@
 import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
 import { DEMO_GROUPS, DEMO_TOPICS } from '../demo/demo-plan';
 import { MONITOR } from './dev-kinds';
+import { devRemoteDirectory } from './dev-tiered-storage';
 import { addressesOf, type DevAddresses, type DevProcess } from './ready-line';
 
 /** Maximum number of metrics URLs in the banner. The `--json` ready line lists all of them. */
@@ -13,6 +14,7 @@ export interface BannerFacts {
   readonly milena: string;
   readonly readyAfterMs: number;
   readonly demo: boolean;
+  readonly tiered: boolean;
   /** Directory of the certificates and admin client configs, if the cluster is secured. */
   readonly security?: string | undefined;
 }
@@ -35,12 +37,15 @@ export function banner(processes: readonly DevProcess[], facts: BannerFacts): st
     ['controllers', addresses.controllers],
     ['metrics', shown.concat(more).join(', ')],
     ['demo', facts.demo ? demoText() : ''],
+    ['object store', facts.tiered ? devRemoteDirectory(facts.data) : ''],
     ['defaults', `for development (--set changes them): ${defaults.join(', ')}`],
     ['data', `${facts.data} (kept after Ctrl-C stops the cluster)`],
   ];
   const lines = places.filter(([, place]) => place !== '').map(([name, place]) => `  ${name.padEnd(14)}${place}`);
-  const next = whatToType(addresses, facts).map((line) => `  ${line}`);
-  return `\nMilena is ready after ${Math.round(facts.readyAfterMs)} ms.\n\n${lines.join('\n')}\n\nTry:\n${next.join('\n')}\n\n`;
+  const section = (title: string, commands: readonly string[]) => `${title}:\n  ${commands.join('\n  ')}\n\n`;
+  const tiering = facts.tiered ? section('Try tiered storage', tieringCommands(addresses, facts)) : '';
+  const next = section('Try', whatToType(addresses, facts)) + tiering;
+  return `\nMilena is ready after ${Math.round(facts.readyAfterMs)} ms.\n\n${lines.join('\n')}\n\n${next}`;
 }
 
 function demoText(): string {
@@ -78,6 +83,16 @@ function whatToType(addresses: DevAddresses, { milena, demo, security }: BannerF
     ...(registry === '' ? [] : [`curl -s http://${first(registry)}/subjects`]),
     ...(zookeeper === '' ? [] : [`zkCli.sh -server ${first(zookeeper)} ls /brokers/ids`]),
     `${milena} quorum describe${atBroker}`,
+  ];
+}
+
+function tieringCommands({ bootstrap }: DevAddresses, { milena }: BannerFacts): string[] {
+  const atBroker = ` -b ${bootstrap.split(',')[0] ?? ''}`;
+  return [
+    `${milena} topic create archive --config remote.storage.enable=true --config local.retention.ms=1000${atBroker}`,
+    `seq 1000 | ${milena} produce archive${atBroker}`,
+    `sleep 20; ${milena} topic describe archive${atBroker}`,
+    `${milena} consume archive -o start -e${atBroker}`,
   ];
 }
 

@@ -48,14 +48,14 @@ export function runDev(options: DevOptions, environment: NodeJS.ProcessEnv): voi
     );
     await Promise.race([ready, cluster.failed]);
     const readyAfterMs = performance.now() - began;
-    const { json, data } = options;
+    const { json, data, tiered } = options;
     const milena = commandWord(environment);
     const { processes } = cluster;
     if (options.demo) demo = startDemo(addressesOf(nodes).bootstrap);
     process.stdout.write(
       json
         ? readyLine(processes)
-        : banner(processes, { data, milena, readyAfterMs, demo: options.demo, security: secured?.path('') }),
+        : banner(processes, { data, milena, readyAfterMs, demo: options.demo, tiered, security: secured?.path('') }),
     );
   }
 

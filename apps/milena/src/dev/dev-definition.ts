@@ -10,6 +10,7 @@ export function addDev(program: MilenaCommand, { environment }: ProgramContext):
     .command('dev')
     .description('Run a local development cluster')
     .example('Start a cluster with example topics and traffic', 'milena dev --demo')
+    .example('Try tiered storage', 'milena dev --tiered')
     .example('Start three controllers and three brokers', 'milena dev --controllers 3 --brokers 3 --data .milena/three')
     .option(
       '--controllers <n>',
@@ -24,6 +25,7 @@ export function addDev(program: MilenaCommand, { environment }: ProgramContext):
     .option('--data <directory>', 'Data directory; with --secure, the default ends in -secure', DEV_DATA)
     .option('--any-port', 'Listen on free ports instead of the default ports', false)
     .option('--demo', 'Create example topics with traffic and two consumer groups, one of which lags', false)
+    .option('--tiered', 'Enable tiered storage, with the subdirectory remote of the data directory as the store', false)
     .addOption(
       new Option('--secure', 'Enable TLS, authentication, ACLs and the audit log on all listeners').conflicts('demo'),
     )

@@ -9,6 +9,7 @@ import { devNodeDirectory } from './dev-directories';
 import { DEV_KINDS, MONITOR } from './dev-kinds';
 import type { DevOptions } from './dev-options';
 import type { DevNodeState, DevState } from './dev-state';
+import { tieredStorageKeys } from './dev-tiered-storage';
 
 /** One service of a dev cluster, after its configuration file has been written. */
 export interface DevNode {
@@ -39,6 +40,7 @@ export function writeNodeConfigs(
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.bootstrap.servers': servers,
     ...DEVELOPMENT_DEFAULTS,
+    ...(options.tiered && tieredStorageKeys(options.data)),
     ...settings,
   };
   // The registry could otherwise create its topic before all brokers have registered.
