@@ -124,6 +124,9 @@ const baseImageOptions = ['--variant=apt', '--include=libatomic1,tini', 'bookwor
 export const baseImage = () => join(cached('base-image', ...baseImageOptions), 'rootfs.tar');
 const helmPackage = 'kubernetes-helm=4.2.0';
 export const helm = () => join(cached('helm', helmPackage), 'conda', 'bin', 'helm');
+const seaweedfsPackage = 'seaweedfs=4.18';
+/** Path of SeaweedFS, an S3-compatible object store. */
+export const seaweedfs = () => join(cached('seaweedfs', seaweedfsPackage), 'conda', 'bin', 'weed');
 /** Directory that kubernetes/install.mjs fills. */
 export const kubernetesDirectory = () => cached('kubernetes', ...Object.values(kubernetesPackages).flat());
 
@@ -276,6 +279,10 @@ const providers = {
       await run('go', args, { cwd: ours('client-matrix'), timeoutMs: slowBuildMs });
     }),
   helm: () => once(cached('helm', helmPackage), (into) => installCondaPackages(join(into, 'conda'), [helmPackage])),
+  seaweedfs: () =>
+    once(cached('seaweedfs', seaweedfsPackage), (into) =>
+      installCondaPackages(join(into, 'conda'), [seaweedfsPackage]),
+    ),
   kubernetes: () => checkMachine().then(() => once(kubernetesDirectory(), installKubernetes)),
   olderNodes: () =>
     installNodePackages(
