@@ -4,6 +4,7 @@ import {
   createSnapshotDelta,
   emptyImage,
   imageRecords,
+  remoteStorageBroker,
   type MetadataImage,
   type MetadataRecord,
 } from './index';
@@ -290,5 +291,60 @@ describe('a metadata transaction', () => {
     expect(() => after(base, { type: 'EndTransactionRecord' })).toThrow('transaction must be open');
     expect(() => after(base, { type: 'AbortTransactionRecord', reason: '' })).toThrow('transaction must be open');
     expect(() => after(base, register(2), begin)).toThrow('start of a batch');
+  });
+});
+
+describe('remote logs', () => {
+  const remoteLog = (partitionId: number, version: number): MetadataRecord => {
+    const range = { startOffset: offset(0), endOffset: offset(0), lastEpoch: -1, maxTimestamp: -1 };
+    return {
+      type: 'RemoteLogRecord',
+      topicId,
+      partitionId,
+      version,
+      ...range,
+      sizeBytes: 0,
+      segmentCount: 0,
+      manifest: '',
+    };
+  };
+  const untiered = after(emptyImage, topic, partition(0, [1]), partition(1, [1]));
+  const tiered = after(untiered, remoteLog(0, 1), remoteLog(1, 1));
+  const removal: MetadataRecord = { type: 'RemoveTopicRecord', topicId };
+
+  it('are listed as changed by a record and by a snapshot, without their topic', () => {
+    const replayed = createDelta(tiered);
+    replayed.replay(remoteLog(1, 2), offset(100), 3);
+    const image = replayed.apply();
+    const loaded = createSnapshotDelta(tiered, image.provenance);
+    for (const record of imageRecords(image)) loaded.load(record);
+    loaded.apply();
+    for (const delta of [replayed, loaded]) {
+      expect(delta.changedRemoteLogs).toEqual(new Map([[topicId, new Set([1])]]));
+      expect([delta.changedTopics.size, delta.isEmpty]).toEqual([0, false]);
+    }
+    expect([tiered, image].map((each) => each.remoteLog(topicId, 1)?.version)).toEqual([1, 2]);
+  });
+
+  it('KAFKA-15130: leave a tombstone when their topic is deleted', () => {
+    const delta = createDelta(tiered);
+    delta.replay(remoteLog(1, 2), offset(100), 3);
+    delta.replay(removal, offset(101), 3);
+    const image = delta.apply();
+    expect([...image.remoteLogs(), ...delta.changedRemoteLogs]).toEqual([]);
+    expect([...image.remoteTombstones]).toEqual([[topicId, 'orders']]);
+    expect(after(untiered, removal).remoteTombstones.size).toBe(0);
+  });
+
+  it('must belong to a partition', () => {
+    expect(() => after(tiered, remoteLog(2, 1))).toThrow('existing partition');
+  });
+
+  it('are cleaned up by the lowest unfenced broker with tiered storage', () => {
+    const broker = (id: number, fields: object) => ({ ...register(id), ...fields }) as MetadataRecord;
+    const active = { fenced: false, hasRemoteStorage: true };
+    const others = after(emptyImage, broker(1, { fenced: false }), broker(2, { hasRemoteStorage: true }));
+    expect(remoteStorageBroker(others)).toBeUndefined();
+    expect(remoteStorageBroker(after(others, broker(4, active), broker(3, active)))).toBe(3);
   });
 });

@@ -81,3 +81,18 @@ describe('resolveServerConfig', () => {
     expect(warnings.map(({ key }) => key)).toEqual(['opts']);
   });
 });
+
+describe('tiered storage', () => {
+  const TIERED = { 'remote.log.storage.system.enable': 'true', 'remote.log.storage.url': 's3://bucket/prefix' };
+
+  it('is rejected in ZooKeeper mode', () => {
+    expect(problems({ ...MINIMAL, ...TIERED })).toEqual([]);
+    expect(problems({ 'zookeeper.connect': 'zk:2181', ...TIERED })).toEqual([expect.stringContaining('KRaft mode')]);
+  });
+
+  it('requires a local retention within the total retention, as in Kafka', () => {
+    const retention = { 'log.retention.hours': '1', 'log.local.retention.ms': '3600001' };
+    expect(problems({ ...MINIMAL, ...retention })).toEqual([]);
+    expect(problems({ ...MINIMAL, ...retention, ...TIERED })).toEqual([expect.stringContaining('value: 3600000')]);
+  });
+});

@@ -87,6 +87,18 @@ describe('resolveTopicConfig', () => {
     expect(resolveTopicConfig(new Map(), server({ 'log.retention.hours': '-1' })).number('retention.ms')).toBe(-1);
   });
 
+  it.each([
+    ['compact', []],
+    ['compact,delete', ['delete']],
+  ])('does not let a tiered topic inherit compaction from log.cleanup.policy=%s', (policy, expected) => {
+    const policyOf = (tiered: string) =>
+      resolveTopicConfig(new Map([['remote.storage.enable', tiered]]), server({ 'log.cleanup.policy': policy })).list(
+        'cleanup.policy',
+      );
+    expect(policyOf('true')).toEqual(expected);
+    expect(policyOf('false')).toContain('compact');
+  });
+
   it('falls back to the broker config if a stored value does not parse', () => {
     const config = resolveTopicConfig(new Map([['segment.bytes', 'new-syntax']]), server());
     expect(config.number('segment.bytes')).toBe(1073741824);

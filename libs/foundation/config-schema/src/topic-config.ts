@@ -5,7 +5,7 @@ import { definitionIn, type KeyDefinition } from './key-definition';
 import { TOPIC_SCHEMA_VALIDATION_KEYS } from './keys/schema-validation-keys';
 import { REASSIGNMENT_THROTTLE_KEY } from './keys/topic-throttle-keys';
 import { nearestKey } from './nearest-key';
-import { validValuesText, parseValue } from './parse-value';
+import { listItems, validValuesText, parseValue } from './parse-value';
 import { TOPIC_SYNONYMS } from './topic-synonyms';
 import { TypedConfig, type ServerConfig, type TopicConfig } from './typed-config';
 
@@ -51,12 +51,19 @@ export function topicKeyValidValues(key: string): string | undefined {
 
 /**
  * Resolves every config of a topic: the topic's override, else the broker synonym if it is set, else the default. An
- * override that does not parse (written by a newer version) falls back to the broker's value.
+ * override that does not parse (written by a newer version) falls back to the broker's value. A tiered topic does not
+ * inherit compaction.
  */
 export function resolveTopicConfig(own: ReadonlyMap<string, string>, server: ServerConfig): TopicConfig {
   const values = new Map<string, ConfigValue>();
   for (const [key, definition] of definitions) {
     values.set(key, ownValue(key, definition, own) ?? inheritedValue(key, definition, server));
+  }
+  // The controller cannot reject a default in a broker's file, and compaction would make the log differ from its copy.
+  const policy = values.get('cleanup.policy');
+  if (values.get('remote.storage.enable')?.parsed === true && policy?.origin.source === 'broker') {
+    const parsed = listItems(policy.text ?? '').filter((item) => item !== 'compact');
+    values.set('cleanup.policy', { ...policy, text: parsed.join(','), parsed });
   }
   return new TypedConfig(values);
 }

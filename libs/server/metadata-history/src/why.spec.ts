@@ -253,3 +253,14 @@ it('explains a topic config by the deletion of the topic, and not by a former to
   expect(why(subject, history({ records: deleted })).map(({ record }) => record)).toEqual(deleted.slice(1));
   expect(why(subject, history({ records: deleted }, { records: [orders] }))).toEqual([]);
 });
+
+it('omits the commits of a remote log', () => {
+  const range = { version: 1, startOffset: offset(0), endOffset: offset(0), lastEpoch: -1, maxTimestamp: -1 };
+  const state = { ...range, sizeBytes: 0, segmentCount: 0, manifest: '' };
+  const log = history(
+    { records: [{ type: 'TopicRecord', name: 'orders', topicId: NEW }, partition(NEW, 0)] },
+    { records: [{ type: 'RemoteLogRecord', topicId: NEW, partitionId: 0, ...state }] },
+  );
+  const types = why({ kind: 'partition', topic: 'orders', partition: 0 }, log).map(({ type }) => type);
+  expect(types).toEqual(['TopicRecord', 'PartitionRecord']);
+});

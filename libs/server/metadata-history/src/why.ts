@@ -82,7 +82,8 @@ export class Explanation {
     // The deletion of a topic removes its configs without a ConfigRecord.
     if (kind === 'config' && record.type === 'RemoveTopicRecord')
       return record.topicId === this.#topicId && this.#links.length + this.#changes.length > 0;
-    if (!this.#isAbout(record)) return false;
+    // A tiered partition has a commit for every segment, which would bury the changes that need an explanation.
+    if (record.type === 'RemoteLogRecord' || !this.#isAbout(record)) return false;
     if (record.type !== 'ClearElrRecord') return true;
     return kind === 'partition' ? isElrClearable(this.#roles) : this.#topicId !== undefined;
   }

@@ -21,6 +21,7 @@ import { deleteTopicsRpc } from './delete-topics-rpc';
 import { electLeadersRpc } from './elect-leaders-rpc';
 import { incrementalAlterConfigsRpc } from './incremental-alter-configs-rpc';
 import { registerBrokerRpc } from './register-broker-rpc';
+import { claimStorageIdRpc, commitRemoteLogsRpc, removeRemoteTombstoneRpc } from './remote-log-rpcs';
 import { unregisterBrokerRpc } from './unregister-broker-rpc';
 import { unregisterControllerRpc } from './unregister-controller-rpc';
 import { renewZookeeperSessionsRpc } from './renew-zookeeper-sessions-rpc';
@@ -312,6 +313,21 @@ const CASES = [
     assignments: [{ topicId: id, partition: 2, directoryId: id }],
   }),
   ...responses(assignDirectoriesRpc, success(null), rejected),
+  ...requests(commitRemoteLogsRpc, {
+    principal,
+    brokerId: 7,
+    brokerEpoch: 3,
+    commits: [offset(0), undefined].map((uploadOffset) => {
+      const range = { version: 2, startOffset: offset(3), endOffset: offset(9), lastEpoch: 4 };
+      const state = { ...range, sizeBytes: 2 ** 40, segmentCount: 5, maxTimestamp: -1, manifest: 'name' };
+      return { topicId: id, partition: 1, leaderEpoch: 6, state, uploadOffset };
+    }),
+  }),
+  ...responses(commitRemoteLogsRpc, success([success(null), rejected]), rejected),
+  ...requests(claimStorageIdRpc, { principal, brokerId: 7, brokerEpoch: 3, storageId: id }),
+  ...responses(claimStorageIdRpc, success(id), rejected),
+  ...requests(removeRemoteTombstoneRpc, { principal, brokerId: 7, brokerEpoch: 3, topicId: id }),
+  ...responses(removeRemoteTombstoneRpc, success(null), rejected),
   ...requests(unregisterBrokerRpc, { principal, brokerId: 7, timeoutMs: 5000 }),
   ...responses(
     unregisterBrokerRpc,

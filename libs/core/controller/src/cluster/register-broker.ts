@@ -21,6 +21,7 @@ import type { ControllerDefaults } from '../controller-defaults';
 import { decide, errorOf, type Decision } from '../decision';
 import { brokerChange, continueBrokerChange } from '../partitions/broker-change';
 import type { PartitionSweep, SweepStepLimits } from '../partitions/partition-sweep';
+import { untieredBrokerError } from '../remote-log/tiering-config-errors';
 import { isStoredInZookeeper } from './feature-levels';
 
 /** BrokerRegistration (KIP-631). */
@@ -191,6 +192,7 @@ function registrationError(
     malformedRegistrationError(request) ??
     unsupportedFeatureError(image, request) ??
     decommissionedError(image, request) ??
+    (request.hasRemoteStorage === true ? undefined : untieredBrokerError(image, request.brokerId)) ??
     duplicateRegistrationError(image, request, context) ??
     silentBrokersError(image, request, context)
   );

@@ -13,6 +13,7 @@ import { type ConfigResource, type MetadataImage } from '@milena/metadata';
 import { failure, success, unreachable, type Result } from '@milena/model';
 import { isStoredInZookeeper } from '../cluster/feature-levels';
 import { isElrEnabled, MIN_ISR_KEY } from '../partitions/partition-rules';
+import { brokerTieringError, topicTieringError } from '../remote-log/tiering-config-errors';
 import { topicNameError } from '../topics/topic-name';
 
 /** Validation and defaults for the config keys of one resource. */
@@ -62,7 +63,10 @@ function topicRules(image: MetadataImage, name: string, server: ServerConfig): R
   return success({
     check: (entries) => {
       const checked = validateTopicConfig(entries);
-      if (!checked.ok || image.topicByName(name) !== undefined) return checked;
+      if (!checked.ok) return checked;
+      const error = topicTieringError(image, { name, entries }, server);
+      if (error !== undefined) return { ok: false, error };
+      if (image.topicByName(name) !== undefined) return checked;
       return failure('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic '${name}'`);
     },
     isList: (key) => topicKey(key)?.type === 'list',
@@ -83,7 +87,10 @@ function brokerRules(image: MetadataImage, name: string, server: ServerConfig): 
   return success({
     check: (entries) => {
       const rejection = isElrEnabled(image) ? minIsrError(image, name, entries) : undefined;
-      return rejection ?? cordonError(image, entries) ?? validateBrokerConfig(entries, name === '' ? 'all' : 'one');
+      const checked =
+        rejection ?? cordonError(image, entries) ?? validateBrokerConfig(entries, name === '' ? 'all' : 'one');
+      const error = checked.ok ? brokerTieringError(image, { name, entries }, server) : undefined;
+      return error === undefined ? checked : { ok: false, error };
     },
     isList: (key) => serverKey(key)?.type === 'list',
     inherited: (key) => (serverKey(key) === undefined ? undefined : clusterServer(image, server).text(key as never)),

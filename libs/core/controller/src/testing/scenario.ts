@@ -117,6 +117,7 @@ export class Scenario {
       cluster = CLUSTER_ID,
       incarnation,
       clean,
+      tiered,
       formerEpoch,
       features = SUPPORTED_FEATURES,
     }: RegisterOptions = {},
@@ -131,6 +132,7 @@ export class Scenario {
       features,
       ...(rack === undefined ? {} : { rack }),
       ...(machine === undefined ? {} : { machineId: machine }),
+      ...(tiered === true && { hasRemoteStorage: true }),
       logDirectories: dir.split(',').map(idNamed),
       previousBrokerEpoch: clean ? this.epochOf(brokerId) : -1,
       ...(formerEpoch === undefined ? {} : { brokerEpoch: formerEpoch }),
@@ -294,6 +296,8 @@ export interface RegisterOptions {
   readonly incarnation?: string;
   /** The previous incarnation shut down cleanly. */
   readonly clean?: boolean;
+  /** The broker has tiered storage. */
+  readonly tiered?: boolean;
   readonly features?: readonly SupportedFeature[];
   /** Broker epoch of this same process's previous registration. */
   readonly formerEpoch?: number;

@@ -5,13 +5,15 @@ import { minInsyncReplicasOf } from '../partitions/partition-rules';
 import { BALANCING_COMMANDS, balancingText } from './balancing-commands';
 import { configChange, resourceOf } from './config-commands';
 import { elect, movingText, PLACEMENTS } from './placement-commands';
+import { REMOTE_LOG_COMMANDS, remoteLogText } from './remote-log-commands';
 import { nameOf, Scenario } from './scenario';
 
 /**
  * Runs a transcript and returns it with the actual outputs. Lines that begin with `> ` are controller commands; the
  * lines below each, up to an empty line, are its output. Everything else is commentary. Commands:
  * - `cluster [unclean] [no-elr] [min-isr=] [auto-balance] [shared-machines]` starts a new cluster
- * - `broker ID [dir=] [rack=] [machine=] [clean]` registers and unfences a broker; `clean` means after a clean shutdown
+ * - `broker ID [dir=] [rack=] [machine=] [clean] [tiered]` registers and unfences a broker; `clean` means after a clean
+ * shutdown
  * - `register ID [dir=] [machine=] [incarnation=] [cluster=] [former=EPOCH] [clean] [expired]`, where `expired` means
  * after the session of the previous process; `unregister ID`
  * - `heartbeat ID [fence] [shutdown] [at=] [epoch=] [offline=] [cordoned=]`
@@ -25,6 +27,8 @@ import { nameOf, Scenario } from './scenario';
  * - `maintenance IDS`; `end-maintenance IDS`; `decommission IDS [allow-rack-loss]`; `recommission IDS`, with `1,2`
  * - `alter TOPIC-P by=ID isr=1,2 [leader-epoch=] [partition-epoch=] [epoch=] [member-epochs=ID:E,...] [min-isr=]
  * [recovering]`
+ * - `configured-topic NAME key=value...`; `claim-storage ID [by=]`; `remove-tombstone TOPIC-ID [by=] [epoch=]`
+ * - `commit TOPIC-P vVERSION START..END [upload=] [last-epoch=] [by=] [leader-epoch=] [epoch=]`
  */
 export function playTranscript(text: string): string {
   const output: string[] = [];
@@ -66,7 +70,13 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
     case 'cluster':
       return [];
     case 'broker':
-      scenario.start(id, { ...text('dir'), ...text('rack'), ...text('machine'), clean: options.has('clean') });
+      scenario.start(id, {
+        ...text('dir'),
+        ...text('rack'),
+        ...text('machine'),
+        clean: options.has('clean'),
+        tiered: options.has('tiered'),
+      });
       return formatRecords(scenario);
     case 'register':
       if (options.has('expired')) scenario.sessions.end(id);
@@ -134,7 +144,7 @@ function createPartitions(scenario: Scenario, target: string, words: readonly st
 }
 
 function commandNamed(name = '') {
-  const command = PLACEMENTS[name] ?? BALANCING_COMMANDS[name];
+  const command = PLACEMENTS[name] ?? BALANCING_COMMANDS[name] ?? REMOTE_LOG_COMMANDS[name];
   if (command === undefined) throw new Error(`unknown command ${name}`);
   return command;
 }
@@ -208,7 +218,10 @@ function outcome(result: Result<unknown>): string[] {
 
 /** Formats the records of the last decision, with the resulting state of their partitions. */
 function formatRecords(scenario: Scenario): string[] {
-  return scenario.lastRecords.map((record) => `+ ${balancingText(scenario, record) ?? recordText(scenario, record)}`);
+  return scenario.lastRecords.map(
+    (record) =>
+      `+ ${balancingText(scenario, record) ?? remoteLogText(scenario, record) ?? recordText(scenario, record)}`,
+  );
 }
 
 function recordText(scenario: Scenario, record: MetadataRecord): string {

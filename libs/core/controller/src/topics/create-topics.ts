@@ -58,8 +58,8 @@ export interface CreateTopicsResponse {
 
 /** Validates and resolves the configuration of new topics. */
 export interface TopicConfigRules {
-  /** The validation error for these topic config entries; undefined if they are valid. */
-  rejection(entries: ReadonlyMap<string, string>): Failure | undefined;
+  /** The validation error for a topic with these config entries; undefined if they are valid. */
+  rejection(name: string, entries: ReadonlyMap<string, string>): Failure | undefined;
   /** The effective configuration of a topic with these entries. */
   effective(entries: ReadonlyMap<string, string>): readonly TopicConfigLine[];
 }
@@ -156,7 +156,7 @@ function planTopic(
     return failure('INVALID_CONFIG', `topic config values must not be null: ${withoutValue.join(', ')}`);
   }
   const configs = new Map(topic.configs.map(({ name, value }) => [name, value ?? '']));
-  const badConfig = context.topicConfigs.rejection(configs);
+  const badConfig = context.topicConfigs.rejection(topic.name, configs);
   if (badConfig !== undefined) return { ok: false, error: badConfig };
   return success({ assignment: assignment.value, configs });
 }

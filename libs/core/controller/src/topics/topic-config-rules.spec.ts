@@ -39,12 +39,12 @@ function effective(
 
 describe('topic configuration', () => {
   it('is rejected with the name of the invalid key', () => {
-    expect(rules().rejection(new Map([['retention.ms', '5']]))).toBeUndefined();
-    expect(rules().rejection(new Map([['retention.mss', '5']]))).toMatchObject({
+    expect(rules().rejection('t', new Map([['retention.ms', '5']]))).toBeUndefined();
+    expect(rules().rejection('t', new Map([['retention.mss', '5']]))).toMatchObject({
       code: 'INVALID_CONFIG',
       message: expect.stringContaining('retention.mss'),
     });
-    expect(rules().rejection(new Map([['retention.ms', 'long']]))).toMatchObject({ code: 'INVALID_CONFIG' });
+    expect(rules().rejection('t', new Map([['retention.ms', 'long']]))).toMatchObject({ code: 'INVALID_CONFIG' });
   });
 
   it('comes from the topic, else the cluster-wide default, else the static configuration, else the default', () => {

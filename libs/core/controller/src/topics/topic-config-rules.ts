@@ -5,6 +5,7 @@ import {
   type ServerConfig,
 } from '@milena/config-schema';
 import type { MetadataImage } from '@milena/metadata';
+import { topicTieringError } from '../remote-log/tiering-config-errors';
 import type { TopicConfigLine, TopicConfigRules } from './create-topics';
 
 /** The topic config rules, from @milena/config-schema, this node's configuration and the cluster-wide defaults. */
@@ -22,9 +23,9 @@ export function topicConfigRules(image: MetadataImage, server: ServerConfig): To
   // Describing the configs costs more than the rest of a creation, and the topics of one request mostly share them.
   const described = new Map<string, readonly TopicConfigLine[]>();
   return {
-    rejection(entries) {
+    rejection(name, entries) {
       const checked = validateTopicConfig(entries);
-      return checked.ok ? undefined : checked.error;
+      return checked.ok ? topicTieringError(image, { name, entries }, server) : checked.error;
     },
     effective(entries) {
       const key = JSON.stringify([...entries]);

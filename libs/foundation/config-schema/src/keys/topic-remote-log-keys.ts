@@ -2,7 +2,7 @@ import type { KeyTable } from '../key-definition';
 
 const TOPIC = { scope: 'topic', update: 'cluster-wide' } as const;
 
-/** Topic configs for tiered storage (KIP-405). `tieredTopicError` has the rules that relate them to each other. */
+/** Topic configs for tiered storage (KIP-405). `tieredRetentionError` has the rules that relate them to each other. */
 export const TOPIC_REMOTE_LOG_KEYS = {
   'local.retention.bytes': {
     ...TOPIC,

@@ -1,4 +1,6 @@
 import type { ConfigProblem } from '../config-value';
+import { localRetentionError } from '../tiered-topic-rules';
+import { resolveTopicConfig } from '../topic-config';
 import { withoutDynamicConfigs, type ServerConfig } from '../typed-config';
 
 /** The keys that set the default retention time. The first one that has a value applies. */
@@ -19,5 +21,15 @@ export function crossKeyProblems(config: ServerConfig): readonly ConfigProblem[]
     const message = `must be at least ${waitKey} (${config.text(waitKey)}), or followers leave the ISR while they wait`;
     problems.push({ origin: config.origin(config.isGiven(lagKey) ? lagKey : waitKey), key: lagKey, message });
   }
+  const tieringKey = 'remote.log.storage.system.enable';
+  const tiering = config.boolean(tieringKey) ? tieringProblem(config) : undefined;
+  if (tiering !== undefined) problems.push({ origin: config.origin(tieringKey), key: tieringKey, message: tiering });
   return problems;
+}
+
+function tieringProblem(config: ServerConfig): string | undefined {
+  if (config.isGiven('zookeeper.connect') && config.list('process.roles').join() === 'broker')
+    return 'must be false in ZooKeeper mode: tiered storage requires KRaft mode';
+  const reason = localRetentionError(resolveTopicConfig(new Map(), config));
+  return reason && `requires that log.local.retention.* does not exceed log.retention.*: ${reason}`;
 }

@@ -147,7 +147,7 @@ describe('the RPCs between services', () => {
       expect([serverRole(path, 'kraft'), serverRole(path, 'zookeeper')]).toEqual(['registry', 'registry']);
     for (const path of paths.filter((each) => !isOfRegistry(each))) {
       expect(serverRole(path, 'kraft')).toBe(
-        /\.(Raft|History|Controller|NodeRelay|ZkMigration|\w+Lifecycle)Service\//.test(path) ? 'controller' : 'broker',
+        /\.(Raft|History|Controller|RemoteLog|NodeRelay|ZkMigration|\w+Lifecycle)Service\//.test(path) ? 'controller' : 'broker',
       );
       expect(serverRole(path, 'zookeeper')).toBe('broker');
     }
