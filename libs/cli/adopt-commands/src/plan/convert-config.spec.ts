@@ -46,3 +46,9 @@ it('retains unsupported security settings, so that the validation of the file bl
   const security = { 'authorizer.class.name': 'com.example.Authorizer', 'ssl.vendor.crl': '/revoked' };
   expect(convert(security).properties).toMatchObject(security);
 });
+
+it("leaves tiered storage off, because Kafka's plugin is not Milena's object store", () => {
+  const { properties, report } = convert({ 'remote.log.storage.system.enable': 'true' });
+  expect(Object.keys(properties)).not.toContain('remote.log.storage.system.enable');
+  expect(report).toMatch(/^NOTE.*remote\.log\.storage\.url/);
+});

@@ -9,6 +9,8 @@ import { listItems, type KafkaNode } from './kafka-node';
 const CONTROLLER = 'CONTROLLER';
 const PROTOCOL_MAP = 'listener.security.protocol.map';
 const TIMESTAMP_DIFFERENCE = 'log.message.timestamp.difference.max.ms';
+/** In Kafka, this key enables a plugin, whose settings do not tell Milena where an object store is. */
+const TIERING = 'remote.log.storage.system.enable';
 const KAFKA_PROTOCOL_MAP = 'PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL';
 const ZOOKEEPER_AUTHORIZERS = ['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.SimpleAclAuthorizer'];
 /** Keys of ZooKeeper mode, and those of Kafka 2.x that `listeners` replaces. */
@@ -34,7 +36,9 @@ export function convertConfig(
   const findings: Finding[] = [];
   for (const [key, text] of kafkaProperties(node, version)) {
     if (REPLACED_KEY.test(key)) continue;
-    if (isRetained(key, text)) properties.set(key, text);
+    if (key === TIERING)
+      findings.push(note(`${node.file}: ${key} is left out; set it again with remote.log.storage.url`));
+    else if (isRetained(key, text)) properties.set(key, text);
     else findings.push(note(`${node.file}: ${key} is not supported and is left out`));
   }
   for (const { key, value } of node.isBroker ? carriedOverDefaults(version) : []) {

@@ -26,7 +26,9 @@ export function dynamicConfigFinding(
   switch (resourceType) {
     case 'TOPIC': {
       if (name === 'remote.storage.enable' && value.trim().toLowerCase() === 'true')
-        return blocker(`${subject} uses tiered storage, and Milena cannot read its remote segments`);
+        return blocker(
+          `${subject} uses tiered storage, and Milena cannot read the objects of Kafka's plugin; copy the topic to one that is not tiered, and delete it`,
+        );
       if (topicKey(name) === undefined) return leftOut;
       const valid = validateTopicConfig(entries);
       return valid.ok ? undefined : blocker(`${subject}: ${valid.error.message}; change the config in Kafka`);

@@ -24,6 +24,9 @@ const CONVERTED = [
   'inter.broker.listener.name',
 ];
 
+/** Keys that affect only tiered topics, which cannot be adopted. */
+const OF_TIERING = /^remote\.log\.|\.tiered\./;
+
 function nodeWith(properties: Readonly<Record<string, string>> = {}): KafkaNode {
   const roles = { isBroker: true, isController: true, zookeeperConnect: undefined };
   const files = { metadataDir: '/a', dataDirs: ['/a'], file: 'kafka' };
@@ -43,7 +46,7 @@ it.each(['2.8', '3.3', '3.6', '3.9', '4.0', '4.4'])('carries over or reports eve
   const unnoticed = defaults.filter(({ key, value }) => {
     const own = serverKey(key);
     if (own === undefined || own.idle !== undefined || own.scope === 'zookeeper mode') return false;
-    if (CONVERTED.includes(key) || report.includes(` ${key} changes `)) return false;
+    if (OF_TIERING.test(key) || CONVERTED.includes(key) || report.includes(` ${key} changes `)) return false;
     return (properties.get(key) ?? own.default ?? '') !== value;
   });
   expect(unnoticed).toEqual([]);

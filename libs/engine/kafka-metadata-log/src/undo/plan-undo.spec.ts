@@ -78,6 +78,20 @@ describe('planUndo', () => {
     expect(blockers).toEqual([]);
   });
 
+  it('blocks a tiered topic until its tiering is disabled and its remote log is empty', () => {
+    const feature: MetadataRecord = { type: 'FeatureLevelRecord', name: 'remote.storage.version', featureLevel: 1 };
+    const remoteLog = (end: number): MetadataRecord => ({
+      ...{ type: 'RemoteLogRecord', topicId: FIRST, partitionId: 0, version: 2, manifest: 'm', maxTimestamp: 0 },
+      ...{ startOffset: offset(5), endOffset: offset(end), lastEpoch: 0, sizeBytes: 1, segmentCount: 1 },
+    });
+    const undoWith = (...records: MetadataRecord[]) => undo(topic(), [feature, ...topic(), ...records]);
+    const blocked = [expect.stringContaining("topic 'orders' is tiered")];
+    expect(undoWith(config('remote.storage.enable', 'true')).blockers).toEqual(blocked);
+    expect(undoWith(remoteLog(9)).blockers).toEqual(blocked);
+    const { blockers, after } = undoWith(remoteLog(5), config('remote.upload.interval.ms', '5'));
+    expect([...blockers, ...after.config({ type: 'TOPIC', name: 'orders' })]).toEqual([]);
+  });
+
   it('replaces a topic that was created again under its name, with its configs', () => {
     const retention = config('retention.ms', '5');
     const { after } = undo([...topic(), retention], [...topic({}, SECOND), retention]);

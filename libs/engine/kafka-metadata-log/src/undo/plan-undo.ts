@@ -1,5 +1,5 @@
 import { topicKey } from '@milena/config-schema';
-import type { MetadataImage, MetadataRecord, TopicImage } from '@milena/metadata';
+import { isTieredTopic, type MetadataImage, type MetadataRecord, type TopicImage } from '@milena/metadata';
 import { ZERO_OFFSET } from '@milena/model';
 import { lostChanges, raisedFeatures } from './lost-changes';
 import { retentionBlockers } from './retention-blockers';
@@ -40,6 +40,10 @@ export function planUndo({ milena, kafka, adopted, brokerIds }: UndoSources): Un
     for (const record of topicRecords(topic, kafka)) records.push(record);
     for (const record of configRecords(topic, { milena, kafka })) records.push(record);
     for (const blocker of partitionBlockers(topic, brokerIds)) blockers.push(blocker);
+    if (usesRemoteLog(topic, milena))
+      blockers.push(
+        `topic '${topic.name}' is tiered, and Kafka cannot read Milena's objects; start Milena, and copy the topic to one that is not tiered, or disable its tiering`,
+      );
   }
   const { nextProducerId } = milena;
   if (nextProducerId > kafka.nextProducerId) {
@@ -66,9 +70,18 @@ function* configRecords(
   const now = milena.config(resource);
   const before = kafka.topicById(topic.id) === undefined ? new Map<string, string>() : kafka.config(resource);
   const record = { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: topic.name } as const;
-  for (const [name, value] of now) if (before.get(name) !== value) yield { ...record, name, value };
+  for (const [name, value] of now) {
+    // Kafka would reject every later change of a topic with this key, which it does not know.
+    if (before.get(name) !== value && name !== 'remote.upload.interval.ms') yield { ...record, name, value };
+  }
   // A key that Milena does not know was left out by the adoption, not removed by an operator.
   for (const name of before.keys()) if (!now.has(name) && topicKey(name) !== undefined) yield { ...record, name };
+}
+
+/** After tiering is disabled, the log start offsets are wrong for Kafka until the leaders have emptied the remote logs. */
+function usesRemoteLog({ id, name, partitionCount }: TopicImage, milena: MetadataImage): boolean {
+  const states = Array.from({ length: partitionCount }, (_, index) => milena.remoteLog(id, index));
+  return isTieredTopic(milena, name) || states.some((state) => state?.startOffset !== state?.endOffset);
 }
 
 function* partitionBlockers(topic: TopicImage, brokerIds: readonly number[]): Iterable<string> {
