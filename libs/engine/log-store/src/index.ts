@@ -19,3 +19,6 @@ export type { CorruptRange } from './integrity/corrupt-range';
 export type { DiscardedRange } from './integrity/discard-corrupt';
 export type { CopySource } from './integrity/fetch-copy';
 export type { SegmentScan } from './integrity/log-integrity';
+export { decodeProducerSnapshot } from './checkpoints/producer-snapshot';
+export type { UploadBacklog } from './tiering/log-tiering';
+export type { UploadSource } from './tiering/upload-source';

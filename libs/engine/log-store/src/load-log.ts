@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { maxOffset, minOffset, NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
+import { addOffset, maxOffset, minOffset, NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { finishSwaps } from './compaction/swap-segments';
@@ -373,7 +373,9 @@ class LogLoader {
     }
     const rebuilt = this.#scanned.filter((segment) => this.#segments.isClosed(segment));
     for (const segment of rebuilt) segment.deactivate();
-    const cutsEpochs = [this.#epochs.truncateFromEnd(this.#end), this.#epochs.truncateFromStart(start)].includes(true);
+    // In a tiered log without records, only the last epoch shows whether the deleted ones were those of the remote log.
+    const epochsEnd = this.#startMarker.offset === this.#end ? addOffset(this.#end, 1) : this.#end;
+    const cutsEpochs = [this.#epochs.truncateFromEnd(epochsEnd), this.#epochs.truncateFromStart(start)].includes(true);
     const producers = new ProducerState();
     snapshots.removeWhere((at) => at > this.#end);
     const unindexed = this.#scanned.filter((segment) => this.#segments.all.includes(segment));

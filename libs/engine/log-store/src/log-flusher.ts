@@ -5,6 +5,7 @@ import { markFailedSync } from './checkpoints/failed-sync';
 import { formatLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
 import type { LogSegment } from './segments/log-segment';
 import type { PartitionMetadata } from './checkpoints/partition-metadata';
+import { segmentFileName } from './segments/segment-files';
 import type { SegmentList } from './segments/segment-list';
 import { replaceFile } from './checkpoints/small-file';
 
@@ -29,6 +30,7 @@ interface DirtyFlags {
   readonly names: boolean;
   readonly parents: readonly string[];
   readonly epochs: boolean;
+  readonly snapshot: Offset | undefined;
 }
 
 /**
@@ -52,6 +54,8 @@ export class LogFlusher {
   #directoryChanged: boolean;
   #parents: readonly string[];
   #epochsChanged: boolean;
+  /** The offset of a producer snapshot that the next flush must fsync. */
+  #snapshot: Offset | undefined;
   #isUnchangedSinceShutdown: boolean;
   /** Closed segments whose trimmed indexes are not yet fsynced, regardless of the recovery point. */
   #rolled: LogSegment[] = [];
@@ -121,6 +125,12 @@ export class LogFlusher {
     this.#epochsChanged = true;
   }
 
+  /** Reports that the producer snapshot at `at` cannot be rebuilt from the log, so that it must become durable. */
+  snapshotNeeded(at: Offset): void {
+    this.#snapshot = at;
+    this.#directoryChanged = true;
+  }
+
   /** Reports that the log was truncated to `end`. Returns true if that lowered the recovery point. */
   truncated(end: Offset): boolean {
     this.#dataChanged = true;
@@ -165,7 +175,13 @@ export class LogFlusher {
     if (segments.isEmpty) return end;
     const unsynced = new Set([...this.#rolled, ...(this.#dataChanged ? segments.from(this.#recoveryPoint) : [])]);
     this.#rolled = [];
-    const marks = { names: this.#directoryChanged, parents: this.#parents, epochs: this.#epochsChanged };
+    const marks = {
+      names: this.#directoryChanged,
+      parents: this.#parents,
+      epochs: this.#epochsChanged,
+      snapshot: this.#snapshot,
+    };
+    this.#snapshot = undefined;
     this.#isUnchangedSinceShutdown = this.isUnchangedSinceShutdown;
     this.#dataChanged = this.#directoryChanged = this.#epochsChanged = false;
     this.#parents = [];
@@ -189,7 +205,8 @@ export class LogFlusher {
   }
 
   /** Restores the dirty flags after a flush ran out of disk space, so that the next flush repeats all the work. */
-  #restoreDirtyFlags({ names, parents, epochs }: DirtyFlags): void {
+  #restoreDirtyFlags({ names, parents, epochs, snapshot }: DirtyFlags): void {
+    this.#snapshot ??= snapshot;
     this.#dataChanged = true;
     this.#directoryChanged ||= names;
     this.#epochsChanged ||= epochs;
@@ -202,9 +219,23 @@ export class LogFlusher {
     return this.#recoveryPoint;
   }
 
+  async #syncSnapshot(at: Offset, options?: SyncOptions): Promise<void> {
+    const { disk, dir } = this.log;
+    const path = `${dir}/${segmentFileName(at, 'snapshot')}`;
+    // A truncation or retention may have deleted it meanwhile.
+    if (!disk.exists(path)) return;
+    const file = disk.open(path);
+    try {
+      await file.fdatasync(options);
+    } finally {
+      file.close();
+    }
+  }
+
   async #syncMetadata(marks: DirtyFlags, options?: SyncOptions): Promise<void> {
     const { disk, dir, epochs, metadata } = this.log;
     await metadata.save(options);
+    if (marks.snapshot !== undefined && !this.#isStopped) await this.#syncSnapshot(marks.snapshot, options);
     if (this.#isStopped) return;
     if (marks.epochs) {
       const text = formatLeaderEpochCheckpoint(epochs.entries);

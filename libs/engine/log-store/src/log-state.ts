@@ -39,6 +39,8 @@ export interface LogState {
   firstDirtyOffset: Offset;
   /** Number of times the log was truncated. Compaction uses it to detect a concurrent truncation. */
   truncations: number;
+  /** Whether a restart at the end of the remote log is not yet durable. */
+  isRestarting: boolean;
   readonly superseded: SupersededSegments;
   readonly reads: DiskReads;
   onCorruption: ((corruption: LogCorruption) => void) | undefined;

@@ -44,6 +44,7 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     logEndOffset: ZERO_OFFSET,
     firstDirtyOffset: ZERO_OFFSET,
     truncations: 0,
+    isRestarting: false,
     reads: options.reads ?? new DiskReads(),
     superseded: new SupersededSegments(options),
     onCorruption: undefined,

@@ -11,6 +11,7 @@ import { PartitionLog } from './partition-log';
 import { OffsetMarker } from './checkpoints/offset-marker';
 import { parentDirectory } from './checkpoints/small-file';
 import { StaleStateMarker } from './checkpoints/stale-state-marker';
+import { undoInterruptedRestart } from './tiering/restart-log';
 
 /**
  * Returns the directories to fsync so that `dir` survives a crash: its parent, and the parent of each ancestor that
@@ -34,7 +35,9 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
   const { disk, dir, topicId, isRenamed = false } = options;
   const parents = unsyncedParents(disk, dir);
   disk.makeDirectory(dir);
-  const loaded = loadLog(options);
+  const loaded = undoInterruptedRestart(disk, dir, (wasInterrupted) =>
+    loadLog(wasInterrupted ? { ...options, recoveryPoint: ZERO_OFFSET, cleanShutdown: false } : options),
+  );
   const metadata = PartitionMetadata.read(disk, dir, options.cleanShutdown);
   if (topicId !== undefined && metadata.topicId === undefined) {
     invariant(metadata.assign(topicId).ok, 'a partition without a topic id must accept any topic id', { dir });
@@ -54,6 +57,7 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
     staleState: StaleStateMarker.read(disk, dir),
     firstDirtyOffset: minOffset(options.firstDirtyOffset ?? ZERO_OFFSET, loaded.logEndOffset),
     truncations: 0,
+    isRestarting: false,
     reads: options.reads ?? new DiskReads(),
     superseded: new SupersededSegments(options),
     onCorruption: undefined,

@@ -35,6 +35,7 @@ import {
 } from './query-log';
 import { rollLog } from './roll-log';
 import type { AbortedTransaction } from './segments/transaction-index';
+import { LogTiering } from './tiering/log-tiering';
 import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
 
 /**
@@ -46,12 +47,28 @@ import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
  */
 export class PartitionLog {
   #isClosed = false;
+  #tiering: LogTiering | undefined;
 
   constructor(private readonly log: LogState) {}
 
   /** Finds and repairs corruption in this log. */
   get integrity(): LogIntegrity {
     return new LogIntegrity(this.log, () => !this.#isClosed && this.failure === undefined);
+  }
+
+  /** Uploads, local retention and restarts of a tiered log. */
+  get tiering(): LogTiering {
+    return (this.#tiering ??= new LogTiering(this.log, () => this.unusable === undefined));
+  }
+
+  /** Whether the log stores its log start offset apart from its first segment; see `LogTiering.enable`. */
+  get isTiered(): boolean {
+    return this.log.startMarker.offset !== undefined;
+  }
+
+  /** Whether `LogTiering.restartAt` has begun and has not succeeded. The log must not be appended to meanwhile. */
+  get isRestarting(): boolean {
+    return this.log.isRestarting;
   }
 
   get topicPartition(): TopicPartition {
@@ -410,8 +427,7 @@ export class PartitionLog {
       await flusher.flush();
       if (segments.isEmpty || flusher.isUnchangedSinceShutdown) return;
       // The snapshot at the start of a tiered log cannot be rebuilt, so it is never overwritten.
-      const isAtLocalStart =
-        this.log.startMarker.offset !== undefined && this.logEndOffset === segments.first.baseOffset;
+      const isAtLocalStart = this.isTiered && this.logEndOffset === segments.first.baseOffset;
       if (!isAtLocalStart) snapshots.write(this.logEndOffset, producers);
       segments.active.deactivate();
       await segments.active.sync(true);

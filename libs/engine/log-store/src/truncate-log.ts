@@ -108,7 +108,7 @@ function firstBatchToTruncate(segment: LogSegment, to: Offset, end: Offset): Sca
 function startOver(log: LogState, startOffset: Offset, logStartOffset: Offset): void {
   markTruncation(log, minOffset(log.flusher.recoveryPoint, startOffset));
   // A crash must not leave a tiered log with its old start, which would pass the skipped offsets off as remote.
-  setLogStartOffset(log, maxOffset(log.logStartOffset, startOffset));
+  setLogStartOffset(log, maxOffset(log.logStartOffset, logStartOffset));
   const before = log.segments.takeAll();
   const isNamesake = ({ baseOffset }: LogSegment): boolean => baseOffset === startOffset;
   removeSegments(log, before.filter(isNamesake));
@@ -124,7 +124,8 @@ function startOver(log: LogState, startOffset: Offset, logStartOffset: Offset): 
   log.epochs.clear();
   log.flusher.epochsChanged();
   settle(log, startOffset);
-  setLogStartOffset(log, maxOffset(startOffset, logStartOffset));
+  const isTiered = log.startMarker.offset !== undefined;
+  setLogStartOffset(log, isTiered ? logStartOffset : maxOffset(startOffset, logStartOffset));
 }
 
 /** A full disk must not prevent a truncation, which frees space. The next roll creates the marker in that case. */

@@ -143,6 +143,7 @@ export class BrokerServer {
       onUnreplicatedWrite: () => this.#lifecycle.unreplicatedWrite(),
       reportsDirectories: options.registrar === undefined,
       observer: observers([this.#groups.observer, this.#transactions.observer, this.#shares.observer]),
+      remoteLogs: undefined,
       onCorruption: (partition, at) => this.scrubber.readFailed(partition, at),
       verifyWithCoordinator: (beginning) => addOrVerifyPartitions(this.#transactions, beginning),
       subjectIds: this.#subjectIds,

@@ -55,6 +55,7 @@ import { registerReplicaMetrics, type IsrChangeCounters } from './replication/re
 import { serveReplicas } from './replication/replica-service';
 import { ReplicationThrottles } from './throttle/replication-throttles';
 import type { ThrottleSide } from './throttle/throttle-settings';
+import type { RemoteLogs } from './tiering/remote-logs';
 import { TracedAppends } from './tracing/traced-appends';
 import { BrokerTraffic } from './traffic/broker-traffic';
 import { ThroughputSampler } from './traffic/throughput-sampler';
@@ -82,6 +83,8 @@ export interface ReplicaManagerOptions {
   readonly verifyWithCoordinator: VerifyTransaction;
   /** Consulted only for the topics that validate schema ids. */
   readonly subjectIds: SubjectIds;
+  /** Undefined on a broker without tiered storage. */
+  readonly remoteLogs: RemoteLogs<Partition> | undefined;
   /** Notified of role changes, high watermark changes and removals of the replicas. */
   readonly observer: PartitionObserver;
   readonly onCorruption: PartitionEvents<Partition>['onCorruption'];
@@ -367,7 +370,7 @@ export class BrokerReplicas implements ReplicaManager {
   #createAssignment(): PartitionAssignment {
     const { platform, config, image, onDirectoryFailed } = this.options;
     const { nodeId, server } = config;
-    const { clock, logger } = platform;
+    const { clock, timers, logger } = platform;
     const isEligible = (brokerId: number, brokerEpoch: number): boolean => {
       const broker = image().broker(brokerId);
       return isActiveBroker(broker) && broker?.epoch === brokerEpoch;
@@ -390,7 +393,10 @@ export class BrokerReplicas implements ReplicaManager {
         allowsFastFencing: this.options.allowsFastFencing,
         // A controller in ZooKeeper mode sends neither its producer id blocks nor past deletions to the brokers.
         producerIds: () => (this.options.reportsDirectories ? image() : undefined),
+        remoteLogs: this.options.remoteLogs,
         clock,
+        timers,
+        logger,
         events: this.#events(),
       },
       logger,

@@ -28,3 +28,5 @@ export type { ReplicaManager } from './replica-manager';
 export { partitionAttributes } from './tracing/partition-attributes';
 export { loadRecords } from './fetch/load-records';
 export type { AbandonedReplicas } from './partition-assignment';
+export type { UploadBlocker } from './tiering/partition-tiering';
+export type { RemoteLogs, RestartPoint } from './tiering/remote-logs';

@@ -58,7 +58,17 @@ export interface PartitionAssignmentOptions {
   /** Options that are the same for all partitions of this broker. */
   readonly partitionOptions: Pick<
     PartitionOptions<Partition>,
-    'nodeId' | 'lagTimeMaxMs' | 'isEligible' | 'machineOf' | 'allowsFastFencing' | 'producerIds' | 'clock' | 'events'
+    | 'nodeId'
+    | 'lagTimeMaxMs'
+    | 'isEligible'
+    | 'machineOf'
+    | 'allowsFastFencing'
+    | 'producerIds'
+    | 'remoteLogs'
+    | 'clock'
+    | 'timers'
+    | 'logger'
+    | 'events'
   >;
   readonly logger: Logger;
   readonly onDirectoryFailed: (directory: BrokerDirectory, error: unknown) => void;
@@ -126,11 +136,14 @@ export class PartitionAssignment {
         if (known !== undefined) this.#remove(known);
       } else if (known === undefined) added.push(assigned);
       else {
-        this.#applyState(known, state);
+        this.#applyState(known, state, image);
         changed.push(known);
       }
     }
     this.#reconfigure(delta, image);
+    for (const [topicId, indexes] of delta.changedRemoteLogs) {
+      for (const index of indexes) applyRemoteLog(hosted.byId(topicId, index), image);
+    }
     fetchers.update(changed, image);
     return added;
   }
@@ -154,13 +167,13 @@ export class PartitionAssignment {
     for (const { topicId, topicPartition, state, settings } of added) {
       const partition = this.#open(topicId, topicPartition, state, settings());
       if (partition === undefined) continue;
-      this.#applyState(partition, state);
+      this.#applyState(partition, state, image);
       opened.push(partition);
     }
     this.options.fetchers.update(opened, image);
   }
 
-  #applyState(partition: Partition, state: PartitionState): void {
+  #applyState(partition: Partition, state: PartitionState, image: MetadataImage): void {
     const { nodeId, places, logger } = this.options;
     const before = partition.leader;
     const { latestEpoch } = partition.log;
@@ -169,6 +182,9 @@ export class PartitionAssignment {
       const facts = { ...partition.topicPartition, leaderEpoch: state.leaderEpoch, latestEpoch };
       logger.warn('log has a higher leader epoch than the metadata; it may be corrupt', facts);
     }
+    const remoteLog = image.remoteLog(partition.topicId, partition.topicPartition.partition);
+    // A log that was tiered must also learn that it no longer is.
+    if (remoteLog !== partition.tiering.committed || partition.log.isTiered) partition.applyRemoteLog(remoteLog, state);
     partition.applyState(state);
     if (assignedDirectory(state, nodeId) !== partition.directory.id) places?.enqueue(partition);
     if (before.leaderEpoch !== state.leaderEpoch) this.#leaderChanges.push(partition);
@@ -370,9 +386,19 @@ export class PartitionAssignment {
       const topic = image.topicByName(name);
       if (topic === undefined) continue;
       let settings: TopicSettings | undefined;
-      for (const partition of hosted.ofTopic(topic.id)) partition.reconfigure((settings ??= settingsOf(image, name)));
+      for (const partition of hosted.ofTopic(topic.id)) {
+        partition.reconfigure((settings ??= settingsOf(image, name)));
+        applyRemoteLog(partition, image);
+      }
     }
   }
+}
+
+function applyRemoteLog(partition: Partition | undefined, image: MetadataImage): void {
+  if (partition === undefined) return;
+  const { topicId, topicPartition } = partition;
+  const state = image.partition(topicId, topicPartition.partition);
+  if (state !== undefined) partition.applyRemoteLog(image.remoteLog(topicId, topicPartition.partition), state);
 }
 
 function nameOf(topicId: Uuid, { partition }: TopicPartition): string {

@@ -13,8 +13,8 @@ interface LoadedProducers {
 }
 
 /**
- * The producer snapshot files in a partition directory. They are never fsynced, because their CRC detects incomplete
- * writes.
+ * The producer snapshot files in a partition directory. They are not fsynced, because their CRC detects incomplete
+ * writes. The exception is the one at the local start of a tiered log (`LogFlusher.snapshotNeeded`).
  */
 export class ProducerSnapshots {
   constructor(

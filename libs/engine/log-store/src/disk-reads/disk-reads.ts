@@ -11,10 +11,21 @@ export class DiskReads {
   readonly buffers = new ReadBuffers();
   readonly #waiting = new Set<() => void>();
   #inFlight = 0;
+  #lastInBackground: Promise<unknown> = Promise.resolve();
 
   /** Number of reads that are in flight or queued. */
   get pending(): number {
     return this.#inFlight + this.#waiting.size;
+  }
+
+  /** Like `run`, for reads that no client waits for. They take one of the threads, however many there are. */
+  runInBackground<T>(read: () => Promise<T>): Promise<T> {
+    const result = this.#lastInBackground.then(() => this.run(read));
+    this.#lastInBackground = result.then(
+      () => undefined,
+      () => undefined,
+    );
+    return result;
   }
 
   /** Runs `read`, which must use at most one thread at a time, when it is its turn. */

@@ -26,7 +26,7 @@ export function deleteOldSegments(log: LogState, now: TimestampMs, highWatermark
   const { segments, config, logStartOffset, logEndOffset } = log;
   let count = countDeletableSegments({ segments, config, logStartOffset, logEndOffset, highWatermark, now });
   // Deleting the closed segments frees the space that the next call needs for the roll.
-  if (count > 0 && count === segments.all.length && !tryRollForDeletion(log)) count -= 1;
+  if (count > 0 && count === segments.all.length && !tryRoll(log, { deletesAll: true })) count -= 1;
   if (count === 0) return 0;
   const end = segments.endOf(count - 1, log.logEndOffset);
   invariant(end <= highWatermark, 'retention must not delete uncommitted records', {
@@ -40,9 +40,9 @@ export function deleteOldSegments(log: LogState, now: TimestampMs, highWatermark
 }
 
 /** Rolls so that the active segment can be deleted. Returns false if the disk has no free space for the roll. */
-function tryRollForDeletion(log: LogState): boolean {
+export function tryRoll(log: LogState, options: { readonly deletesAll: boolean }): boolean {
   try {
-    rollLog(log, { deletesAll: true });
+    rollLog(log, options);
     return true;
   } catch (error) {
     if (error instanceof DiskError && error.isOutOfSpace) return false;
@@ -65,6 +65,11 @@ function dropFirst(log: LogState, count: number): void {
     'only closed segments below the log start offset may be deleted',
     { dir: options.dir, retainedFrom, logStartOffset },
   );
+  dropFirstSegments(log, count);
+}
+
+/** Deletes the first `count` segments, which must be closed, and their producer snapshots. */
+export function dropFirstSegments(log: LogState, count: number): void {
   removeSegments(log, log.segments.takeFirst(count));
   const first = log.segments.first.baseOffset;
   log.snapshots.removeWhere((at) => at < first);

@@ -18,8 +18,12 @@ export async function copySlice(from: PartitionLog, to: PartitionLog, maxBytes: 
 
 /** Returns the read that continues the copy, or undefined if `to` has caught up. Empties a copy that has diverged. */
 function nextRead(from: PartitionLog, to: PartitionLog, maxBytes: number): LogRead | undefined {
-  if (!isPrefix(to, from)) to.startCopyOf(from);
-  else to.raisePurgeOffset(from.purgeOffset);
+  if (isPrefix(to, from)) to.raisePurgeOffset(from.purgeOffset);
+  else if (from.localLogStartOffset === from.logStartOffset) to.startCopyOf(from);
+  else {
+    to.tiering.startCopyOf(from.tiering);
+    to.raisePurgeOffset(from.purgeOffset);
+  }
   if (to.logEndOffset >= from.logEndOffset) return undefined;
   return { from: to.logEndOffset, upTo: from.logEndOffset, maxBytes, minOneBatch: true };
 }
@@ -34,6 +38,8 @@ function append(to: PartitionLog, read: Result<LogReadResult>): Result<number> {
 
 /** Synchronously copies the remaining records, the latest leader epoch and the log start offset. */
 export function completeCopy(from: PartitionLog, to: PartitionLog, maxBytes: number): Result<void> {
+  if (from.isRestarting)
+    return failure('OPERATION_NOT_ATTEMPTED', 'the log is restarting at the end of the remote log');
   for (;;) {
     const wanted = nextRead(from, to, maxBytes);
     const copied = wanted === undefined ? success(0) : append(to, from.read(wanted));

@@ -18,7 +18,7 @@ export interface DeleteRecordsPurgatoryOptions {
 
 /**
  * Delays DeleteRecords until the low watermark has reached the requested offset (KIP-107). The low watermark is the
- * smallest log start offset among the replicas on live brokers, so a new leader does not serve the records again.
+ * smallest log start offset among the replicas on live brokers and the remote log, so a new leader does not serve the records again.
  */
 export class DeleteRecordsPurgatory {
   readonly #waiting: Purgatory<Partition | 'metadata'>;
@@ -37,11 +37,17 @@ export class DeleteRecordsPurgatory {
       const error = partition.leaderError(NO_EPOCH);
       if (error !== undefined) return failure(error, errorInfo(error).text);
       const followers = partition.leaderState?.followerLogStartOffsets(isAlive) ?? [];
-      const lowWatermark = Math.min(partition.log.logStartOffset, ...followers);
+      const { remoteLog } = partition.tiering;
+      // A replica that has lost its disk gets its log start offset from the remote log.
+      const remoteStart =
+        remoteLog === undefined || remoteLog.startOffset === remoteLog.endOffset ? Infinity : remoteLog.startOffset;
+      const lowWatermark = Math.min(partition.log.logStartOffset, remoteStart, ...followers);
       if (lowWatermark >= deletion.before) return success(offset(lowWatermark));
       const waitMs = deadlineMs - clock.monotonicMs();
-      if (waitMs <= 0 || this.#waiting.size >= WAITING_MAX)
-        return failure('REQUEST_TIMED_OUT', 'the leader has deleted the records, but a live follower has not yet');
+      if (waitMs <= 0 || this.#waiting.size >= WAITING_MAX) {
+        const lagging = remoteStart < deletion.before ? 'the remote log' : 'a live follower';
+        return failure('REQUEST_TIMED_OUT', `the leader has deleted the records, but ${lagging} has not yet`);
+      }
       await new Promise<void>((resolve) => this.#waiting.park([partition, 'metadata'], { waitMs }, resolve));
     }
   }

@@ -32,6 +32,8 @@ export class LocalReplica<Partition extends ReplicaOwner> {
   #acknowledged: AcknowledgedEnd;
   /** The last stable offset that delayed fetches were last notified of. */
   #stableEnd: Offset = ZERO_OFFSET;
+  /** The end of the stable closed segments that `RemoteLogs.onDue` was last called for. */
+  #uploadableEnd: Offset = ZERO_OFFSET;
   readonly #unreadable: Readonly<Record<Isolation, UnreadableBytes>> = {
     uncommitted: new UnreadableBytes(),
     committed: new UnreadableBytes(),
@@ -142,6 +144,16 @@ export class LocalReplica<Partition extends ReplicaOwner> {
     if (stableEnd > this.#stableEnd) this.#becameReadable('committed', stableEnd);
     this.#stableEnd = stableEnd;
     this.options.events.onCommitted(this.partition);
+    if (this.settings.tiering === undefined || this.role.kind !== 'leader') return;
+    const uploadableEnd = this.#log.tiering.closedEnd(stableEnd);
+    if (uploadableEnd !== this.#uploadableEnd) this.tieringIsDue();
+    this.#uploadableEnd = uploadableEnd;
+  }
+
+  /** Notifies tiered storage if this broker leads the partition, and the partition is tiered or has just been. */
+  tieringIsDue(): void {
+    const isTiered = this.settings.tiering !== undefined || this.#log.isTiered;
+    if (isTiered && this.role.kind === 'leader') this.options.remoteLogs?.onDue(this.partition);
   }
 
   #becameReadable(isolation: Isolation, end: Offset): void {

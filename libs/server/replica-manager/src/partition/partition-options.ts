@@ -1,7 +1,8 @@
 import type { MachineLookup, Offset, Uuid } from '@milena/model';
 import type { MissingRecords, PartitionLog } from '@milena/log-store';
-import type { Clock } from '@milena/platform';
+import type { Clock, Logger, Timers } from '@milena/platform';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
+import type { RemoteLogs } from '../tiering/remote-logs';
 import type { NewProducersOptions } from './new-producers';
 import type { PartitionEvents } from './partition-events';
 import type { TopicSettings } from './topic-settings';
@@ -22,6 +23,10 @@ export interface PartitionOptions<Partition> extends NewProducersOptions {
   readonly machineOf: MachineLookup;
   /** Whether the controller may fence this broker before its session expires. */
   readonly allowsFastFencing: () => boolean;
+  /** Undefined on a broker without tiered storage. */
+  readonly remoteLogs: RemoteLogs<Partition> | undefined;
   readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
   readonly events: PartitionEvents<Partition>;
 }

@@ -1,10 +1,13 @@
 import {
+  failure,
   invariant,
   NO_EPOCH,
+  success,
   ZERO_OFFSET,
   type ErrorName,
   type Offset,
   type ProducerId,
+  type RemoteLogState,
   type Result,
   type TimestampMs,
   type TopicPartition,
@@ -15,6 +18,7 @@ import type { PartitionState } from '@milena/metadata';
 import { DiskError } from '@milena/platform';
 import type { LeaderState } from '@milena/replication';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
+import { PartitionTiering } from '../tiering/partition-tiering';
 import type { CurrentLeader } from './current-leader';
 import type { Isolation } from './isolation';
 import { LocalReplica } from './local-replica';
@@ -30,9 +34,12 @@ export class Partition {
   readonly topicId: Uuid;
   readonly asLeader: PartitionLeader<Partition>;
   readonly asFollower: PartitionFollower<Partition>;
+  readonly tiering: PartitionTiering<Partition>;
   readonly #options: PartitionOptions<Partition>;
   readonly #replica: LocalReplica<Partition>;
   #assignment: Pick<PartitionState, 'isr' | 'addingReplicas'> = { isr: [], addingReplicas: [] };
+  /** The state in which this broker was elected, while its role is `restarting`. */
+  #election: PartitionState | undefined;
 
   constructor(options: PartitionOptions<Partition>) {
     this.#options = options;
@@ -41,6 +48,7 @@ export class Partition {
     this.#replica = new LocalReplica<Partition>(this, options);
     this.asLeader = new PartitionLeader(this.#replica);
     this.asFollower = new PartitionFollower(this.#replica);
+    this.tiering = new PartitionTiering(this.#replica, (markers) => this.#leadAfterRestart(markers));
     // Records that a previous incarnation left unsynced must not be acknowledged by the first fetch either.
     this.#replica.acknowledged.appended();
   }
@@ -69,6 +77,7 @@ export class Partition {
     this.#replica.switchLog(directory, log);
     this.#replica.acknowledged.appended();
     this.asLeader.acknowledgedEndMoved();
+    this.tiering.apply();
   }
 
   get role(): PartitionRole {
@@ -127,7 +136,7 @@ export class Partition {
 
   /** Returns an error if this broker cannot serve as leader in `currentLeaderEpoch`. NO_EPOCH skips the epoch check. */
   leaderError(currentLeaderEpoch: number): ErrorName | undefined {
-    if (this.role.kind === 'offline' || this.role.kind === 'incomplete') return 'KAFKA_STORAGE_ERROR';
+    if (this.role.kind !== 'leader' && this.role.kind !== 'follower') return 'KAFKA_STORAGE_ERROR';
     if (currentLeaderEpoch !== NO_EPOCH) {
       if (currentLeaderEpoch < this.leader.leaderEpoch) return 'FENCED_LEADER_EPOCH';
       if (currentLeaderEpoch > this.leader.leaderEpoch) return 'UNKNOWN_LEADER_EPOCH';
@@ -160,14 +169,62 @@ export class Partition {
    * produce requests keep waiting for the high watermark, because their records are still in the leader's log.
    */
   #makeLeader(state: PartitionState): void {
-    if (this.role.kind !== 'leader') this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
+    // A leader that has missed the epochs of other leaders may also have missed their uploads.
+    const hasMissedUploads = this.highWatermark < (this.tiering.remoteLog?.endOffset ?? 0);
+    if (this.role.kind !== 'leader' || hasMissedUploads || !this.tiering.isReadyToLead) {
+      this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
+      // As a follower, the replica may have been truncated, or may have caught up, since the remote log last changed.
+      this.tiering.apply();
+    }
+    if (this.role.kind === 'offline') return;
     if (this.isIncomplete) this.#replica.role = { kind: 'incomplete' };
+    else if (!this.tiering.isReadyToLead) this.#awaitRestart(state);
     else if (!this.asLeader.begin(state)) return;
     this.#options.events.onRoleChanged(this);
+    this.#replica.tieringIsDue();
+  }
+
+  #awaitRestart(state: PartitionState): void {
+    this.#replica.role = { kind: 'restarting' };
+    this.#election = state;
+    this.tiering.recover();
+  }
+
+  #leadAfterRestart(markers: readonly Buffer[]): Result<void> {
+    const state = this.#election;
+    invariant(state !== undefined, 'only an elected replica may begin to lead', this.topicPartition);
+    this.tiering.apply();
+    if (this.role.kind === 'offline' || !this.asLeader.begin(state))
+      return failure('KAFKA_STORAGE_ERROR', 'The log could not record the leader epoch.');
+    for (const marker of markers) {
+      const appended = this.asLeader.append(marker);
+      if (appended.ok) continue;
+      // The producer's next transaction would otherwise continue the open one, and decide its outcome.
+      if (this.leaderState !== undefined) this.#makeLeader(state);
+      return appended;
+    }
+    this.#election = undefined;
+    this.#options.events.onRoleChanged(this);
+    this.#replica.tieringIsDue();
+    return success(undefined);
+  }
+
+  /**
+   * Applies the committed remote log, and the topic's settings, which the same metadata change may have changed. Call it
+   * before `applyState` for that change, so that a new leader never begins without it.
+   */
+  applyRemoteLog(remoteLog: RemoteLogState | undefined, state: PartitionState): void {
+    this.tiering.committed = remoteLog;
+    this.tiering.apply();
+    if (state.leaderEpoch !== this.leader.leaderEpoch) return;
+    const isOvertaken = this.role.kind === 'leader' && !this.tiering.agreesWithRemoteLog;
+    const needsNoRestart = this.role.kind === 'restarting' && this.tiering.isReadyToLead;
+    if (isOvertaken || needsNoRestart) this.#makeLeader(state);
   }
 
   #stopLeading(error: ErrorName): void {
     this.#replica.makeFollower();
+    this.#election = undefined;
     this.asFollower.leaderMinCleanOffset = ZERO_OFFSET;
     this.asLeader.end(error);
   }
@@ -176,13 +233,19 @@ export class Partition {
   deleteRecordsBefore(before: Offset): Result<Offset> {
     const start = this.#replica.onLog(() => this.log.deleteRecordsBefore(before));
     this.#options.events.onRecordsDeleted(this);
+    this.#replica.tieringIsDue();
     return start;
   }
 
   /** Deletes the committed segments that exceed the retention limits and returns their number. Throws DiskError. */
   deleteOldSegments(now: TimestampMs): number {
-    const segments = this.log.deleteOldSegments(now, this.highWatermark);
-    if (segments > 0) this.#options.events.onRecordsDeleted(this);
+    const { logStartOffset } = this.log;
+    const segments = this.log.deleteOldSegments(now, this.tiering.applyTotalRetention(now));
+    if (segments > 0 || this.log.logStartOffset > logStartOffset) {
+      this.#options.events.onRecordsDeleted(this);
+      this.#replica.tieringIsDue();
+    }
+    void this.tiering.deleteUploadedSegments();
     return segments;
   }
 
@@ -192,11 +255,13 @@ export class Partition {
     this.log.reconfigure(settings.log);
     this.#replica.acknowledged.setFlushMessages(settings.flushMessages);
     this.asLeader.applySettings();
+    this.#replica.tieringIsDue();
   }
 
   /** Fails waiting requests when the replica is removed or the broker stops. The log is closed by its log directory. */
   close(error: ErrorName): void {
     this.#replica.acknowledged.close();
+    this.tiering.close();
     this.#stopLeading(error);
     this.#options.events.onRoleChanged(this);
   }
@@ -225,6 +290,7 @@ export class Partition {
   goOffline(): void {
     if (this.role.kind === 'offline') return;
     this.#replica.acknowledged.close();
+    this.tiering.close();
     this.#stopLeading('KAFKA_STORAGE_ERROR');
     this.#replica.role = { kind: 'offline' };
     this.#options.events.onRoleChanged(this);

@@ -6,10 +6,11 @@ import {
   type TopicConfig,
 } from '@milena/config-schema';
 import type { LogConfig } from '@milena/log-store';
-import type { MetadataImage } from '@milena/metadata';
+import { isTieredTopic, type MetadataImage } from '@milena/metadata';
 import type { RecordPart } from '@milena/model';
 import { STORED_RECORDS_BYTES_MAX, type Compression } from '@milena/record-batch';
 import { throttleSettings, type ThrottleSettings } from '../throttle/throttle-settings';
+import { tieringSettings, type TieringSettings } from '../tiering/tiering-settings';
 
 /** Lowest built-in limit on the decompressed size of a batch. */
 const RECORDS_BYTES_MIN = 64 * 1024 * 1024;
@@ -41,6 +42,8 @@ export interface TopicSettings {
   /** `file.delete.delay.ms`: how long the files of a deleted partition are retained. */
   readonly fileDeleteDelayMs: number;
   readonly throttle: ThrottleSettings;
+  /** Undefined unless the topic is tiered. */
+  readonly tiering: TieringSettings | undefined;
 }
 
 export interface CompactionSettings {
@@ -68,8 +71,9 @@ export function topicSettings(
 ): TopicSettings {
   const server = layeredServerConfig(layers);
   const config = resolveTopicConfig(image.config({ type: 'TOPIC', name: topic }), server);
+  const log = logConfig(config, server);
   return {
-    log: logConfig(config, server),
+    log,
     minInsyncReplicas: config.number('min.insync.replicas'),
     messageBytesMax: config.number('max.message.bytes'),
     recordsBytesMax: recordsBytesMax(config),
@@ -89,6 +93,7 @@ export function topicSettings(
     flushMs: config.number('flush.ms'),
     fileDeleteDelayMs: config.number('file.delete.delay.ms'),
     throttle: throttleSettings(config, nodeId),
+    tiering: isTieredTopic(image, topic) ? tieringSettings(config, server, log) : undefined,
   };
 }
 

@@ -14,6 +14,8 @@ import { QUOTA_RECHECK_MS } from '../throttle/replication-quota';
 const FIRST_BACKOFF_MS = 10;
 /** A partition is logged once, after this many failures in a row. A single failure is usual during a leader change. */
 const FAILURES_TO_WARN = 5;
+/** Interval at which a follower checks whether its log has restarted at the remote end. */
+const RESTART_RECHECK_MS = 50;
 /** Size of a throttled replica's first fetch. It is small, so that many empty partitions do not use up the quota. */
 const FIRST_THROTTLED_BYTES = 16 * 1024;
 
@@ -62,6 +64,7 @@ export class FetchedPartition {
 
   /** Builds this partition's entry for request number `request`; undefined while it backs off or is throttled. */
   buildRequest(request: number, nowMs: number): ReplicaFetchPartition | undefined {
+    if (this.partition.tiering.delaysFetch(nowMs)) this.#backoffEndMs = nowMs + RESTART_RECHECK_MS;
     const isBackingOff = this.#backoffEndMs > nowMs;
     const maxBytes = isBackingOff ? undefined : this.#allowedBytes();
     if (maxBytes === undefined) {
@@ -108,7 +111,7 @@ export class FetchedPartition {
     const { partition } = this;
     this.#throttle.replicated(result.records.length);
     if (partition.role.kind !== 'follower' || partition.leader.leaderEpoch !== this.leaderEpoch) return 'never';
-    if (request < this.#sentPosition.since || !this.#isAtSentPosition()) return 'again';
+    if (request < this.#sentPosition.since || !this.#isAtSentPosition() || partition.log.isRestarting) return 'again';
     const outcome = this.#apply(result);
     if (outcome.ok) {
       this.#failures = 0;
@@ -139,6 +142,7 @@ export class FetchedPartition {
     const { partition } = this;
     const { divergingEpoch, error } = result;
     if (error === 'OFFSET_OUT_OF_RANGE') return this.#outOfRange(result);
+    if (error === 'OFFSET_MOVED_TO_TIERED_STORAGE') partition.tiering.offsetMoved();
     if (error !== 'NONE') return { ok: false, error: { code: error, message: 'The leader rejected the fetch.' } };
     if (divergingEpoch !== undefined) return this.#truncate(divergingEpoch);
     return partition.asFollower.append(result.records, result);

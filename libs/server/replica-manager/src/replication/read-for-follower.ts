@@ -23,14 +23,17 @@ export function validateFollowerPosition(
   if (partition.leaderState?.follower(replicaId) === undefined) {
     return replicaResult(fetch, { error: 'UNKNOWN_LEADER_EPOCH' });
   }
-  const { logStartOffset, logEndOffset } = partition.log;
+  const { logStartOffset, localLogStartOffset, logEndOffset } = partition.log;
   const divergence = divergenceOf(partition.log, fetch);
   const isOutside =
     fetch.fetchOffset < logStartOffset || (divergence === undefined && fetch.fetchOffset > logEndOffset);
   if (isOutside || divergence === 'out-of-range') {
     return replicaResult(fetch, { error: 'OFFSET_OUT_OF_RANGE', logStartOffset, logEndOffset });
   }
-  if (divergence === undefined) return undefined;
+  if (divergence === undefined) {
+    if (fetch.fetchOffset >= localLogStartOffset) return undefined;
+    return replicaResult(fetch, { error: 'OFFSET_MOVED_TO_TIERED_STORAGE' });
+  }
   const { highWatermark } = partition;
   return replicaResult(fetch, { highWatermark, logStartOffset, logEndOffset, divergingEpoch: divergence });
 }

@@ -9,6 +9,7 @@ import { cleanShutdownEpochOf } from '../log-dirs/clean-shutdown-epoch';
 import type { Partition } from '../partition/partition';
 import { observers, type PartitionObserver } from '../partition/partition-observer';
 import type { SubjectIds } from '../produce/schema-check';
+import type { RemoteLogs } from '../tiering/remote-logs';
 import type { FixtureServerOptions } from './fixture-broker';
 
 const NO_REGISTRY: SubjectIds = {
@@ -20,6 +21,7 @@ const NO_REGISTRY: SubjectIds = {
 export interface HostedLib {
   readonly observer?: PartitionObserver;
   readonly subjectIds?: SubjectIds;
+  readonly remoteLogs?: RemoteLogs<Partition> | undefined;
   start?(): void;
   apply?(delta: MetadataDelta, image: MetadataImage): void;
   readFailed?(partition: Partition, at: Offset): void;
@@ -68,6 +70,7 @@ export class ReplicaServer {
       onUnreplicatedWrite: () => this.#lifecycle.unreplicatedWrite(),
       reportsDirectories: true,
       observer: this.#hosted.observer ?? observers([]),
+      remoteLogs: this.#hosted.remoteLogs,
       onCorruption: (partition, at) => this.#hosted.readFailed?.(partition, at),
       verifyWithCoordinator: () => Promise.reject(new Error('a ReplicaServer has no transaction coordinator')),
       subjectIds: this.#hosted.subjectIds ?? NO_REGISTRY,

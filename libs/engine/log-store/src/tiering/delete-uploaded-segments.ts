@@ -1,0 +1,74 @@
+import { MalformedInput } from '@milena/bytes';
+import type { Offset, TimestampMs } from '@milena/model';
+import { DiskError } from '@milena/platform';
+import { CorruptBatch } from '../disk-reads/read-verified';
+import { ScanInterrupted } from '../integrity/segment-reader';
+import type { LogState } from '../log-state';
+import { countDeletableSegments, type RetentionInput } from '../retention';
+import { dropFirstSegments, tryRoll } from '../segments/delete-segments';
+import { producersAt } from './producers-at';
+
+/** What local retention may delete. */
+export interface LocalRetention {
+  /** `local.retention.ms` and `local.retention.bytes`. */
+  readonly limits: RetentionInput['config'];
+  readonly now: TimestampMs;
+  /** Returns the offset below which the remote log has this log's records. It is called again before the deletion. */
+  readonly uploadedEnd: () => Offset;
+}
+
+/** Implements `LogTiering.deleteUploadedSegments`. */
+export async function deleteUploadedSegments(
+  log: LogState,
+  { limits, now, uploadedEnd }: LocalRetention,
+  isOpen: () => boolean,
+): Promise<number> {
+  const { segments, logStartOffset, logEndOffset, truncations } = log;
+  const highWatermark = uploadedEnd();
+  const expired = countDeletableSegments({
+    segments,
+    config: limits,
+    logStartOffset,
+    logEndOffset,
+    highWatermark,
+    now,
+  });
+  let count = Math.max(expired, countUpToCorrupt(log, highWatermark));
+  if (count > 0 && count === segments.all.length && !tryRoll(log, { deletesAll: false })) count -= 1;
+  const first = count > 0 ? segments.all[count] : undefined;
+  if (first === undefined) return 0;
+  await persistStateAt(log, first.baseOffset, isOpen);
+  const isUnchanged = isOpen() && log.truncations === truncations && first.baseOffset <= uploadedEnd();
+  const index = isUnchanged ? segments.all.indexOf(first) : -1;
+  if (index <= 0) return 0;
+  dropFirstSegments(log, index);
+  return index;
+}
+
+/**
+ * Counts the segments up to the last uploaded one that is corrupt. Other replicas may have deleted their copies, but once
+ * it is deleted here, reads get the remote one. Without a snapshot at its end, the producer state may need its repair.
+ */
+function countUpToCorrupt({ segments, snapshots, logEndOffset }: LogState, uploadedEnd: Offset): number {
+  const index = segments.all.findLastIndex(({ corruptRanges }, at) => {
+    const end = segments.endOf(at, logEndOffset);
+    return corruptRanges.length > 0 && end <= uploadedEnd && snapshots.offsets().includes(end);
+  });
+  return index + 1;
+}
+
+/**
+ * Makes the leader epochs and the producer snapshot at `at` durable, because the batches from which they could be rebuilt
+ * are about to be deleted. Neither a full disk nor corrupt batches may prevent the deletion, which is the cure for both.
+ */
+async function persistStateAt(log: LogState, at: Offset, isOpen: () => boolean): Promise<void> {
+  try {
+    await producersAt(log, at, isOpen);
+    log.flusher.snapshotNeeded(at);
+    await log.flusher.flush();
+  } catch (error) {
+    const isDiskFull = error instanceof DiskError && error.isOutOfSpace;
+    const isUnreadable = [CorruptBatch, MalformedInput, ScanInterrupted].some((kind) => error instanceof kind);
+    if (!isDiskFull && !isUnreadable) throw error;
+  }
+}

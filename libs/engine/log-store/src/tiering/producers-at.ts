@@ -1,0 +1,45 @@
+import { NO_OFFSET, type Offset } from '@milena/model';
+import { ProducerState, type ProducerEntry } from '@milena/replication';
+import { CorruptBatch } from '../disk-reads/read-verified';
+import { ScanInterrupted, SegmentReader, type Pause } from '../integrity/segment-reader';
+import { walkSegment } from '../integrity/walk-segment';
+import type { LogState } from '../log-state';
+import { applyToProducerState, loggedBatch } from '../logged-batch';
+
+/**
+ * Returns the producer state at `at`, the base offset of a segment other than the first. If that snapshot is missing or
+ * corrupt, it is rebuilt off the event loop from an earlier one, and written. Rejects with ScanInterrupted, CorruptBatch,
+ * MalformedInput or DiskError.
+ */
+export async function producersAt(log: LogState, at: Offset, isOpen: () => boolean): Promise<readonly ProducerEntry[]> {
+  const { segments, snapshots, truncations } = log;
+  const snapshot = snapshots.loadNewest(segments.first.baseOffset, at);
+  if (snapshot.offset === at) return withoutPurgedTransactions(log, at, snapshot.entries);
+  const producers = new ProducerState();
+  producers.restore(snapshot.entries);
+  const pause: Pause = () => Promise.resolve(isOpen());
+  for (const segment of segments.from(snapshot.offset).filter(({ baseOffset }) => baseOffset < at)) {
+    for await (const part of walkSegment(new SegmentReader(log, segment, pause))) {
+      if (!('header' in part)) throw new CorruptBatch({ ...part, offset: part.from });
+      if (part.header.baseOffset < snapshot.offset) continue;
+      applyToProducerState(
+        producers,
+        loggedBatch(part.header, () => part.bytes),
+      );
+      // This drops the ended transactions, which would otherwise pile up.
+      if (part.header.isControl) producers.transactions.lastStableOffset(at);
+    }
+  }
+  if (log.truncations !== truncations || !isOpen()) throw new ScanInterrupted('the log was truncated or closed');
+  snapshots.write(at, producers);
+  return withoutPurgedTransactions(log, at, [...producers.entries()]);
+}
+
+/** A topic that was once compacted may have lost the marker of a transaction, which would then stay open for ever. */
+function withoutPurgedTransactions(
+  { purgeMarker }: LogState,
+  at: Offset,
+  entries: readonly ProducerEntry[],
+): readonly ProducerEntry[] {
+  return at < purgeMarker.offset ? entries.map((each) => ({ ...each, currentTxnFirstOffset: NO_OFFSET })) : entries;
+}

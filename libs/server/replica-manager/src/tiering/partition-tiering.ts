@@ -1,0 +1,244 @@
+import type { UploadBacklog, UploadSource } from '@milena/log-store';
+import {
+  maxOffset,
+  minOffset,
+  success,
+  ZERO_OFFSET,
+  type Offset,
+  type RemoteLogState,
+  type Result,
+  type TimestampMs,
+} from '@milena/model';
+import { DiskError } from '@milena/platform';
+import type { LocalReplica, ReplicaOwner } from '../partition/local-replica';
+import { onDisk } from '../partition/on-disk';
+import { producersWithLostMarker } from './lost-markers';
+import { RemoteRecovery, type RecoveryOwner, type RemoteRecoveryStatus } from './remote-recovery';
+
+/**
+ * Why a replica has nothing to upload now.
+ * - `not-leader`: this broker does not lead the partition, or its topic is not tiered.
+ * - `restarting-log`: the leader waits for the state at the end of the remote log.
+ * - `copy-disabled`, `copy-lag`: the topic's `remote.log.copy.disable` or `remote.copy.lag.*`.
+ * - `active-segment`: no closed segment has records beyond the remote end.
+ * - `not-replicated`, `open-transaction`: the next segment ends above the high watermark, or the last stable offset.
+ * - `local-corruption`: a repair has not finished, or the segments that follow the remote end are lost.
+ */
+export type UploadBlocker =
+  | 'not-leader'
+  | 'restarting-log'
+  | 'copy-disabled'
+  | 'copy-lag'
+  | 'active-segment'
+  | 'not-replicated'
+  | 'open-transaction'
+  | 'local-corruption';
+
+/** One replica's side of tiered storage (decision 86): what it may upload, delete and skip, given the committed remote log. */
+export class PartitionTiering<Partition extends ReplicaOwner> {
+  /** The state in the latest metadata. Call `apply` after changing it. */
+  committed: RemoteLogState | undefined;
+  #recovery: RemoteRecovery<Partition> | undefined;
+  #isDeleting = false;
+  #deletesAgain = false;
+  #hasWarned = false;
+  #isClosed = false;
+
+  constructor(
+    private readonly replica: LocalReplica<Partition>,
+    readonly lead: RecoveryOwner['lead'],
+  ) {}
+
+  /** The committed remote log. Undefined before the first commit, and once tiering is off and the remote log is empty. */
+  get remoteLog(): RemoteLogState | undefined {
+    const { committed } = this;
+    const isOver = this.replica.settings.tiering === undefined && committed?.startOffset === committed?.endOffset;
+    return isOver ? undefined : committed;
+  }
+
+  /** Where the next upload begins. It is above the remote end if all remote records are deleted, and more. */
+  get uploadOffset(): Offset {
+    return maxOffset(this.remoteLog?.endOffset ?? ZERO_OFFSET, this.replica.log.logStartOffset);
+  }
+
+  /** The records that only local disks have. On a replica that disagrees with the remote log, it means nothing. */
+  get backlog(): UploadBacklog {
+    return this.replica.log.tiering.backlog(this.uploadOffset);
+  }
+
+  /** Undefined unless the replica waits for the store, in order to restart its log or to restore its state. */
+  get recoveryStatus(): RemoteRecoveryStatus | undefined {
+    return this.#recovery?.status;
+  }
+
+  /** Why there is nothing to upload; undefined if `nextUpload` has something. */
+  get uploadBlocker(): UploadBlocker | undefined {
+    const { role, settings, log } = this.replica;
+    if (settings.tiering === undefined) return 'not-leader';
+    if (role.kind !== 'leader') return role.kind === 'restarting' ? 'restarting-log' : 'not-leader';
+    if (this.#recovery?.lacksEpochs === true) return 'restarting-log';
+    if (settings.tiering.isCopyDisabled) return 'copy-disabled';
+    if (this.uploadOffset < log.localLogStartOffset || log.integrity.hasStaleState) return 'local-corruption';
+    const found = onDisk(() => success(log.tiering.firstClosedSegment(this.uploadOffset)));
+    if (!found.ok) return 'local-corruption';
+    if (found.value === undefined) return 'active-segment';
+    const { endOffset, retentionTimestamp, newerBytes } = found.value;
+    if (endOffset > this.replica.readableEnd('uncommitted')) return 'not-replicated';
+    if (endOffset > this.replica.readableEnd('committed')) return 'open-transaction';
+    const { copyLagMs = Infinity, copyLagBytes = Infinity } = settings.tiering;
+    const ageMs = this.replica.options.clock.wallMs() - retentionTimestamp;
+    // Neither timestamps in the future nor the lack of any limit may delay an upload for ever.
+    const isDelayed = ageMs >= 0 && ageMs < copyLagMs && newerBytes < copyLagBytes;
+    return isDelayed && Math.min(copyLagMs, copyLagBytes) < Infinity ? 'copy-lag' : undefined;
+  }
+
+  /** Returns the records from `uploadOffset` on that are due for upload, if any. Errors: those of `LogTiering.uploadSource`. */
+  async nextUpload(): Promise<Result<UploadSource | undefined>> {
+    if (this.uploadBlocker !== undefined) return success(undefined);
+    return this.replica.log.tiering.uploadSource(this.uploadOffset, this.replica.readableEnd('committed'));
+  }
+
+  /** Rolls the leader's active segment if it is `remote.upload.interval.ms` old, and has the only records to upload. */
+  rollIfQuiet(): void {
+    const { replica } = this;
+    const { log, settings, options } = replica;
+    const sinceMs = log.tiering.activeSinceMs(this.uploadOffset) ?? Infinity;
+    if (options.clock.wallMs() - sinceMs < (settings.tiering?.uploadIntervalMs ?? Infinity)) return;
+    if (this.uploadBlocker === 'active-segment' && replica.onLog(() => success(log.roll())).ok) replica.tieringIsDue();
+  }
+
+  /** Applies the remote log and the settings to the log. A replica that is neither tiered nor was does nothing. */
+  apply(): void {
+    const { replica, remoteLog } = this;
+    const { log, role } = replica;
+    if (role.kind === 'offline' || this.#isClosed || (remoteLog === undefined && !log.isTiered)) return;
+    const { logStartOffset } = log;
+    void replica.onLog(() => (remoteLog === undefined ? success(log.tiering.disable()) : this.#adopt(remoteLog)));
+    if (log.logStartOffset > logStartOffset) replica.options.events.onRecordsDeleted(replica.partition);
+    if (remoteLog === undefined || this.#isClosed) return;
+    this.#warnIfUnreachable(remoteLog);
+    this.recover();
+    void this.deleteUploadedSegments();
+  }
+
+  #adopt(remote: RemoteLogState): Result<unknown> {
+    const { replica } = this;
+    const { log } = replica;
+    log.tiering.enable(remote);
+    if (remote.startOffset === remote.endOffset) log.tiering.dropRemotePart();
+    if (!log.tiering.agreesWith(remote)) return success(undefined);
+    // Only committed records are uploaded, but a follower learns the high watermark late, and a checkpoint is stale.
+    if (replica.leaderState === undefined && replica.followerHighWatermark < remote.endOffset) {
+      replica.followerHighWatermark = remote.endOffset;
+      replica.highWatermarkAdvanced();
+    }
+    const start = minOffset(remote.startOffset, replica.highWatermark);
+    return start > log.logStartOffset ? log.deleteRecordsBefore(start) : success(undefined);
+  }
+
+  #warnIfUnreachable({ startOffset, endOffset }: RemoteLogState): void {
+    const { remoteLogs, logger, topicPartition } = this.replica.options;
+    if (remoteLogs !== undefined || startOffset === endOffset || this.#hasWarned) return;
+    this.#hasWarned = true;
+    logger.error(
+      'partition is tiered, but this broker lacks remote.log.storage.system.enable=true: it uploads nothing, retains its local segments, and cannot serve remote records',
+      { ...topicPartition },
+    );
+  }
+
+  /** Whether the log continues the remote log. If not, the replica must not lead. */
+  get agreesWithRemoteLog(): boolean {
+    const { remoteLog } = this;
+    return remoteLog === undefined || this.replica.log.tiering.agreesWith(remoteLog);
+  }
+
+  /** Whether a newly elected leader can begin without the store. */
+  get isReadyToLead(): boolean {
+    const { remoteLog } = this;
+    if (remoteLog === undefined) return true;
+    return this.agreesWithRemoteLog && producersWithLostMarker(this.replica.log, remoteLog).length === 0;
+  }
+
+  /** Starts to get from the remote log whatever the replica needs in its current role. */
+  recover(): void {
+    if (this.remoteLog !== undefined) this.#startedRecovery()?.start();
+  }
+
+  #startedRecovery(): RemoteRecovery<Partition> | undefined {
+    return this.#isClosed ? undefined : (this.#recovery ??= new RemoteRecovery(this.replica, this));
+  }
+
+  /** Whether a follower must not fetch yet. An empty one begins to restart at the remote end (KIP-1023). */
+  delaysFetch(nowMs: number): boolean {
+    if (this.committed === undefined) return false;
+    const { log, settings } = this.replica;
+    const isEmpty = log.logStartOffset === log.logEndOffset;
+    if (isEmpty && settings.tiering?.startsAtRemoteEnd === true && !this.agreesWithRemoteLog)
+      this.#startedRecovery()?.skipAhead({ delaysFetch: true });
+    return this.#recovery?.delaysFetch(nowMs) === true;
+  }
+
+  /** Handles OFFSET_MOVED_TO_TIERED_STORAGE: the leader no longer has the next records of this follower. */
+  offsetMoved(): void {
+    this.#startedRecovery()?.skipAhead({ delaysFetch: false });
+  }
+
+  /**
+   * Returns the offset below which total retention may delete local segments. Records are deleted only from the start of
+   * the log, so the leader first deletes the remote log, once all of it has expired. That needs no object store; parts of
+   * the remote log are deleted by `remote-log-manager`. Followers adopt the leader's log start offset. Throws DiskError.
+   */
+  applyTotalRetention(now: TimestampMs): Offset {
+    const { remoteLog, replica } = this;
+    const { log, highWatermark, leaderState } = replica;
+    if (remoteLog === undefined) return highWatermark;
+    if (leaderState === undefined) return log.logStartOffset;
+    if (log.logStartOffset >= remoteLog.endOffset) return highWatermark;
+    const { retentionMs = Infinity, retentionBytes = Infinity } = log.config;
+    if (now - remoteLog.maxTimestamp <= retentionMs && this.backlog.bytes < retentionBytes) return log.logStartOffset;
+    return log.deleteRecordsBefore(remoteLog.endOffset).ok ? highWatermark : log.logStartOffset;
+  }
+
+  /** Applies local retention. A failure is logged, and the next commit or retention check tries again. */
+  async deleteUploadedSegments(): Promise<void> {
+    this.#deletesAgain = true;
+    if (this.#isDeleting || this.committed === undefined) return;
+    const { logger, topicPartition, clock } = this.replica.options;
+    this.#isDeleting = true;
+    try {
+      while (this.#deletesAgain) {
+        this.#deletesAgain = false;
+        const { log, settings } = this.replica;
+        const limits = settings.tiering?.localRetention;
+        const uploadedEnd = (): Offset => (log === this.replica.log ? this.#uploadedEnd() : ZERO_OFFSET);
+        if (limits === undefined || uploadedEnd() <= log.localLogStartOffset) return;
+        const segments = await log.tiering.deleteUploadedSegments({ limits, now: clock.wallMs(), uploadedEnd });
+        const facts = { ...topicPartition, segments, localLogStart: log.localLogStartOffset };
+        if (segments > 0) logger.info('deleted uploaded log segments due to local retention', facts);
+      }
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      logger.error('failed to apply local retention; retrying at the next retention check', {
+        ...topicPartition,
+        error,
+      });
+    } finally {
+      this.#isDeleting = false;
+    }
+  }
+
+  /** The offset below which this broker can read every record of its log from the remote log. */
+  #uploadedEnd(): Offset {
+    const { remoteLog } = this;
+    const { log, settings, options } = this.replica;
+    const isReadable = !this.#isClosed && options.remoteLogs !== undefined && settings.tiering !== undefined;
+    if (!isReadable || remoteLog === undefined || !log.isTiered || !this.agreesWithRemoteLog) return ZERO_OFFSET;
+    return remoteLog.startOffset <= log.logStartOffset ? remoteLog.endOffset : ZERO_OFFSET;
+  }
+
+  /** Stops all work, for a replica that is removed or offline. */
+  close(): void {
+    this.#isClosed = true;
+    this.#recovery?.close();
+  }
+}

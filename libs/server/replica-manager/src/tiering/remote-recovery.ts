@@ -1,0 +1,207 @@
+import { MalformedInput } from '@milena/bytes';
+import { decodeProducerSnapshot } from '@milena/log-store';
+import { exponentialBackoffMs, failure, success, type RemoteLogState, type Result } from '@milena/model';
+import { DiskError, type Timer } from '@milena/platform';
+import type { EpochEntry } from '@milena/replication';
+import type { LocalReplica, ReplicaOwner } from '../partition/local-replica';
+import { encodeLostMarkers, producersWithLostMarker, type RemoteTransactions } from './lost-markers';
+
+const BACKOFF = { initialMs: 100, maxMs: 5_000 };
+/** How long an empty follower waits for the store before it also tries to copy the leader's entire log. */
+const FIRST_FETCH_DELAY_MS = 5_000;
+
+/** A replica's wait for the object store. */
+export interface RemoteRecoveryStatus {
+  /** Wall clock time at which the wait began, in milliseconds since 1970. */
+  readonly sinceMs: number;
+  /** Why the last attempt failed; undefined during the first attempt. */
+  readonly lastError: string | undefined;
+}
+
+/** What a recovery needs of the partition. */
+export interface RecoveryOwner {
+  /** The committed remote log; undefined if the partition is not tiered. */
+  readonly remoteLog: RemoteLogState | undefined;
+  /** Begins to lead in the epoch in which this broker was elected, and appends `markers` before anything else. */
+  lead(markers: readonly Buffer[]): Result<void>;
+}
+
+interface DownloadedPoint extends RemoteTransactions {
+  readonly epochs: readonly EpochEntry[];
+}
+
+/**
+ * Brings one replica in line with the remote log, which wins because it was committed (decision 86). It restarts a log
+ * that is behind or has diverged, finds the outcomes of transactions whose markers a new leader has lost, and restores
+ * lost leader epochs. Each needs the state at the remote end, and is retried until the store provides it.
+ */
+export class RemoteRecovery<Partition extends ReplicaOwner> {
+  #status: RemoteRecoveryStatus | undefined;
+  #retry: Timer | undefined;
+  #failures = 0;
+  /** Whether this follower is to skip the records that the remote log has. */
+  #skipsAhead = false;
+  #fetchDelayedUntilMs = -Infinity;
+  #hasRestoredEpochs = false;
+  #isClosed = false;
+
+  constructor(
+    private readonly replica: LocalReplica<Partition>,
+    private readonly owner: RecoveryOwner,
+  ) {}
+
+  /** Undefined unless the replica waits for the store. */
+  get status(): RemoteRecoveryStatus | undefined {
+    return this.#status;
+  }
+
+  /** Whether the replica has lost leader epochs that the remote log has. */
+  get lacksEpochs(): boolean {
+    return !this.#hasRestoredEpochs && this.replica.log.tiering.lacksEpochs;
+  }
+
+  /** Whether this follower must not fetch yet. */
+  delaysFetch(nowMs: number): boolean {
+    return this.replica.log.isRestarting || (this.#status !== undefined && nowMs < this.#fetchDelayedUntilMs);
+  }
+
+  /** Restarts this follower's log at the remote end, unless it reaches that end by itself first. */
+  skipAhead({ delaysFetch }: { readonly delaysFetch: boolean }): void {
+    if (delaysFetch && this.#status === undefined)
+      this.#fetchDelayedUntilMs = this.replica.options.clock.monotonicMs() + FIRST_FETCH_DELAY_MS;
+    this.#skipsAhead = true;
+    this.start();
+  }
+
+  /** Starts to recover whatever needs it, unless that is in progress. */
+  start(): void {
+    if (this.#status !== undefined) return;
+    if (this.#pending() === undefined) return this.#finish();
+    this.#status = { sinceMs: this.replica.options.clock.wallMs(), lastError: undefined };
+    // Not inside the metadata change or the fetch response that caused it.
+    this.#retry = this.replica.options.timers.after(0, () => void this.#attempt());
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#retry?.cancel();
+    this.#finish();
+  }
+
+  #finish(): void {
+    this.#status = undefined;
+    this.#failures = 0;
+    this.#skipsAhead = false;
+  }
+
+  /** Returns the remote log if there is something to recover from it. */
+  #pending(): RemoteLogState | undefined {
+    const { remoteLog } = this.owner;
+    if (remoteLog === undefined || this.#isClosed) return undefined;
+    const isElected = this.replica.role.kind === 'restarting';
+    return isElected || this.#mustRestart(remoteLog) || this.lacksEpochs ? remoteLog : undefined;
+  }
+
+  #mustRestart(remote: RemoteLogState): boolean {
+    const { role, log } = this.replica;
+    const isWanted = role.kind === 'follower' && (this.#skipsAhead || log.isRestarting);
+    return (isWanted || role.kind === 'restarting') && !log.tiering.agreesWith(remote);
+  }
+
+  async #attempt(): Promise<void> {
+    for (let remote = this.#pending(); remote !== undefined; remote = this.#pending()) {
+      const recovered = await this.#recover(remote);
+      if (!recovered.ok && !this.#isClosed) return this.#failed(recovered.error.message);
+    }
+    this.#finish();
+  }
+
+  #failed(reason: string): void {
+    const { options } = this.replica;
+    if (this.#status?.lastError === undefined) {
+      const facts = { ...options.topicPartition, role: this.replica.role.kind, reason };
+      options.logger.error('failed to recover replica from the remote log; retrying', facts);
+    }
+    this.#status = { sinceMs: this.#status?.sinceMs ?? options.clock.wallMs(), lastError: reason };
+    this.#fetchDelayedUntilMs = -Infinity;
+    this.#retry = options.timers.after(exponentialBackoffMs(BACKOFF, this.#failures), () => void this.#attempt());
+    this.#failures += 1;
+  }
+
+  /** Takes one step. The role, the log and the remote log may all change during each wait. */
+  async #recover(remote: RemoteLogState): Promise<Result<void>> {
+    const downloaded = await this.#download(remote);
+    if (!downloaded.ok) return downloaded;
+    const point = downloaded.value;
+    const current = this.#pending();
+    if (current === undefined) return success(undefined);
+    // A follower may start at an earlier remote end, or frequent commits could keep it from ever starting.
+    const isStillRemote = current.startOffset < point.endOffset && point.endOffset <= current.endOffset;
+    if (current !== remote && !isStillRemote) return success(undefined);
+    if (this.#mustRestart(remote)) {
+      const restarted = await this.#restart(point, current);
+      if (!restarted.ok || this.#isClosed) return restarted;
+      this.#skipsAhead = false;
+    } else if (this.lacksEpochs) {
+      this.replica.log.tiering.restoreEpochs(point.epochs);
+      this.replica.tieringIsDue();
+    }
+    this.#hasRestoredEpochs = true;
+    return this.replica.role.kind === 'restarting' ? this.#lead(point) : success(undefined);
+  }
+
+  async #download(remote: RemoteLogState): Promise<Result<DownloadedPoint>> {
+    const { options, partition } = this.replica;
+    const { startOffset, endOffset } = remote;
+    if (startOffset === endOffset) return success({ endOffset, epochs: [], producers: [], abortedTransactions: [] });
+    if (options.remoteLogs === undefined)
+      return failure('KAFKA_STORAGE_ERROR', 'This broker does not have remote.log.storage.system.enable=true.');
+    const point = await options.remoteLogs.restartPoint(partition, remote);
+    if (!point.ok) return point;
+    try {
+      return success({ ...point.value, endOffset, producers: decodeProducerSnapshot(point.value.producerSnapshot) });
+    } catch (error) {
+      if (!(error instanceof MalformedInput)) throw error;
+      return failure(
+        'CORRUPT_MESSAGE',
+        `The remote producer snapshot at offset ${endOffset} is corrupt: ${error.message}`,
+      );
+    }
+  }
+
+  async #restart({ endOffset, epochs, producers }: DownloadedPoint, remote: RemoteLogState): Promise<Result<void>> {
+    const { replica } = this;
+    const { log, options, role, partition } = replica;
+    const facts = { ...options.topicPartition, logEndOffset: log.logEndOffset, remoteEndOffset: endOffset };
+    if (role.kind === 'follower') options.logger.info('restarting log at the end of the remote log', facts);
+    else
+      options.logger.warn('leader log is behind the remote log or has diverged from it; restarting at its end', facts);
+    // The log's own start may come from records that an unclean election has replaced.
+    const durable = log.tiering.restartAt({ logStartOffset: remote.startOffset, offset: endOffset, epochs, producers });
+    replica.truncated();
+    try {
+      await durable;
+      return success(undefined);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      if (!this.#isClosed) partition.diskFailed(error);
+      return failure('KAFKA_STORAGE_ERROR', error.message);
+    }
+  }
+
+  #lead(point: DownloadedPoint): Result<void> {
+    const { log, options, leader } = this.replica;
+    const { remoteLog } = this.owner;
+    if (remoteLog?.endOffset !== point.endOffset || !log.tiering.agreesWith(remoteLog)) return success(undefined);
+    if (leader.leaderEpoch < remoteLog.lastEpoch) {
+      const message = `The remote log has leader epoch ${remoteLog.lastEpoch}, above the partition's ${leader.leaderEpoch}.`;
+      return failure('FENCED_LEADER_EPOCH', message);
+    }
+    const markers = encodeLostMarkers(producersWithLostMarker(log, remoteLog), point, options.clock.wallMs());
+    if (markers.length > 0) {
+      const facts = { ...options.topicPartition, transactions: markers.length };
+      options.logger.warn('writing lost transaction markers with the outcomes that the remote log shows', facts);
+    }
+    return this.owner.lead(markers);
+  }
+}
