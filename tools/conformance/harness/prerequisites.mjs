@@ -65,6 +65,8 @@ const goClients = () => cached('go-clients', ...fingerprint('client-matrix', (na
 export const python = () => join(venv, 'bin', 'python');
 /** Class path of Apache Kafka's own tools. */
 export const kafkaClassPath = () => join(jars('kafka-tools'), '*');
+/** Class path of Apache Kafka with LocalTieredStorage, a tiered storage plugin that writes to a directory. */
+export const kafkaTieringClassPath = () => `${kafkaClassPath()}:${join(jars('kafka-tiering'), '*')}`;
 /** Class path of Apache Kafka 3.9, the last version with ZooKeeper, and of its ZooKeeper. */
 export const kafka3ClassPath = () => join(jars('kafka-3'), '*');
 /** Class path of Apache Kafka 2.8 and of its ZooKeeper. */
@@ -248,6 +250,7 @@ const providers = {
     });
   },
   kafkaTools: () => copyJars('kafka-tools'),
+  kafkaTiering: () => copyJars('kafka-tools').then(() => copyJars('kafka-tiering')),
   kafka2: () => copyJars('kafka-2'),
   kafka3: () => copyJars('kafka-3'),
   kafkaStreams: () => copyJars('kafka-streams'),

@@ -30,4 +30,4 @@ export { unsupportedSecurity } from './security/unsupported-security';
 export { isStatelessRoleSet } from './stateless-roles';
 export { REASSIGNMENT_THROTTLE_KEY } from './keys/topic-throttle-keys';
 export { cordonedLogDirsProblem, cordons } from './cordoned-log-dirs';
-export { localRetentionError, tieredRetentionError } from './tiered-topic-rules';
+export { tieredRetentionError } from './tiered-topic-rules';

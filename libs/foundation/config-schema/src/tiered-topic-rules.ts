@@ -17,11 +17,6 @@ export function tieredRetentionError(config: TopicConfig): string | undefined {
   return errors.find((error) => error !== undefined);
 }
 
-/** The reason why the local retention exceeds the total retention, in Kafka's words; undefined if it does not. */
-export function localRetentionError(config: TopicConfig): string | undefined {
-  return localLimitError(config, 'bytes') ?? localLimitError(config, 'ms');
-}
-
 function localLimitError(config: TopicConfig, unit: Unit): string | undefined {
   const [total, local] = [config.number(`retention.${unit}`), config.number(`local.retention.${unit}`)];
   if (total < 0 || local === AS_TOTAL || (local >= 0 && local <= total)) return undefined;

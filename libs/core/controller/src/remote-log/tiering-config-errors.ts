@@ -1,6 +1,5 @@
 import {
   layeredServerConfig,
-  localRetentionError,
   resolveTopicConfig,
   tieredRetentionError,
   type ServerConfig,
@@ -14,7 +13,7 @@ type Entries = ReadonlyMap<string, string>;
 
 const NO_ENTRIES: Entries = new Map();
 const ENABLE_KEY = 'remote.storage.enable';
-const LOCAL_RETENTION_DEFAULTS = /^log\.(local\.)?retention\./;
+const RETENTION_DEFAULTS = /^log\.(retention|local\.retention|remote\.copy\.lag)\./;
 
 // Kafka's messages, which its tests and its users search for.
 const SYSTEM_DISABLED =
@@ -68,8 +67,8 @@ export function brokerTieringError(
   const changed = [...before.keys(), ...entries.keys()].filter((key) => before.get(key) !== entries.get(key));
   const cluster = name === '' ? entries : image.config({ type: 'BROKER', name: '' });
   const defaults = resolveTopicConfig(NO_ENTRIES, layeredServerConfig({ server, cluster, broker: entries }));
-  if (changed.some((key) => LOCAL_RETENTION_DEFAULTS.test(key))) {
-    const reason = localRetentionError(defaults);
+  if (changed.some((key) => RETENTION_DEFAULTS.test(key))) {
+    const reason = tieredRetentionError(defaults);
     if (reason !== undefined) return errorOf('INVALID_REQUEST', reason);
   }
   if (!changed.includes('log.cleanup.policy') || !defaults.list('cleanup.policy').includes('compact')) return undefined;

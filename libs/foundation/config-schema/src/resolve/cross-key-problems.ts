@@ -1,5 +1,5 @@
 import type { ConfigProblem } from '../config-value';
-import { localRetentionError } from '../tiered-topic-rules';
+import { tieredRetentionError } from '../tiered-topic-rules';
 import { resolveTopicConfig } from '../topic-config';
 import { withoutDynamicConfigs, type ServerConfig } from '../typed-config';
 
@@ -30,6 +30,6 @@ export function crossKeyProblems(config: ServerConfig): readonly ConfigProblem[]
 function tieringProblem(config: ServerConfig): string | undefined {
   if (config.isGiven('zookeeper.connect') && config.list('process.roles').join() === 'broker')
     return 'must be false in ZooKeeper mode: tiered storage requires KRaft mode';
-  const reason = localRetentionError(resolveTopicConfig(new Map(), config));
-  return reason && `requires that log.local.retention.* does not exceed log.retention.*: ${reason}`;
+  const reason = tieredRetentionError(resolveTopicConfig(new Map(), config));
+  return reason && `conflicts with the defaults for topics: ${reason}`;
 }

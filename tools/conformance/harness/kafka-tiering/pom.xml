@@ -1,0 +1,22 @@
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <!-- LocalTieredStorage, the plugin with which Apache Kafka tests its tiered storage. Never part of the product. -->
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>milena</groupId>
+  <artifactId>kafka-tiering</artifactId>
+  <version>1</version>
+  <packaging>pom</packaging>
+  <dependencies>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-storage</artifactId>
+      <version>4.4.0</version>
+      <classifier>test-fixtures</classifier>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+  </dependencies>
+</project>
