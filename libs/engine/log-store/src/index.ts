@@ -22,3 +22,4 @@ export type { SegmentScan } from './integrity/log-integrity';
 export { decodeProducerSnapshot } from './checkpoints/producer-snapshot';
 export type { UploadBacklog } from './tiering/log-tiering';
 export type { UploadSource } from './tiering/upload-source';
+export type { RemoteMiss, RemoteReader, RemoteSearch, TieredLog } from './remote-reads/remote-reader';

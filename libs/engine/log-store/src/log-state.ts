@@ -12,6 +12,7 @@ import type { LogStartMarker } from './checkpoints/log-start-marker';
 import type { OffsetMarker } from './checkpoints/offset-marker';
 import type { StaleStateMarker } from './checkpoints/stale-state-marker';
 import type { UnsyncedMarker } from './checkpoints/unsynced-marker';
+import type { RemoteReader } from './remote-reads/remote-reader';
 import type { SegmentList } from './segments/segment-list';
 
 /** The mutable state of an open log, shared by the modules that implement its operations. */
@@ -43,6 +44,8 @@ export interface LogState {
   isRestarting: boolean;
   readonly superseded: SupersededSegments;
   readonly reads: DiskReads;
+  /** Reads the records below the local log start offset. Undefined in a broker without tiered storage. */
+  remoteReader?: RemoteReader | undefined;
   onCorruption: ((corruption: LogCorruption) => void) | undefined;
   /** The offset of the corruption that was logged last. */
   lastCorruptOffset?: Offset;

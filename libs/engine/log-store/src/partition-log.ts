@@ -20,19 +20,14 @@ import { findCleanablePart } from './compaction/find-cleanable-part';
 import { deleteOldSegments, deleteRecordsBefore } from './segments/delete-segments';
 import { LogIntegrity } from './integrity/log-integrity';
 import type { LogCorruption } from './disk-reads/read-verified';
-import { offsetForTimestampAsync, offsetOfMaxTimestampAsync } from './disk-reads/search-by-time';
 import { fetchRecords, type FetchAttempt, type LogFetch } from './fetch-records';
 import type { LogConfig } from './log-config';
 import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
 import type { LogAppend, LogRead, LogReadResult, LogRecovery, TimestampedOffset } from './partition-log-types';
-import {
-  abortedTransactions,
-  offsetForTimestamp,
-  offsetOfMaxTimestamp,
-  segmentWithMaxTimestamp,
-  readLog,
-} from './query-log';
+import { abortedTransactions, offsetForTimestamp, offsetOfMaxTimestamp, readLog } from './query-log';
+import type { RemoteReader } from './remote-reads/remote-reader';
+import { maxTimestampOf, searchByTime, searchMaxTimestamp } from './remote-reads/search-remote';
 import { rollLog } from './roll-log';
 import type { AbortedTransaction } from './segments/transaction-index';
 import { LogTiering } from './tiering/log-tiering';
@@ -144,9 +139,9 @@ export class PartitionLog {
     return this.log.segments.sizeInBytes;
   }
 
-  /** A timestamp that no record of the log exceeds, or -1 if no record has one. It needs no disk read. */
+  /** A timestamp that no record of the log exceeds, or -1 if no record has one. It needs no I/O. */
   get maxTimestamp(): number {
-    return segmentWithMaxTimestamp(this.log)?.maxTimestamp ?? -1;
+    return maxTimestampOf(this.log, this);
   }
 
   /** Number of segments. It is 0 until the first append creates the partition directory. */
@@ -253,7 +248,8 @@ export class PartitionLog {
    *
    * The tail of the log, which this process wrote within `tailMs` and `tailBytes`, is read at once. For older records it
    * returns a `DeferredFetch`, which reads off the event loop and verifies every batch: its result ends before a corrupt
-   * batch, and a corrupt leader epoch is corrected from the leader epoch cache.
+   * batch, and a corrupt leader epoch is corrected from the leader epoch cache. Records below the local log start offset
+   * come from `remoteReader`: at once if it has them cached, otherwise deferred.
    *
    * Errors: OFFSET_OUT_OF_RANGE outside [log start offset, log end offset], CORRUPT_MESSAGE if the first batch is
    * corrupt, KAFKA_STORAGE_ERROR. Reading `LazyBytes` throws DiskError if the records have been deleted or truncated.
@@ -272,14 +268,26 @@ export class PartitionLog {
     return this.#guarded(() => readLog(this.log, read));
   }
 
-  /** Like `offsetForTimestamp`, but off the event loop and with the errors of `fetch`. */
-  offsetForTimestampAsync(timestamp: TimestampMs, from?: Offset): Promise<Result<TimestampedOffset | undefined>> {
-    return this.#guardedAsync(() => offsetForTimestampAsync(this.log, timestamp, from));
+  /**
+   * Like `offsetForTimestamp`, but off the event loop and in the remote log too. Errors: those of `fetch`, and
+   * REQUEST_TIMED_OUT if the object store has not responded by the monotonic time `deadlineMs`.
+   */
+  offsetForTimestampAsync(
+    timestamp: TimestampMs,
+    from = this.logStartOffset,
+    deadlineMs = 0,
+  ): Promise<Result<TimestampedOffset | undefined>> {
+    return this.#guardedAsync(() => searchByTime({ log: this.log, owner: this, deadlineMs }, timestamp, from));
   }
 
-  /** Like `offsetOfMaxTimestamp`, but off the event loop and with the errors of `fetch`. */
-  offsetOfMaxTimestampAsync(): Promise<Result<TimestampedOffset | undefined>> {
-    return this.#guardedAsync(() => offsetOfMaxTimestampAsync(this.log));
+  /** Like `offsetOfMaxTimestamp`, in the manner and with the errors of `offsetForTimestampAsync`. */
+  offsetOfMaxTimestampAsync(deadlineMs = 0): Promise<Result<TimestampedOffset | undefined>> {
+    return this.#guardedAsync(() => searchMaxTimestamp({ log: this.log, owner: this, deadlineMs }));
+  }
+
+  /** Provides the records below the local log start offset. Without it, reading them fails with KAFKA_STORAGE_ERROR. */
+  set remoteReader(reader: RemoteReader | undefined) {
+    this.log.remoteReader = reader;
   }
 
   /** The listener that is called each time an asynchronous read finds a corrupt batch. */

@@ -5,6 +5,7 @@ import { viewOf } from './disk-reads/run-read';
 import { findByTimestamp, findMaxTimestamp, type FoundRecord } from './find-by-timestamp';
 import type { FetchedRecords } from './fetch-records';
 import type { LogSegment } from './segments/log-segment';
+import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
 import type { LogRead, LogReadResult, TimestampedOffset } from './partition-log-types';
 import { locateInSegment, readSegment } from './segments/read-segment';
@@ -36,10 +37,15 @@ function firstOf<T>(log: LogState, from: Offset, read: (segment: LogSegment) => 
   return success(undefined);
 }
 
-/** Returns OFFSET_OUT_OF_RANGE if a read cannot start at `from`. */
-export function rangeError({ logStartOffset, logEndOffset }: LogState, from: Offset): Result<never> | undefined {
-  if (from >= logStartOffset && from <= logEndOffset) return undefined;
-  return failure('OFFSET_OUT_OF_RANGE', `offset ${from} is outside the log range ${logStartOffset}..${logEndOffset}`);
+/** Returns the error of a read from the local segments that cannot start at `from`. */
+export function rangeError(log: LogState, from: Offset): Result<never> | undefined {
+  const { logStartOffset, logEndOffset } = log;
+  if (from < logStartOffset || from > logEndOffset)
+    return failure('OFFSET_OUT_OF_RANGE', `offset ${from} is outside the log range ${logStartOffset}..${logEndOffset}`);
+  // OFFSET_OUT_OF_RANGE would make a consumer skip the remote records.
+  if (from < localLogStartOffset(log))
+    return failure('KAFKA_STORAGE_ERROR', `offset ${from} is only in the remote log`);
+  return undefined;
 }
 
 /** Whether offset `from` is in the tail of the log, where a read is unlikely to miss the page cache. */

@@ -18,5 +18,7 @@ export {
   type RemotePartition,
 } from './format/object-keys';
 export type { Chunk, SegmentIndex } from './format/segment-index';
-export { readChunk, readIndex, readManifest, readPage, type RemoteAccess } from './read-objects';
+export { readIndex, readManifest, readPage, type RemoteAccess } from './read-objects';
 export type { RemoteError, RemoteResult } from './remote-result';
+export type { ReaderSettings } from './reader/reader-options';
+export { RemoteLogReader, type RemoteReadError } from './reader/remote-log-reader';

@@ -1,4 +1,5 @@
 import { crc32c } from '@milena/bytes';
+import { invariant } from '@milena/model';
 import type { ObjectStore } from '@milena/platform';
 import type { Manifest, ManifestPage, RemoteSegment } from './format/manifest';
 import { decodeManifest, decodePage } from './format/manifest-codec';
@@ -46,14 +47,26 @@ export async function readIndex(
   return bytes.ok ? decodeIndex(partition, segment, bytes.value) : bytes;
 }
 
-/** Downloads a chunk of the segment `name`, and verifies its length and its checksum. */
-export async function readChunk(
+/**
+ * Downloads consecutive chunks of the segment `name` in one request, and verifies their lengths and checksums. Returns
+ * those before the first corrupt chunk, and fails if there are none.
+ */
+export async function readChunks(
   { store, partition, signal }: RemoteAccess,
   name: string,
-  chunk: Chunk,
-): Promise<RemoteResult<Buffer>> {
+  chunks: readonly Chunk[],
+): Promise<RemoteResult<{ readonly chunks: readonly Chunk[]; readonly bytes: Buffer }>> {
+  const [first, last] = [chunks[0], chunks.at(-1)];
+  invariant(first !== undefined && last !== undefined, 'there is a chunk to download', { name });
   const key = objectKey(partition, name, 'log');
-  const bytes = await store.getRange(key, chunk, signal);
-  if (!bytes.ok || (bytes.value.length === chunk.length && crc32c(bytes.value) === chunk.crc)) return bytes;
-  return corruptObject(key, `the checksum of offsets ${chunk.baseOffset} to ${chunk.endOffset - 1} does not match`);
+  const range = { position: first.position, length: last.position + last.length - first.position };
+  const read = await store.getRange(key, range, signal);
+  if (!read.ok) return read;
+  const corrupt = chunks.findIndex(({ position, length, crc }) => {
+    const bytes = read.value.subarray(position - first.position, position - first.position + length);
+    return bytes.length < length || crc32c(bytes) !== crc;
+  });
+  if (corrupt === 0)
+    return corruptObject(key, `the checksum of offsets ${first.baseOffset} to ${first.endOffset - 1} does not match`);
+  return { ok: true, value: { chunks: corrupt < 0 ? chunks : chunks.slice(0, corrupt), bytes: read.value } };
 }

@@ -40,11 +40,11 @@ async function search(view: SegmentView, timestamp: TimestampMs, start: Offset):
   return undefined;
 }
 
-/** Implements `PartitionLog.offsetForTimestampAsync`. */
+/** Finds the first local record from `from` on that has at least `timestamp`, off the event loop. */
 export function offsetForTimestampAsync(
   log: LogState,
   timestamp: TimestampMs,
-  from: Offset = log.logStartOffset,
+  from: Offset,
 ): Promise<Result<TimestampedOffset | undefined>> {
   return runRead(log, async () => {
     const start = maxOffset(from, log.logStartOffset);
@@ -53,7 +53,7 @@ export function offsetForTimestampAsync(
   });
 }
 
-/** Implements `PartitionLog.offsetOfMaxTimestampAsync`. */
+/** Finds the local record with the largest timestamp, off the event loop. */
 export function offsetOfMaxTimestampAsync(log: LogState): Promise<Result<TimestampedOffset | undefined>> {
   return runRead(log, async () => {
     const segment = segmentWithMaxTimestamp(log);

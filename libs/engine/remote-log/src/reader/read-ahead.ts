@@ -1,0 +1,32 @@
+import type { RemoteLogReaderOptions } from './reader-options';
+
+/** The most that one request downloads. Larger requests would save little, and their records would arrive later. */
+const REQUEST_BYTES_MAX = 8 * 1024 * 1024;
+/** A partition shares the memory for read-ahead until this long after its last sequential read. */
+const ACTIVE_MS = 2_000;
+
+/** Divides half of the cache among the partitions that are being read in sequence. */
+export class ReadAhead {
+  /** The monotonic time of each partition's last sequential read, the oldest first. */
+  readonly #active = new Map<object, number>();
+
+  constructor(private readonly options: Pick<RemoteLogReaderOptions, 'clock' | 'settings'>) {}
+
+  /**
+   * Returns how far to download ahead of a reader that has read `sequentialBytes` of a partition, and in what portions.
+   * The window grows with what was read, so that a reader that stops wastes at most about twice as much.
+   */
+  plan(partition: object, sequentialBytes: number): { readonly windowBytes: number; readonly requestBytes: number } {
+    const nowMs = this.options.clock.monotonicMs();
+    this.#active.delete(partition);
+    this.#active.set(partition, nowMs);
+    for (const [each, readAtMs] of this.#active) {
+      if (readAtMs > nowMs - ACTIVE_MS) break;
+      this.#active.delete(each);
+    }
+    const { cacheBytes, bytesPerSecondMax } = this.options.settings();
+    const share = Math.min(cacheBytes / 2, bytesPerSecondMax) / this.#active.size;
+    const windowBytes = Math.min(2 * sequentialBytes, share);
+    return { windowBytes, requestBytes: Math.min(REQUEST_BYTES_MAX, windowBytes / 2) };
+  }
+}
