@@ -24,6 +24,7 @@ import { MetadataFollower } from '@milena/metadata-follower';
 import { randomUuid, type Endpoint, type Steps, type Uuid } from '@milena/model';
 import type { Connector, ObjectStore, Platform, ServiceHost } from '@milena/platform';
 import { removeMetadataLog, snapshotTriggers, type MetadataLog } from '@milena/raft-driver';
+import type { RemoteLogReader } from '@milena/remote-log';
 import {
   cleanShutdownEpochOf,
   observers,
@@ -39,6 +40,7 @@ import { addOrVerifyPartitions, serveTransactions, TransactionCoordinators } fro
 import { serveBrokerAdmin } from './admin/broker-admin-service';
 import { serveBrokerRecords } from './admin/broker-record-service';
 import { serveTransactionAdmin } from './admin/transaction-admin-service';
+import { createRemoteReads } from './remote-reads';
 import { RestartChecker } from './restart-checker';
 
 export interface BrokerServerOptions {
@@ -92,6 +94,8 @@ export class BrokerServer {
   readonly context: BrokerContext;
   readonly handleRequest: RequestHandler;
   readonly scrubber: LogScrubber;
+  /** Undefined on a broker without tiered storage. */
+  readonly remoteReader: RemoteLogReader | undefined;
   readonly #incarnationId: Uuid;
   readonly #follower: MetadataFollower;
   readonly #lifecycle: BrokerLifecycle;
@@ -134,8 +138,13 @@ export class BrokerServer {
     this.#transactions = new TransactionCoordinators({ ...coordinated, groups: this.#groups, producerIds });
     this.#shares = createBrokerShares({ ...coordinated, groups: this.#groups });
     this.#subjectIds = this.#createSubjectIds();
+    const remoteReads =
+      options.remoteStore &&
+      createRemoteReads({ platform, store: options.remoteStore, image, server: () => this.#effectiveConfig });
+    this.remoteReader = remoteReads?.reader;
     this.#replicas = new BrokerReplicas({
       ...options,
+      remoteReads,
       principal,
       image,
       brokerEpoch,
@@ -257,6 +266,7 @@ export class BrokerServer {
     this.#follower.close();
     await isGone;
     await this.scrubber.close();
+    this.remoteReader?.close();
     await this.#replicas.stop();
     await this.#groups.stop();
     await this.#transactions.stop();

@@ -17,7 +17,7 @@ served:
       consumers, and only those with a rack (KIP-392); any follower serves the debugging replica id. zstd below
       v10 gets UNSUPPORTED_COMPRESSION_TYPE
   ListOffsets:
-    notes: Supports the special timestamps -1, -2 and -3. There is no tiered storage, so -4 equals -2, and -5 and -6 return offset -1
+    notes: Supports the special timestamps -1 to -6. In a tiered topic, -3 also searches the remote log, which Kafka does not
   Metadata:
     notes: Topic ids from v12. Without an authorizer, the response lists all operations as authorized
   ApiVersions:

@@ -15,6 +15,7 @@ import { registerCleanerMetrics } from './compaction/cleaner-metrics';
 import { LogCleaner } from './compaction/log-cleaner';
 import { clientFetch } from './fetch/client-fetch';
 import type { FetchOutcome, FetchRequest } from './fetch/fetch-request';
+import type { RemoteReads } from './fetch/remote-reads';
 import { AssignmentsManager } from './log-dirs/assignments-manager';
 import { BrokerDirectories } from './log-dirs/broker-directories';
 import { BrokerDirectory, type OpenedDirectory } from './log-dirs/broker-directory';
@@ -85,6 +86,8 @@ export interface ReplicaManagerOptions {
   readonly subjectIds: SubjectIds;
   /** Undefined on a broker without tiered storage. */
   readonly remoteLogs: RemoteLogs<Partition> | undefined;
+  /** Undefined on a broker without tiered storage. */
+  readonly remoteReads: RemoteReads | undefined;
   /** Notified of role changes, high watermark changes and removals of the replicas. */
   readonly observer: PartitionObserver;
   readonly onCorruption: PartitionEvents<Partition>['onCorruption'];
@@ -137,7 +140,7 @@ export class BrokerReplicas implements ReplicaManager {
     this.logs = createReplicaLogs(this.#hosted);
     const topicExists = (topic: string): boolean => image().topicByName(topic) !== undefined;
     this.throughput = new ThroughputSampler({ ...platform, traffic: this.#traffic, topicExists });
-    this.#queries = new PartitionQueries(this.#hosted, platform.compressor);
+    this.#queries = new PartitionQueries(this.#hosted, { ...platform, remoteReads: options.remoteReads });
     this.#pendingAcks = new ProducePurgatory(platform, limits.pendingProduceMax);
     const isAlive = (brokerId: number): boolean => image().broker(brokerId)?.fenced === false;
     this.#pendingDeletions = new DeleteRecordsPurgatory({ ...platform, hosted: this.#hosted, isAlive });
@@ -272,6 +275,7 @@ export class BrokerReplicas implements ReplicaManager {
       clock: this.options.platform.clock,
       image: this.options.image,
       isRackAware: this.#isRackAware,
+      remoteReads: this.options.remoteReads,
     };
     clientFetch(context, { ...request, maxBytes }, respond);
   }
@@ -394,6 +398,7 @@ export class BrokerReplicas implements ReplicaManager {
         // A controller in ZooKeeper mode sends neither its producer id blocks nor past deletions to the brokers.
         producerIds: () => (this.options.reportsDirectories ? image() : undefined),
         remoteLogs: this.options.remoteLogs,
+        remoteReader: this.options.remoteReads?.reader,
         clock,
         timers,
         logger,

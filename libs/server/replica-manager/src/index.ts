@@ -1,5 +1,6 @@
 export { BrokerReplicas } from './broker-replicas';
 export type { FetchEntry, FetchOutcome, FetchRequest } from './fetch/fetch-request';
+export type { RemoteReads } from './fetch/remote-reads';
 export { BrokerDirectory, type OpenedDirectory } from './log-dirs/broker-directory';
 export { cleanShutdownEpochOf } from './log-dirs/clean-shutdown-epoch';
 export { BrokerStrays } from './log-dirs/broker-strays';

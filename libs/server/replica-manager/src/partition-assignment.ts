@@ -65,6 +65,7 @@ export interface PartitionAssignmentOptions {
     | 'allowsFastFencing'
     | 'producerIds'
     | 'remoteLogs'
+    | 'remoteReader'
     | 'clock'
     | 'timers'
     | 'logger'

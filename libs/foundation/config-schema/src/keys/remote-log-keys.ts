@@ -132,7 +132,7 @@ const READER_KEYS = {
     min: 1,
     unit: 'bytes',
     doc: 'Maximum size in bytes of the cache of indexes and manifests that the broker has downloaded from the object store.',
-    differs: 'The cache is in memory, not on disk.',
+    differs: 'The cache is in memory, not on disk, and takes at most a quarter of remote.log.cache.bytes.',
   },
   'remote.log.manager.fetch.max.bytes.per.second': {
     ...DYNAMIC,
@@ -146,7 +146,7 @@ const READER_KEYS = {
     type: 'int',
     default: '100',
     min: 1,
-    doc: 'Maximum number of downloads that wait because remote.log.reader.threads are in flight. A read beyond the limit fails with a retriable error.',
+    doc: 'Maximum number of downloads that wait because remote.log.reader.threads are in flight. Beyond the limit, a partition may have only one download: further fetches wait, and further lookups by timestamp fail with a retriable error.',
   },
   'remote.log.reader.threads': {
     ...DYNAMIC,

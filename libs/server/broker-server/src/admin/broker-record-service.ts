@@ -27,6 +27,10 @@ import { Authorizer, type ClientQuotaKey, type Operation } from '@milena/securit
 /** How long a deletion waits for followers: longer than a broker's session, and less than the gateway's timeout. */
 const DELETION_TIMEOUT_MS = 12_000;
 
+/** How long a search by time, and a read, wait for the object store: less than the gateway's timeout of 3 s. */
+const REMOTE_SEARCH_MS = 2_000;
+const REMOTE_READ_MS = 500;
+
 /** The client id under which the gateway's callers are charged to their quotas. */
 const CLIENT_ID = 'milena-admin-gateway';
 
@@ -106,7 +110,7 @@ const getLogRanges: Handler<typeof brokerRecordRpcs.getLogRanges> = async (reque
     topicId,
     currentLeaderEpoch: NO_EPOCH,
     isolation: requestedIsolation(readCommitted),
-    onResumed: undefined,
+    deadlineMs: broker.platform.clock.monotonicMs() + REMOTE_SEARCH_MS,
   };
   const lookUp = (spec: OffsetSpec): Promise<readonly OffsetQueryResult[]> => {
     const queries = partitions.map((partition) => ({ ...common, spec, topicPartition: { topic, partition } }));
@@ -155,20 +159,30 @@ const readBatches: Handler<typeof brokerRecordRpcs.readBatches> = ({ offsets, re
     topicPartition: { topic, partition: at.partition },
     fetchOffset: at.offset,
   }));
-  const stored = async (outcome: FetchOutcome) => {
+  const stored = async (outcome: FetchOutcome, hasRecords: boolean) => {
     const { error, records, highWatermark, lastStableOffset, abortedTransactions: aborted } = outcome;
-    if (error !== 'NONE') return failed(error);
+    if (error !== 'NONE') return failed(error, outcome.remoteMiss?.failure?.message);
+    // The gateway takes a response without any records to mean that compaction has removed them.
+    if (outcome.remoteMiss !== undefined && !hasRecords)
+      return failed('OFFSET_NOT_AVAILABLE', 'the records have not arrived from the object store yet');
     call.charge('consumer_byte_rate', records.length);
     const end = offset(readCommitted ? lastStableOffset : highWatermark);
     const batches = await loadRecords(outcome);
     return batches.ok ? success({ batches: batches.value, end, aborted }) : batches;
   };
-  const request = { entries, maxBytes, minBytes: 0, maxWaitMs: 0, isolation: requestedIsolation(readCommitted) };
+  const request = {
+    entries,
+    maxBytes,
+    minBytes: 0,
+    maxWaitMs: REMOTE_READ_MS,
+    isolation: requestedIsolation(readCommitted),
+  };
   // Lazy records are read inside the callback, before retention or truncation can remove them.
   return new Promise((resolve) =>
-    broker.replicaManager.fetch({ ...request, onResumed: undefined }, (outcomes) =>
-      resolve(Promise.all(outcomes.map(stored))),
-    ),
+    broker.replicaManager.fetch({ ...request, onResumed: undefined }, (outcomes) => {
+      const hasRecords = outcomes.some(({ records }) => records.length > 0);
+      resolve(Promise.all(outcomes.map((outcome) => stored(outcome, hasRecords))));
+    }),
   );
 };
 

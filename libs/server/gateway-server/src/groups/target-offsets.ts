@@ -8,6 +8,9 @@ import { partitionKey } from '../partition-key';
 import { requestedMs } from '../requests/timestamp-field';
 import { leaderLogs, type PartitionWithLeader } from '../topics/topic-partitions';
 
+/** A search by time in a tiered partition takes several requests to the object store. */
+const SEARCH_TIMEOUT_MS = 15_000;
+
 /** A partition to reset. `committedOffset` is required for a shift. */
 export interface ResetPartition extends PartitionWithLeader {
   readonly committedOffset?: bigint;
@@ -68,6 +71,7 @@ async function atTime(
       brokerAdminRpcs.findOffsets,
       { topic, partitions: led, timestamp },
       call,
+      SEARCH_TIMEOUT_MS,
     );
     if (!response.ok) return response;
     offsets.push(response.value.offsets);

@@ -16,7 +16,9 @@ describe('ListOffsets', () => {
     [-1, 1, 'latest'],
     [-2, 1, 'earliest'],
     [-3, 7, 'max-timestamp'],
-    [-4, 8, 'earliest'],
+    [-4, 8, 'earliest-local'],
+    [-5, 9, 'latest-tiered'],
+    [-6, 11, 'earliest-pending-upload'],
     [1234, 1, 1234],
   ])('timestamp %i in version %i queries the log for %s', async (timestamp, version, spec) => {
     const broker = new FakeBroker();
@@ -41,17 +43,11 @@ describe('ListOffsets', () => {
     expect(broker.offsetQueries).toEqual([]);
   });
 
-  it.each([
-    [-5, 9],
-    [-6, 11],
-  ])('timestamp %i, version %i: nothing is in tiered storage', async (timestamp, version) => {
-    const none = { errorCode: 0, timestamp: -1, offset: -1, leaderEpoch: -1 };
-    expect(await response(new FakeBroker(), version, request(timestamp))).toMatchObject(none);
-    const fenced = new FakeBroker();
-    fenced.onListOffsets = () => ({ error: 'FENCED_LEADER_EPOCH', timestamp: -1, offset: -1, leaderEpoch: -1 });
-    expect(await response(fenced, version, request(timestamp))).toMatchObject({
-      errorCode: errorCode('FENCED_LEADER_EPOCH'),
-    });
+  it('limits a search by the timeout of version 10, and leaves the limit to the broker before it', async () => {
+    const broker = new FakeBroker();
+    for (const version of [9, 10]) await response(broker, version, request(1234));
+    const nowMs = broker.context.platform.clock.monotonicMs();
+    expect(broker.offsetQueries.map(({ deadlineMs }) => deadlineMs)).toEqual([undefined, nowMs + 1000]);
   });
 
   it('passes the leader epoch and isolation level to the log, and returns its error', async () => {

@@ -13,20 +13,15 @@ type Topic = ListOffsetsRequest['topics'][number];
 type Partition = Topic['partitions'][number];
 type PartitionResponse = ResponseInputOf<typeof listOffsets>['topics'][number]['partitions'][number];
 
-/**
- * The negative timestamps that request a special offset, each with the first version that supports it. There is no
- * tiered storage, so the earliest local offset is the earliest offset, and there are no tiered offsets.
- */
-const SPECIAL_TIMESTAMPS: ReadonlyMap<number, { readonly since: number; readonly spec: OffsetSpec | 'none' }> = new Map(
-  [
-    [-1, { since: 1, spec: 'latest' }],
-    [-2, { since: 1, spec: 'earliest' }],
-    [-3, { since: 7, spec: 'max-timestamp' }],
-    [-4, { since: 8, spec: 'earliest' }],
-    [-5, { since: 9, spec: 'none' }],
-    [-6, { since: 11, spec: 'none' }],
-  ],
-);
+/** The negative timestamps that request a special offset, each with the first version that supports it. */
+const SPECIAL_TIMESTAMPS: ReadonlyMap<number, { readonly since: number; readonly spec: OffsetSpec }> = new Map([
+  [-1, { since: 1, spec: 'latest' }],
+  [-2, { since: 1, spec: 'earliest' }],
+  [-3, { since: 7, spec: 'max-timestamp' }],
+  [-4, { since: 8, spec: 'earliest-local' }],
+  [-5, { since: 9, spec: 'latest-tiered' }],
+  [-6, { since: 11, spec: 'earliest-pending-upload' }],
+]);
 
 /**
  * First version that supports OFFSET_NOT_AVAILABLE (KIP-207). Earlier versions get LEADER_NOT_AVAILABLE, which they
@@ -42,9 +37,11 @@ export const listOffsetsApi: ApiHandler<typeof listOffsets> = {
     const image = broker.image();
     const isolation = isolationOf(request.isolationLevel);
     const debugging = request.replicaId === DEBUGGING_REPLICA_ID && { isDebugging: true };
+    // Before version 10 (KIP-1075), the timeout is 0.
+    const deadlineMs = request.timeoutMs > 0 ? broker.platform.clock.monotonicMs() + request.timeoutMs : undefined;
     const responseOf = (query: OffsetQuery) =>
       new Promise<OffsetQueryResult | undefined>((resolve) =>
-        broker.replicaManager.listOffsets([{ ...query, ...debugging }], ([response]) => resolve(response)),
+        broker.replicaManager.listOffsets([{ ...query, ...debugging, deadlineMs }], ([response]) => resolve(response)),
       );
     const topics = await mapInSlices(context, markDuplicates(request.topics), async ({ name, partitions }) => {
       const responses = await mapInSlices(
@@ -55,7 +52,7 @@ export const listOffsetsApi: ApiHandler<typeof listOffsets> = {
           if (!isolation.ok) return errorResponse(partitionIndex, isolation.error.code);
           const requested = offsetQuery(name, partition, image, apiVersion, isolation.value);
           if (!requested.ok) return errorResponse(partitionIndex, requested.error.code);
-          return partitionResponse(partitionIndex, partition.timestamp, await responseOf(requested.value), apiVersion);
+          return partitionResponse(partitionIndex, await responseOf(requested.value), apiVersion);
         },
       );
       return { name, partitions: responses };
@@ -97,12 +94,10 @@ function offsetQuery(
   }
   const found = requestedPartition(image, { name: topic }, partitionIndex);
   if (!found.ok) return found;
-  // Query the log even for a tiered offset, so that leadership and leader epoch are checked.
-  const spec = special === undefined ? timestamp : special.spec === 'none' ? 'latest' : special.spec;
   return success({
     topicPartition: { topic: found.value.name, partition: partitionIndex },
     topicId: found.value.id,
-    spec,
+    spec: special?.spec ?? timestamp,
     currentLeaderEpoch,
     isolation,
   });
@@ -114,13 +109,10 @@ function errorResponse(partitionIndex: number, error: ErrorName): PartitionRespo
 
 function partitionResponse(
   partitionIndex: number,
-  requested: number,
   response: OffsetQueryResult | undefined,
   version: number,
 ): PartitionResponse {
   if (response === undefined) return errorResponse(partitionIndex, 'UNKNOWN_SERVER_ERROR');
-  if (response.error === 'NONE' && SPECIAL_TIMESTAMPS.get(requested)?.spec === 'none')
-    return { partitionIndex, errorCode: 0 };
   const { timestamp, offset, leaderEpoch } = response;
   const isUnknown = response.error === 'OFFSET_NOT_AVAILABLE' && version < OFFSET_NOT_AVAILABLE_SINCE;
   const error = isUnknown ? 'LEADER_NOT_AVAILABLE' : response.error;

@@ -9,6 +9,7 @@ import type { Purgatory } from '../purgatory';
 import type { Partition } from '../partition/partition';
 import { preferredReadReplica } from './preferred-read-replica';
 import { failedFetch, readForClient } from './read-for-client';
+import type { RemoteReads } from './remote-reads';
 
 /**
  * Maximum record bytes per response that are read eagerly. The rest is read while the response is sent, so that a slow
@@ -25,10 +26,12 @@ export interface ClientFetchContext {
   readonly image: () => MetadataImage;
   /** Whether leaders send consumers to a follower in their rack (`replica.selector.class`). */
   readonly isRackAware: boolean;
+  readonly remoteReads: RemoteReads | undefined;
 }
 
 /**
  * Handles a consumer fetch: responds at once if there are `minBytes` or an error, else delays it. Calls `respond` once.
+ * Downloads from the object store run beside the fetch, so they delay no records of other partitions.
  */
 export function clientFetch(
   context: ClientFetchContext,
@@ -40,17 +43,31 @@ export function clientFetch(
     respond(outcomes);
   };
   readWithDisk(context, request, (first) => {
-    const missingBytes = request.minBytes - first.bytes;
-    if (request.maxWaitMs === 0 || missingBytes <= 0 || first.isDecided || request.entries.length === 0) {
-      response(first.outcomes);
-      return;
-    }
-    const wait = { missingBytes, waitMs: request.maxWaitMs };
-    context.parked[request.isolation].park(first.partitions, wait, () => {
+    const waitMs = waitMsOf(context, request, first);
+    if (waitMs === 0) return response(first.outcomes);
+    const wait = { missingBytes: Math.max(1, request.minBytes - first.bytes), waitMs };
+    const resume = (): void => {
       request.onResumed?.();
       readWithDisk(context, request, ({ outcomes }) => response(outcomes));
+    };
+    const parked = context.parked[request.isolation];
+    if (first.missed === 0) return void parked.park(first.partitions, wait, resume);
+    const watches = first.outcomes.map(({ remoteMiss }) => remoteMiss?.watch(() => delayed.forceComplete()));
+    const delayed = parked.park(first.partitions, wait, () => {
+      for (const watch of watches) watch?.cancel();
+      resume();
     });
   });
+}
+
+/** Returns for how long a fetch may be delayed after its first read. */
+function waitMsOf({ remoteReads }: ClientFetchContext, request: FetchRequest, first: ReadAll): number {
+  const { entries, minBytes, maxWaitMs } = request;
+  const { bytes, missed, isDecided } = first;
+  if (isDecided || entries.length === 0 || bytes >= (missed === 0 ? minBytes : Math.max(1, minBytes))) return 0;
+  if (missed === 0 || remoteReads === undefined) return maxWaitMs;
+  // Kafka waits for remote records whatever the client's limit is. Here, that limit still holds for local partitions.
+  return missed === entries.length ? remoteReads.fetchWaitMs() : Math.min(maxWaitMs, remoteReads.fetchWaitMs());
 }
 
 /** Reads all partitions of a fetch. Calls `done` at once if they are all read at the tail of their logs. */
@@ -60,8 +77,7 @@ function readWithDisk(context: ClientFetchContext, request: FetchRequest, done: 
   if (!disk.isNeeded) return done(tails);
   // Leadership and offsets may change during the disk reads, so the second pass checks every partition again.
   void disk.load(request, context.clock).then(() => {
-    const read = readAll(context, request, disk);
-    done({ ...read, isDecided: read.isDecided || disk.hasMore });
+    done(readAll(context, request, disk));
   });
 }
 
@@ -75,9 +91,12 @@ function countOutcomes({ hosted, traffic }: ClientFetchContext, outcomes: readon
 
 interface ReadAll {
   readonly outcomes: FetchOutcome[];
+  /** The partitions in which an append gives the fetch more to read. */
   readonly partitions: readonly Partition[];
+  /** The number of partitions whose records must come from the object store first. */
+  readonly missed: number;
   readonly bytes: number;
-  /** Whether a partition returned an error, a diverging epoch or another replica, so that no delay is allowed. */
+  /** Whether a partition returned an error, a diverging epoch or another replica, or has more records, so that no delay is allowed. */
   readonly isDecided: boolean;
 }
 
@@ -90,6 +109,7 @@ function readAll(
   let bytes = 0;
   let readNowMax = READ_NOW_BYTES_MAX;
   let isDecided = false;
+  let missed = 0;
   const outcomes = entries.map((entry) => {
     const lookup = hosted.find(entry.topicPartition, entry.topicId);
     if (!lookup.found) {
@@ -97,7 +117,6 @@ function readAll(
       const { error, currentLeader } = lookup;
       return { ...failedFetch(entry, error), ...(currentLeader === undefined ? {} : { currentLeader }) };
     }
-    partitions.push(lookup.partition);
     const budget = { bytes: maxBytes - bytes, minOneBatch: bytes === 0, readNowMax };
     const preferred =
       isRackAware && location !== undefined
@@ -106,10 +125,16 @@ function readAll(
     const mayReadFollower = isDebugging || (location !== undefined && lookup.partition.isInSyncFollower);
     const read = { entry, disk, isolation, mayReadFollower, preferredReadReplica: preferred };
     const outcome = readForClient(lookup.partition, read, budget);
+    // A failed download does not end the wait either, or the client would retry in a tight loop.
+    if (outcome.remoteMiss !== undefined) {
+      missed += 1;
+      return outcome;
+    }
+    partitions.push(lookup.partition);
     bytes += outcome.records.length;
     if (Buffer.isBuffer(outcome.records)) readNowMax -= outcome.records.length;
     isDecided ||= outcome.error !== 'NONE' || outcome.divergingEpoch !== undefined || preferred !== undefined;
     return outcome;
   });
-  return { outcomes, partitions, bytes, isDecided };
+  return { outcomes, partitions, bytes, missed, isDecided: isDecided || disk.hasMore };
 }

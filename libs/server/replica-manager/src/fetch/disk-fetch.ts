@@ -4,6 +4,7 @@ import {
   type FetchedRecords,
   type LogFetch,
   type PartitionLog,
+  type RemoteMiss,
 } from '@milena/log-store';
 import { success, type Result } from '@milena/model';
 import type { Clock } from '@milena/platform';
@@ -16,6 +17,8 @@ const PARTITION_BYTES = { min: 16 * 1024, max: 2 * 1024 * 1024 } as const;
 /** The time for which a fetch with a shorter `maxWaitMs` may read: the clients' default of `fetch.max.wait.ms`. */
 const READ_MS_MIN = 500;
 const NO_RECORDS = Buffer.alloc(0);
+
+type FetchedLog = Pick<PartitionLog, 'fetch' | 'localLogStartOffset'>;
 
 /**
  * The part of a consumer fetch that lies before the tail of its logs. A first pass over the partitions collects the
@@ -31,21 +34,36 @@ export class DiskFetch {
     return this.#wanted.size > 0;
   }
 
-  /** Returns the records that the log has at once, or that were loaded and fit `read`. Otherwise returns none, and notes the read. */
-  take(entry: FetchEntry, log: Pick<PartitionLog, 'fetch'>, read: LogFetch): Result<FetchedRecords> {
+  /**
+   * Returns the records that the log has at once, or that were loaded and fit `read`. Otherwise returns none and notes
+   * the read, or returns the `RemoteMiss` of records that are not on disk.
+   */
+  take(entry: FetchEntry, log: FetchedLog, read: LogFetch): Result<FetchedRecords> | RemoteMiss {
     const loaded = this.#loaded.get(entry);
-    if (loaded === undefined) {
-      const attempt = log.fetch(read);
-      if (!isDeferred(attempt)) return attempt;
-      // In the second pass, these records were left out or have only just left the tail. The next fetch reads them.
-      this.hasMore ||= this.#loaded.size > 0;
-      this.#wanted.set(entry, { deferred: attempt, read });
-    } else if (!loaded.ok) return loaded;
-    else if (loaded.value.records.length <= read.maxBytes || read.minOneBatch) {
-      this.hasMore ||= loaded.value.records.length > 0 && loaded.value.nextOffset < read.upTo;
-      return loaded;
+    // A read fails if local retention has deleted its segment meanwhile.
+    if (loaded === undefined || (!loaded.ok && read.from < log.localLogStartOffset))
+      return this.#fetch(entry, log, read);
+    if (!loaded.ok) return loaded;
+    if (loaded.value.records.length > read.maxBytes && !read.minOneBatch) return nothingAt(read);
+    this.#noteRest(loaded.value, read);
+    return loaded;
+  }
+
+  #fetch(entry: FetchEntry, log: FetchedLog, read: LogFetch): Result<FetchedRecords> | RemoteMiss {
+    const attempt = log.fetch(read);
+    if (!isDeferred(attempt)) {
+      if (attempt.ok && read.from < log.localLogStartOffset) this.#noteRest(attempt.value, read);
+      return attempt;
     }
-    return success({ records: NO_RECORDS, nextOffset: read.from });
+    if (attempt.remote !== undefined) return attempt.remote;
+    // In the second pass, these records were left out or have only just left the tail. The next fetch reads them.
+    this.hasMore ||= this.#loaded.size > 0;
+    this.#wanted.set(entry, { deferred: attempt, read });
+    return nothingAt(read);
+  }
+
+  #noteRest({ records, nextOffset }: FetchedRecords, { upTo }: LogFetch): void {
+    this.hasMore ||= records.length > 0 && nextOffset < upTo;
   }
 
   /**
@@ -84,4 +102,8 @@ export class DiskFetch {
     }
     return count;
   }
+}
+
+function nothingAt({ from }: LogFetch): Result<FetchedRecords> {
+  return success({ records: NO_RECORDS, nextOffset: from });
 }

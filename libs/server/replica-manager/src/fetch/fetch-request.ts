@@ -1,4 +1,5 @@
 import type { LazyBytes } from '@milena/bytes';
+import type { RemoteMiss } from '@milena/log-store';
 import type { ErrorName, Offset, TopicPartition, Uuid } from '@milena/model';
 import type { CurrentLeader } from '../partition/current-leader';
 import type { Isolation } from '../partition/isolation';
@@ -64,4 +65,6 @@ export interface FetchOutcome {
   readonly currentLeader?: CurrentLeader;
   /** The follower that the consumer should fetch from instead (KIP-392). `records` is then empty. */
   readonly preferredReadReplica?: number;
+  /** Set if `records` is empty because the records have not arrived from the object store, or their download failed. */
+  readonly remoteMiss?: RemoteMiss;
 }

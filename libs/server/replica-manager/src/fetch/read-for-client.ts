@@ -46,6 +46,10 @@ export function readForClient(
   const listsAborted = isolation === 'committed';
   const read = { from, upTo, maxBytes, minOneBatch, skipsEmpty: true, listsAborted, readNowMax };
   const found = disk.take(entry, partition.log, read);
+  if ('watch' in found) {
+    const outcome = found.failure ? failedFetch(entry, found.failure.code, partition) : fetchOutcome(partition, entry);
+    return { ...outcome, remoteMiss: found };
+  }
   if (!found.ok) return failedFetch(entry, found.error.code, partition);
   return fetchOutcome(partition, entry, found.value);
 }

@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { timestampMs, type ErrorName, type Offset, type Result } from '@milena/model';
+import { addOffset, timestampMs, type ErrorName, type Offset, type Result } from '@milena/model';
 import type { TimestampedOffset } from '@milena/log-store';
 import type { Compressor } from '@milena/platform';
 import { findRecord, readBatchHeader, type RecordOffsetAndTimestamp } from '@milena/record-batch';
@@ -10,13 +10,30 @@ import { retriableIfCorrupt } from './read-records';
 
 const NOT_FOUND = { error: 'NONE', timestamp: -1, offset: -1, leaderEpoch: -1 } as const;
 
+/** The offsets that do not depend on the high watermark. Undefined if the partition has none. */
+const BOUNDARIES = {
+  earliest: ({ log }: Partition) => log.logStartOffset,
+  'earliest-local': ({ log }: Partition) => log.localLogStartOffset,
+  'latest-tiered': ({ tiering: { remoteLog } }: Partition) =>
+    remoteLog === undefined || remoteLog.startOffset === remoteLog.endOffset
+      ? undefined
+      : addOffset(remoteLog.endOffset, -1),
+  'earliest-pending-upload': ({ tiering, settings }: Partition) => settings.tiering && tiering.uploadOffset,
+} as const;
+
+interface SearchContext {
+  readonly compressor: Compressor;
+  /** The monotonic time until which a search waits for the object store. */
+  readonly deadlineMs: number;
+}
+
 /** Handles ListOffsets for one partition. Returns a promise only for a search by timestamp, which reads the log. */
 export function listOffset(
   partition: Partition,
   query: OffsetQuery,
-  compressor: Compressor,
+  context: SearchContext,
 ): OffsetQueryResult | Promise<OffsetQueryResult> {
-  const { topicPartition } = query;
+  const { topicPartition, spec } = query;
   const failed = (error: ErrorName): OffsetQueryResult => ({
     ...NOT_FOUND,
     topicPartition,
@@ -28,14 +45,15 @@ export function listOffset(
   const { isDebugging = false } = query;
   if (error !== undefined && !(isDebugging && error === 'NOT_LEADER_OR_FOLLOWER')) return failed(error);
   const end = isDebugging ? partition.log.logEndOffset : partition.readableEnd(query.isolation);
-  if (query.spec === 'earliest') {
-    return { ...NOT_FOUND, topicPartition, ...positionOf(partition, partition.log.logStartOffset) };
+  if (typeof spec !== 'number' && spec !== 'latest' && spec !== 'max-timestamp') {
+    const boundary = BOUNDARIES[spec](partition);
+    return { ...NOT_FOUND, topicPartition, ...(boundary !== undefined && positionOf(partition, boundary)) };
   }
   // Until the high watermark reaches this leader's epoch start offset, it may be below offsets that clients already
   // got.
   if (!isDebugging && (state === undefined || partition.highWatermark < state.epochStartOffset))
     return failed('OFFSET_NOT_AVAILABLE');
-  if (query.spec === 'latest') return { ...NOT_FOUND, topicPartition, ...positionOf(partition, end) };
+  if (spec === 'latest') return { ...NOT_FOUND, topicPartition, ...positionOf(partition, end) };
   const responded = (found: Result<TimestampedOffset | undefined>): OffsetQueryResult => {
     const lostLeadership = isDebugging ? undefined : partition.leaderError(query.currentLeaderEpoch);
     if (lostLeadership !== undefined) return failed(lostLeadership);
@@ -44,23 +62,21 @@ export function listOffset(
     const { offset, timestamp, leaderEpoch } = found.value;
     return { topicPartition, error: 'NONE', offset, timestamp, leaderEpoch };
   };
-  const { spec } = query;
-  return findByTime(partition, spec)
-    .then((found) =>
-      found.ok && found.value ? searchCompressedBatches(partition, spec, found.value, compressor) : found,
-    )
+  return findByTime(partition, spec, context)
+    .then((found) => (found.ok && found.value ? searchCompressedBatches(partition, spec, found.value, context) : found))
     .then(responded);
 }
 
 async function findByTime(
   { log }: Partition,
   spec: 'max-timestamp' | number,
+  { deadlineMs }: SearchContext,
   from?: Offset,
 ): Promise<Result<TimestampedOffset | undefined>> {
   return retriableIfCorrupt(
     await (spec === 'max-timestamp'
-      ? log.offsetOfMaxTimestampAsync()
-      : log.offsetForTimestampAsync(timestampMs(spec), from)),
+      ? log.offsetOfMaxTimestampAsync(deadlineMs)
+      : log.offsetForTimestampAsync(timestampMs(spec), from, deadlineMs)),
   );
 }
 
@@ -71,13 +87,13 @@ async function searchCompressedBatches(
   partition: Partition,
   spec: 'max-timestamp' | number,
   first: TimestampedOffset,
-  compressor: Compressor,
+  context: SearchContext,
 ): Promise<Result<TimestampedOffset | undefined>> {
   for (let found = first; ;) {
     const { compressedBatch } = found;
     if (compressedBatch === undefined) return { ok: true, value: found };
     const header = readBatchHeader(compressedBatch);
-    const records = await openStoredRecords({ header, bytes: compressedBatch }, compressor);
+    const records = await openStoredRecords({ header, bytes: compressedBatch }, context.compressor);
     if (!records.ok) return { ok: true, value: found };
     const wanted = spec === 'max-timestamp' ? header.maxTimestamp : spec;
     const { logStartOffset } = partition.log;
@@ -91,7 +107,7 @@ async function searchCompressedBatches(
       return { ok: true, value: found };
     }
     if (spec === 'max-timestamp') return { ok: true, value: found };
-    const next = await findByTime(partition, spec, header.nextOffset);
+    const next = await findByTime(partition, spec, context, header.nextOffset);
     if (!next.ok || next.value === undefined) return next;
     found = next.value;
   }

@@ -89,6 +89,7 @@ export class LocalReplica<Partition extends ReplicaOwner> {
   #watchLog(): AcknowledgedEnd {
     const { log, partition } = this;
     const { diskSpace } = this.#directory;
+    log.remoteReader = this.options.remoteReader;
     log.onCorruption = ({ offset }) => this.options.events.onCorruption(partition, offset);
     // No request sees the failure of a background fsync. The log operation that may be in progress must end first.
     log.onFailed = (error) => void Promise.resolve().then(() => log === this.#log && partition.diskFailed(error));

@@ -2,8 +2,9 @@ import type { ErrorName, TopicPartition, Uuid } from '@milena/model';
 import type { CurrentLeader } from './current-leader';
 import type { Isolation } from './isolation';
 
-/** The offset to look up: a timestamp in milliseconds, or one of Kafka's special timestamps -1, -2 and -3. */
-export type OffsetSpec = 'latest' | 'earliest' | 'max-timestamp' | number;
+/** The offset to look up: a timestamp in milliseconds, or one of Kafka's special timestamps, in the order -1 to -6. */
+export type OffsetSpec =
+  'latest' | 'earliest' | 'max-timestamp' | 'earliest-local' | 'latest-tiered' | 'earliest-pending-upload' | number;
 
 /** One partition of a ListOffsets request. */
 export interface OffsetQuery {
@@ -15,6 +16,11 @@ export interface OffsetQuery {
   readonly isolation: Isolation;
   /** Set for Kafka's debugging replica id: a follower responds too, and the log is searched up to its end. */
   readonly isDebugging?: boolean;
+  /**
+   * The monotonic time at which a search stops waiting for the object store, and fails with REQUEST_TIMED_OUT. Default:
+   * after `remote.list.offsets.request.timeout.ms`.
+   */
+  readonly deadlineMs?: number | undefined;
 }
 
 /** The ListOffsets result for one partition. */

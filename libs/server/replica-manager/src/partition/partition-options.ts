@@ -1,5 +1,5 @@
 import type { MachineLookup, Offset, Uuid } from '@milena/model';
-import type { MissingRecords, PartitionLog } from '@milena/log-store';
+import type { MissingRecords, PartitionLog, RemoteReader } from '@milena/log-store';
 import type { Clock, Logger, Timers } from '@milena/platform';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
 import type { RemoteLogs } from '../tiering/remote-logs';
@@ -25,6 +25,7 @@ export interface PartitionOptions<Partition> extends NewProducersOptions {
   readonly allowsFastFencing: () => boolean;
   /** Undefined on a broker without tiered storage. */
   readonly remoteLogs: RemoteLogs<Partition> | undefined;
+  readonly remoteReader: RemoteReader | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;

@@ -1,7 +1,8 @@
 import { errorInfo, failure, NO_EPOCH, success, topicPartitionName, type ErrorName, type Result } from '@milena/model';
 import type { TopicPartition } from '@milena/model';
-import type { Compressor } from '@milena/platform';
+import type { Platform } from '@milena/platform';
 import type { ProducerEntry } from '@milena/replication';
+import type { RemoteReads } from '../fetch/remote-reads';
 import { deleteRecords } from './delete-records';
 import { epochEnd } from './epoch-end';
 import type { HostedPartitions, PartitionLookup } from './hosted-partitions';
@@ -13,7 +14,9 @@ import type { LeaderDeletion, RecordDeletion } from './record-deletion';
 export class PartitionQueries {
   constructor(
     private readonly hosted: HostedPartitions,
-    private readonly compressor: Compressor,
+    private readonly options: Pick<Platform, 'clock' | 'compressor'> & {
+      readonly remoteReads: RemoteReads | undefined;
+    },
   ) {}
 
   deleteRecords(deletion: RecordDeletion): Result<LeaderDeletion> {
@@ -28,22 +31,31 @@ export class PartitionQueries {
   }
 
   /**
-   * Responds synchronously unless a log must be searched. Searches run one at a time, so that a request with many
-   * partitions does not fill the read queue of a log directory.
+   * Responds synchronously unless a log must be searched. Searches of local logs run one at a time, so that a request
+   * with many partitions does not fill the read queue of a log directory. Those that may need the object store overlap.
    */
   async #listOffsets(
     queries: readonly OffsetQuery[],
     respond: (responses: readonly OffsetQueryResult[]) => void,
   ): Promise<void> {
-    const responses: OffsetQueryResult[] = [];
+    const { clock, compressor, remoteReads } = this.options;
+    const startMs = clock.monotonicMs();
+    const responses: (OffsetQueryResult | Promise<OffsetQueryResult>)[] = [];
     for (const query of queries) {
       const lookup = this.hosted.find(query.topicPartition, query.topicId);
-      const response = lookup.found
-        ? listOffset(lookup.partition, query, this.compressor)
-        : { ...notHere(query, lookup), timestamp: -1, offset: -1 };
-      responses.push(response instanceof Promise ? await response : response);
+      if (!lookup.found) {
+        responses.push({ ...notHere(query, lookup), timestamp: -1, offset: -1 });
+        continue;
+      }
+      const { log } = lookup.partition;
+      const deadlineMs = query.deadlineMs ?? startMs + (remoteReads?.lookupTimeoutMs() ?? 0);
+      const response = listOffset(lookup.partition, query, { compressor, deadlineMs });
+      const isLocal = log.logStartOffset >= log.localLogStartOffset;
+      responses.push(response instanceof Promise && isLocal ? await response : response);
     }
-    respond(responses);
+    const results: OffsetQueryResult[] = [];
+    for (const response of responses) results.push(response instanceof Promise ? await response : response);
+    respond(results);
   }
 
   producers(topicPartition: TopicPartition): Result<readonly ProducerEntry[]> {

@@ -71,6 +71,7 @@ export class ReplicaServer {
       reportsDirectories: true,
       observer: this.#hosted.observer ?? observers([]),
       remoteLogs: this.#hosted.remoteLogs,
+      remoteReads: undefined,
       onCorruption: (partition, at) => this.#hosted.readFailed?.(partition, at),
       verifyWithCoordinator: () => Promise.reject(new Error('a ReplicaServer has no transaction coordinator')),
       subjectIds: this.#hosted.subjectIds ?? NO_REGISTRY,
