@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { addOffset, maxOffset, minOffset, NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
+import { maxOffset, minOffset, NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { finishSwaps } from './compaction/swap-segments';
@@ -120,6 +120,8 @@ class LogLoader {
   readonly #epochs: LeaderEpochCache;
   readonly #epochRebuilder: EpochRebuilder;
   readonly #rebuildsEpochs: boolean;
+  /** The checkpointed leader epoch of the stored log start offset. */
+  readonly #epochAtStart: number;
   readonly #marker: UnsyncedMarker;
   readonly #gapMarker: OffsetMarker;
   readonly #startMarker: LogStartMarker;
@@ -153,6 +155,7 @@ class LogLoader {
     this.#epochs = epochs ?? new LeaderEpochCache();
     this.#epochRebuilder = new EpochRebuilder(this.#epochs);
     this.#rebuildsEpochs = epochs === undefined;
+    this.#epochAtStart = this.#epochs.epochAt(this.#storedStart);
   }
 
   load(): LoadedLog {
@@ -373,9 +376,10 @@ class LogLoader {
     }
     const rebuilt = this.#scanned.filter((segment) => this.#segments.isClosed(segment));
     for (const segment of rebuilt) segment.deactivate();
-    // In a tiered log without records, only the last epoch shows whether the deleted ones were those of the remote log.
-    const epochsEnd = this.#startMarker.offset === this.#end ? addOffset(this.#end, 1) : this.#end;
-    const cutsEpochs = [this.#epochs.truncateFromEnd(epochsEnd), this.#epochs.truncateFromStart(start)].includes(true);
+    const cutsEpochs = [this.#epochs.truncateFromEnd(this.#end), this.#epochs.truncateFromStart(start)].includes(true);
+    // In a tiered log without records, only this epoch shows whether the deleted ones were those of the remote log.
+    if (this.#startMarker.offset === this.#end && this.#epochAtStart !== NO_EPOCH)
+      this.#epochs.assign(this.#epochAtStart, start);
     const producers = new ProducerState();
     snapshots.removeWhere((at) => at > this.#end);
     const unindexed = this.#scanned.filter((segment) => this.#segments.all.includes(segment));
