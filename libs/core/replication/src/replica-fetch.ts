@@ -44,7 +44,7 @@ export interface ReplicaFetchResult {
   readonly topicId: Uuid;
   readonly partition: number;
   readonly error: ErrorName;
-  /** The leader's high watermark; -1 on error. */
+  /** The leader's high watermark; -1 on errors other than OFFSET_MOVED_TO_TIERED_STORAGE. */
   readonly highWatermark: number;
   /** The leader's log start offset; -1 on errors other than OFFSET_OUT_OF_RANGE. */
   readonly logStartOffset: number;

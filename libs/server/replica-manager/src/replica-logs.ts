@@ -33,11 +33,12 @@ export function createReplicaLogs(hosted: HostedPartitions): ReplicaLogs {
   };
 }
 
-function logOf({ topicPartition, log, highWatermark, leaderState }: Partition): Plain<ReplicaLog> {
+function logOf({ topicPartition, log, highWatermark, leaderState, tiering }: Partition): Plain<ReplicaLog> {
   const { logStartOffset, logEndOffset, sizeInBytes: sizeBytes } = log;
   // Not the log's latest epoch: a leader starts an epoch before it has a record in it.
   const lastEpoch = log.epochAt(offset(Math.max(logStartOffset, logEndOffset - 1)));
   const isLeader = leaderState !== undefined;
+  const copyBytes = isLeader ? tiering.newReplicaBytes : undefined;
   return {
     topicPartition,
     logStartOffset,
@@ -47,6 +48,7 @@ function logOf({ topicPartition, log, highWatermark, leaderState }: Partition): 
     isLeader,
     lastEpoch,
     epochStarts: [],
+    ...(copyBytes !== undefined && { copyBytes }),
   };
 }
 

@@ -95,8 +95,8 @@ const MANAGER_KEYS = {
     ...DYNAMIC,
     type: 'boolean',
     default: 'true',
-    doc: "Whether an empty replica of a tiered partition starts at the end of the remote log, and so copies only the records that are not uploaded yet (KIP-1023). Otherwise it copies all records on the leader's disk.",
-    differs: "Kafka's default is false.",
+    doc: 'Whether an empty replica of a tiered partition starts at the end of the remote log, and so copies only the records that are not uploaded yet (KIP-1023). Otherwise it copies all records, unless the leader has deleted some of them from its disk.',
+    differs: "Kafka's default is false. Kafka then starts a replica at the leader's local log start offset.",
   },
 } as const satisfies KeyTable;
 

@@ -44,6 +44,20 @@ describe('BalanceService', () => {
     });
   });
 
+  it('counts only the tail of a tiered partition as copied, and its local size as disk use', async () => {
+    const { fixture, plan } = await cluster(3);
+    const offsets = { logStartOffset: ZERO_OFFSET, logEndOffset: ZERO_OFFSET, highWatermark: ZERO_OFFSET };
+    const log = { ...offsets, sizeBytes: 1_000, copyBytes: 7, epochStarts: [], isLeader: true };
+    const logs = [0, 1, 2].map((partition) => ({ ...log, topicPartition: { topic: 'orders', partition } }));
+    fixture.server(
+      'broker1',
+      9094,
+      served(brokerAdminRpcs.listReplicaLogs, () => success({ logs })),
+    );
+    const brokers = [{ before: { sizeBytes: '3000' } }, {}, {}];
+    expect(await plan()).toMatchObject({ newReplicaCount: 2, sizeBytes: '14', brokers });
+  });
+
   it('warns that a copy interrupts acks=all for a topic with fewer replicas than min.insync.replicas', async () => {
     const config = { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 'orders' } as const;
     const warningsWith = async (value: string) =>

@@ -8,7 +8,7 @@ import { TimeSlicer } from '@milena/platform';
 import type { BalancePlanSchema } from '@milena/proto/admin/balance';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { GatewayContext } from '../gateway-context';
-import { partitionSizes } from './partition-sizes';
+import { partitionSizes, type PartitionSizes } from './partition-sizes';
 import { planWarnings } from './plan-warnings';
 
 /** Maximum number of plans that are computed at the same time. Each holds a copy of the cluster's replica assignment. */
@@ -39,11 +39,11 @@ export class Planner {
       const metadata = await this.context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
       if (!metadata.ok) return metadata;
       const { image } = metadata.value;
-      const { sizeOf, unreachable } = await partitionSizes(this.context, image, call);
+      const sizes = await partitionSizes(this.context, image, call);
       // Only the controller has replica.placement.shared.machine.enable. It rejects a plan that the config forbids.
-      const request = { image, allowsSharedMachines: true, ...placementLimits(image), sizeOf };
+      const request = { image, allowsSharedMachines: true, ...placementLimits(image), sizeOf: sizes.sizeOf };
       const plan = await this.#finish(planner(request));
-      return plan.ok ? success(computedPlan(image, plan.value, unreachable)) : plan;
+      return plan.ok ? success(computedPlan(image, plan.value, sizes)) : plan;
     } finally {
       this.#inProgress--;
     }
@@ -59,8 +59,11 @@ export class Planner {
   }
 }
 
-function computedPlan(image: MetadataImage, plan: Plan, unreachable: readonly number[]): ComputedPlan {
-  const moves = plan.moves.slice(0, BALANCE_MOVES_MAX);
+function computedPlan(image: MetadataImage, plan: Plan, { tailOf, unreachable }: PartitionSizes): ComputedPlan {
+  const moves = plan.moves.slice(0, BALANCE_MOVES_MAX).map((move) => {
+    const tailBytes = tailOf(move);
+    return tailBytes === undefined ? move : { ...move, bytes: tailBytes * newReplicaCountOf(move) };
+  });
   const warnings = [...plan.obstacles, ...planWarnings(image, moves)];
   if (unreachable.length > 0) {
     warnings.push(`Broker(s) ${unreachable.join(', ')} did not report log sizes, so the sizes may be too low.`);
@@ -72,7 +75,7 @@ function computedPlan(image: MetadataImage, plan: Plan, unreachable: readonly nu
   }
   const summary = {
     moveCount: moves.length,
-    newReplicaCount: moves.reduce((sum, { from, to }) => sum + to.filter((id) => !from.includes(id)).length, 0),
+    newReplicaCount: moves.reduce((sum, move) => sum + newReplicaCountOf(move), 0),
     sizeBytes: BigInt(moves.reduce((sum, { bytes }) => sum + bytes, 0)),
     brokers: plan.brokers.map(({ brokerId, before, after }) => ({
       brokerId,
@@ -83,6 +86,10 @@ function computedPlan(image: MetadataImage, plan: Plan, unreachable: readonly nu
     warnings,
   };
   return { moves, summary };
+}
+
+function newReplicaCountOf({ from, to }: Move): number {
+  return to.filter((id) => !from.includes(id)).length;
 }
 
 function loadMessage({ replicas, leaders, bytes }: BrokerLoad['before']) {

@@ -113,10 +113,12 @@ export class FetchedPartition {
     if (partition.role.kind !== 'follower' || partition.leader.leaderEpoch !== this.leaderEpoch) return 'never';
     if (request < this.#sentPosition.since || !this.#isAtSentPosition() || partition.log.isRestarting) return 'again';
     const outcome = this.#apply(result);
+    // A follower that waits for the object store must not look as if it had no lag.
+    if (outcome.ok || result.error === 'OFFSET_MOVED_TO_TIERED_STORAGE')
+      this.#leaderHighWatermark = Math.max(this.#leaderHighWatermark, result.highWatermark);
     if (outcome.ok) {
       this.#failures = 0;
       this.#hasWarned = false;
-      this.#leaderHighWatermark = Math.max(this.#leaderHighWatermark, result.highWatermark);
       return 'again';
     }
     const backoff = { initialMs: FIRST_BACKOFF_MS, maxMs: this.options.backoffMaxMs };

@@ -30,11 +30,11 @@ export function validateFollowerPosition(
   if (isOutside || divergence === 'out-of-range') {
     return replicaResult(fetch, { error: 'OFFSET_OUT_OF_RANGE', logStartOffset, logEndOffset });
   }
+  const { highWatermark } = partition;
   if (divergence === undefined) {
     if (fetch.fetchOffset >= localLogStartOffset) return undefined;
-    return replicaResult(fetch, { error: 'OFFSET_MOVED_TO_TIERED_STORAGE' });
+    return replicaResult(fetch, { error: 'OFFSET_MOVED_TO_TIERED_STORAGE', highWatermark });
   }
-  const { highWatermark } = partition;
   return replicaResult(fetch, { highWatermark, logStartOffset, logEndOffset, divergingEpoch: divergence });
 }
 

@@ -110,6 +110,7 @@ export class ReplicaServer {
         incarnationId,
         listeners: config.listeners,
         features: SUPPORTED_FEATURES,
+        hasRemoteStorage: server.boolean('remote.log.storage.system.enable'),
         ...(config.rack !== undefined && { rack: config.rack }),
         logDirectories: logDirectories.map(({ id }) => id),
         previousBrokerEpoch: cleanShutdownEpochOf(logDirectories, false) ?? -1,

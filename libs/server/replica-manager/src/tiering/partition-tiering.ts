@@ -66,6 +66,13 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     return this.replica.log.tiering.backlog(this.uploadOffset);
   }
 
+  /** The bytes that a new follower of this leader would copy; undefined if it would not start at the remote end. */
+  get newReplicaBytes(): number | undefined {
+    const { log, settings } = this.replica;
+    const skipsAhead = settings.tiering?.startsAtRemoteEnd === true || log.localLogStartOffset > log.logStartOffset;
+    return this.remoteLog !== undefined && skipsAhead ? this.backlog.bytes : undefined;
+  }
+
   /** Undefined unless the replica waits for the store, in order to restart its log or to restore its state. */
   get recoveryStatus(): RemoteRecoveryStatus | undefined {
     return this.#recovery?.status;

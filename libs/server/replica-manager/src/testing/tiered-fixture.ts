@@ -1,0 +1,79 @@
+import { REMOTE_STORAGE_FEATURE } from '@milena/metadata';
+import { failure, invariant, offset, success, type RemoteLogState } from '@milena/model';
+import type { Partition } from '../partition/partition';
+import type { RemoteLogs, RestartPoint } from '../tiering/remote-logs';
+import { ClusterFixture, TOPIC, type ClusterFixtureOptions } from './cluster-fixture';
+import { ReplicaServer } from './replica-server';
+import { replicaOn } from './transactional-writes';
+
+const EMPTY = { lastEpoch: -1, sizeBytes: 0, segmentCount: 0, maxTimestamp: -1, manifest: '' };
+
+/** The part of tiered storage that replicas see. */
+class ScriptedRemoteLogs implements RemoteLogs<Partition> {
+  /** The restart points by remote end. */
+  readonly points = new Map<number, RestartPoint>();
+  readonly brokersWithoutTiering = new Set<number>();
+  isDown = false;
+  dueCount = 0;
+
+  restartPoint(_partition: Partition, { endOffset }: RemoteLogState) {
+    const point = this.isDown ? undefined : this.points.get(endOffset);
+    return Promise.resolve(point === undefined ? failure('KAFKA_STORAGE_ERROR', 'the store is down') : success(point));
+  }
+
+  onDue(): void {
+    this.dueCount += 1;
+  }
+}
+
+/** Test fixture: brokers that only replicate, and a tiered topic whose uploads and commits the spec makes. */
+export class TieredFixture extends ClusterFixture<ReplicaServer> {
+  constructor(
+    options?: ClusterFixtureOptions,
+    readonly store = new ScriptedRemoteLogs(),
+  ) {
+    const config = { 'remote.log.storage.system.enable': 'true', ...options?.config };
+    const remoteLogsOf = (id: number) => (store.brokersWithoutTiering.has(id) ? undefined : store);
+    super((server) => new ReplicaServer(server, () => ({ remoteLogs: remoteLogsOf(server.config.nodeId) })), {
+      ...options,
+      config,
+    });
+  }
+
+  get remoteLog(): RemoteLogState | undefined {
+    return this.log.image.remoteLog(TOPIC.id, 0);
+  }
+
+  /** Creates `TOPIC` with `remote.storage.enable=true` and an empty remote log. */
+  createTieredTopic(replicas: readonly number[], config: Record<string, string> = {}): Promise<void> {
+    this.log.append([{ type: 'FeatureLevelRecord', name: REMOTE_STORAGE_FEATURE, featureLevel: 1 }]);
+    this.createTopic(replicas, {}, { 'remote.storage.enable': 'true', ...config });
+    return this.commitEmpty(0);
+  }
+
+  configure(name: string, value: string): Promise<void> {
+    this.log.append([{ type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: TOPIC.name, name, value }]);
+    return this.time.advance(100);
+  }
+
+  /** Changes the remote log, and lets the brokers apply that. */
+  commit(change: Partial<RemoteLogState>): Promise<void> {
+    const before = this.remoteLog ?? { ...EMPTY, version: 0, startOffset: offset(0), endOffset: offset(0) };
+    const state = { ...before, ...change, version: before.version + 1 };
+    this.log.append([{ type: 'RemoteLogRecord', topicId: TOPIC.id, partitionId: 0, ...state }]);
+    return this.time.advance(100);
+  }
+
+  commitEmpty(at: number): Promise<void> {
+    return this.commit({ ...EMPTY, startOffset: offset(at), endOffset: offset(at) });
+  }
+
+  /** Uploads and commits the leader's next segment. */
+  async upload(): Promise<void> {
+    const source = await this.time.resolve(replicaOn(this, this.partition.leader).tiering.nextUpload());
+    invariant(source.ok && source.value !== undefined, 'the leader must have something to upload');
+    const { endOffset, lastEpoch, sizeBytes, retentionTimestamp: maxTimestamp } = source.value;
+    this.store.points.set(endOffset, source.value);
+    await this.commit({ endOffset, lastEpoch, sizeBytes, maxTimestamp, segmentCount: 1, manifest: 'manifest' });
+  }
+}
