@@ -8,6 +8,11 @@ export type RemoteStores = Pick<BrokerServerOptions, 'remoteStore' | 'restoreSto
 
 type UrlKey = 'remote.log.storage.url' | 'remote.log.restore.url';
 
+/** The exit code 2 stands for an invalid configuration, after which systemd does not restart the broker. */
+function invalidConfig(message: string): Error {
+  return Object.assign(new Error(message), { exitCode: 2 });
+}
+
 function openStore(server: NodeConfig['server'], key: UrlKey): ObjectStore | undefined {
   const url = server.string(key);
   if (url === undefined) return undefined;
@@ -19,7 +24,7 @@ function openStore(server: NodeConfig['server'], key: UrlKey): ObjectStore | und
   try {
     return openObjectStore({ url, s3, timeoutMs: server.number('remote.log.storage.timeout.ms') });
   } catch (cause) {
-    throw new Error(`cannot use ${key}=${url}: ${(cause as Error).message}`, { cause });
+    throw invalidConfig(`cannot use ${key}=${url}: ${(cause as Error).message}`);
   }
 }
 
@@ -28,15 +33,16 @@ export function openRemoteStores({ server }: Pick<NodeConfig, 'server'>): Remote
   if (!server.boolean('remote.log.storage.system.enable')) return {};
   const remoteStore = openStore(server, 'remote.log.storage.url');
   const restoreStore = openStore(server, 'remote.log.restore.url');
-  if (remoteStore === undefined) throw new Error('remote.log.storage.system.enable=true needs remote.log.storage.url');
+  if (remoteStore === undefined)
+    throw invalidConfig('remote.log.storage.system.enable=true needs remote.log.storage.url');
   if (restoreStore === undefined) return { remoteStore };
   if (restoreStore.url === remoteStore.url) return { remoteStore, restoreStore: remoteStore };
   const both = `remote.log.restore.url=${restoreStore.url} and remote.log.storage.url=${remoteStore.url}`;
   if (restoreStore.url.split(':')[0] !== remoteStore.url.split(':')[0]) {
-    throw new Error(`${both} must both be in S3 or both be directories, because a restore copies within the store`);
+    throw invalidConfig(`${both} must both be in S3 or both be directories, because a restore copies within the store`);
   }
   if (remoteStore.url.startsWith(`${restoreStore.url}/`) || restoreStore.url.startsWith(`${remoteStore.url}/`)) {
-    throw new Error(`${both} must be equal, or else neither may contain the other`);
+    throw invalidConfig(`${both} must be equal, or else neither may contain the other`);
   }
   return { remoteStore, restoreStore };
 }

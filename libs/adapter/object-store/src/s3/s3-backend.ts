@@ -127,10 +127,17 @@ export class S3Backend implements StoreBackend {
 
   copyFrom(sourceUrl: string, key: string, call: StoreCall): Promise<void> {
     const { bucket, prefix } = parseS3Url(sourceUrl);
-    return this.#connection.send(call, async (client, { CopyObjectCommand }) => {
-      const command = new CopyObjectCommand({ ...this.#object(key), CopySource: `${bucket}/${prefix}${key}` });
+    const source = { Bucket: bucket, Key: prefix + key };
+    const options = { abortSignal: call.signal };
+    return this.#connection.send(call, async (client, { CopyObjectCommand, GetObjectCommand }) => {
+      const command = new CopyObjectCommand({ ...this.#object(key), CopySource: `${bucket}/${source.Key}` });
+      const { CopyObjectResult } = await client.send(command, options).catch(async (error: unknown) => {
+        // SeaweedFS reports a missing source as an invalid argument. A read then fails with NoSuchKey.
+        const isAmbiguous = (error as Error).name === 'InvalidArgument';
+        if (isAmbiguous) await client.send(new GetObjectCommand({ ...source, Range: 'bytes=0-0' }), options);
+        throw error;
+      });
       // S3 sends the status 200 before it copies, so only the body tells whether the copy was made.
-      const { CopyObjectResult } = await client.send(command, { abortSignal: call.signal });
       if (CopyObjectResult?.ETag === undefined) throw new Error('the response does not confirm the copy');
     });
   }
