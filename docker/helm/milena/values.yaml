@@ -109,6 +109,21 @@ broker:
     offsets.topic.replication.factor: 3
     transaction.state.log.replication.factor: 3
     share.coordinator.state.topic.replication.factor: 3
+  # An existing ServiceAccount for the broker pods, such as one with an IAM role for the bucket.
+  serviceAccountName: ''
+  # Tiered storage, and the backup that `milena restore` reads. The network policies do not limit outgoing connections.
+  tieredStorage:
+    # s3://BUCKET/PREFIX, which no other cluster may use. Empty: no tiered storage.
+    url: ''
+    # The URL of an S3-compatible service. Empty: Amazon S3.
+    endpoint: ''
+    region: ''
+    # Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Empty: the role of the ServiceAccount or the node.
+    credentialsSecret: ''
+    # Secret whose key `key` encrypts the backup. Keep a copy outside Kubernetes, because a restore needs it.
+    backupKeySecret: ''
+    # The `url` of the cluster that `milena restore` restores into this one.
+    restoreUrl: ''
   # Before an upgrade or a rollback lowers `replicas`, a Job with cli.image decommissions the brokers that go away.
   scaling:
     # The gRPC address of a gateway, as host:port, for that Job and the CLI pod. Empty: the gateway of this release.

@@ -36,6 +36,8 @@ const rejections = [
   [{ broker: { config: { 'log.dirs': '/tmp' } } }, /the chart manages log.dirs/],
   [{ broker: { config: { 'broker.count': 4 } } }, /a pod runs one broker/],
   [{ broker: { maxPerNode: -1 } }, /broker\/maxPerNode/],
+  [{ broker: { tieredStorage: { url: 'file:///var/lib/milena/remote' } } }, /tieredStorage\/url/],
+  [{ broker: { tieredStorage: { restoreUrl: 's3://bucket/old' } } }, /restoreUrl requires broker.tieredStorage.url/],
   [{ broker: { external: { enabled: true } } }, /external.host is required/],
   [{ broker: { external: { enabled: true, host: 'example.com' } } }, /must contain \{id\}/],
   [{ security: { enabled: false }, broker: { external } }, /external.enabled requires security.enabled/],
@@ -166,6 +168,39 @@ async function checkCustomResources() {
     expect(dnsNames.includes(name), `the certificate of the brokers lacks ${name}`);
 }
 
+/** Only the brokers get the store and its secrets, and no secret is in a ConfigMap. */
+async function checkTieredStorage(defaults) {
+  const store = {
+    url: 's3://bucket/new',
+    endpoint: 'https://s3.example.com',
+    region: 'eu-1',
+    restoreUrl: 's3://bucket/old',
+  };
+  const tieredStorage = { ...store, credentialsSecret: 'aws', backupKeySecret: 'backup' };
+  const objects = await render({ broker: { serviceAccountName: 'with-role', tieredStorage } });
+  deepStrictEqual(propertiesOf(objects, 'broker').match(/^remote\..*/gm), [
+    'remote.log.backup.encryption.key=${env:BACKUP_KEY}',
+    'remote.log.restore.url=s3://bucket/old',
+    'remote.log.storage.s3.endpoint=https://s3.example.com',
+    'remote.log.storage.s3.region=eu-1',
+    'remote.log.storage.system.enable=true',
+    'remote.log.storage.url=s3://bucket/new',
+  ]);
+  const { serviceAccountName, containers } = podOf(objects, 'broker').spec;
+  deepStrictEqual(serviceAccountName, 'with-role');
+  deepStrictEqual(
+    containers[0].env.slice(-3).map(({ name, valueFrom }) => [name, valueFrom.secretKeyRef]),
+    [
+      ['AWS_ACCESS_KEY_ID', { name: 'aws', key: 'AWS_ACCESS_KEY_ID' }],
+      ['AWS_SECRET_ACCESS_KEY', { name: 'aws', key: 'AWS_SECRET_ACCESS_KEY' }],
+      ['BACKUP_KEY', { name: 'backup', key: 'key' }],
+    ],
+  );
+  for (const service of services.filter((each) => each !== 'broker'))
+    deepStrictEqual(podOf(objects, service), podOf(defaults, service));
+  expect(!propertiesOf(defaults, 'broker').includes('remote.'), 'tiered storage is configured by default');
+}
+
 /** For every port of every server, as `SERVICE:PORT`: the names of the peers that may connect, or `all`. */
 async function reachability(networkPolicy) {
   const objects = await render({ networkPolicy, broker: { external }, cli: { enabled: true } });
@@ -263,6 +298,7 @@ export async function run(note) {
   checkScalingHook(rendered);
   await checkJoiningControllers(rendered.default);
   await checkCustomResources();
+  await checkTieredStorage(rendered.default);
   await checkNetworkPolicies();
   await checkRestarts(rendered.default);
   for (const [values, error] of rejections)

@@ -8,6 +8,24 @@
 {{- join "," $addresses -}}
 {{- end -}}
 
+{{/* The brokers' keys for tiered storage, as YAML. Takes broker.tieredStorage. */}}
+{{- define "milena.tieredStorageConfig" -}}
+remote.log.storage.system.enable: true
+remote.log.storage.url: {{ quote .url }}
+{{- with .endpoint }}
+remote.log.storage.s3.endpoint: {{ quote . }}
+{{- end }}
+{{- with .region }}
+remote.log.storage.s3.region: {{ quote . }}
+{{- end }}
+{{- with .restoreUrl }}
+remote.log.restore.url: {{ quote . }}
+{{- end }}
+{{- if .backupKeySecret }}
+remote.log.backup.encryption.key: '${env:BACKUP_KEY}'
+{{- end }}
+{{- end -}}
+
 {{/* The keys that the chart sets for a service, as YAML. The keys that differ between pods are in _pod.tpl. */}}
 {{- define "milena.chartConfig" -}}
 {{- $values := .root.Values -}}
@@ -28,6 +46,7 @@ replica.placement.shared.machine.enable: {{ empty $values.broker.maxPerNode }}
 listeners: CLIENTS://:9092,INTERNAL://:9094{{ if $external }},EXTERNAL://:9096{{ end }}
 inter.broker.listener.name: INTERNAL
 storage.auto.format: true
+{{- if ($values.broker.tieredStorage).url }}{{ include "milena.tieredStorageConfig" $values.broker.tieredStorage | nindent 0 }}{{ end }}
 {{- else if eq .service "gateway" }}
 admin.listeners: GRPC://:9644,HTTP://:8080
 {{- else if eq .service "registry" }}

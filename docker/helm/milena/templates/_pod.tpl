@@ -31,6 +31,22 @@ securityContext:
       key: password
 {{- end -}}
 
+{{/* The brokers' secrets for tiered storage, as environment variables. Takes broker.tieredStorage. */}}
+{{- define "milena.tieredStorageEnv" -}}
+{{- if .credentialsSecret }}
+{{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
+- name: {{ . }}
+  valueFrom:
+    secretKeyRef: { name: {{ quote $.credentialsSecret }}, key: {{ . }} }
+{{- end }}
+{{- end }}
+{{- with .backupKeySecret }}
+- name: BACKUP_KEY
+  valueFrom:
+    secretKeyRef: { name: {{ quote . }}, key: key }
+{{- end }}
+{{- end -}}
+
 {{/* The environment variables that differ between the pods of the controllers or the brokers. */}}
 {{- define "milena.nodeEnv" -}}
 {{- $values := index .root.Values .service -}}
@@ -131,6 +147,9 @@ metadata:
     {{- with $values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   {{- include "milena.podDefaults" . | nindent 2 }}
+  {{- with $values.serviceAccountName }}
+  serviceAccountName: {{ quote . }}
+  {{- end }}
   {{- with pick $values "nodeSelector" "tolerations" "affinity" "priorityClassName" }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
@@ -143,6 +162,7 @@ spec:
       env:
         {{- if $isStateful }}{{ include "milena.nodeEnv" . | nindent 8 }}{{ end }}
         {{- if and $isSecure (has .service (list "broker" "gateway" "registry")) }}{{ include "milena.adminPassword" .root | nindent 8 }}{{ end }}
+        {{- with $values.tieredStorage }}{{ with include "milena.tieredStorageEnv" . | trim }}{{ nindent 8 . }}{{ end }}{{ end }}
         {{- with $values.env }}{{ toYaml . | nindent 8 }}{{ end }}
       ports:
         {{- range $name, $port := include "milena.ports" . | fromYaml }}

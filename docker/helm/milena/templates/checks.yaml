@@ -28,6 +28,11 @@
 {{- fail "broker.external.host must contain {id}, because each broker has a load balancer of its own" }}
 {{- end }}
 {{- end }}
+{{- range $key, $value := $broker.tieredStorage }}
+{{- if and $value (not $broker.tieredStorage.url) }}
+{{- fail (printf "broker.tieredStorage.%s requires broker.tieredStorage.url" $key) }}
+{{- end }}
+{{- end }}
 {{- if or (hasKey .Values.config "broker.count") (hasKey $broker.config "broker.count") }}
 {{- fail "a pod runs one broker; remove broker.count, and set broker.replicas and broker.maxPerNode instead" }}
 {{- end }}
