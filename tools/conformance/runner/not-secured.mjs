@@ -18,7 +18,7 @@ export const NOT_SECURED = {
     'security/expensive-requests',
     'security/long-lived-connections',
   ],
-  'starts no cluster': ['deployment/helm-template', 'security/dependency-audit'],
+  'starts no cluster': ['deployment/helm-template', 'security/dependency-audit', 'tiered-storage/s3-contract'],
   'compares with, or starts from, an Apache Kafka or ZooKeeper that the case configures': [
     'adoption/',
     'differential/',
@@ -37,6 +37,7 @@ export const NOT_SECURED = {
     'deployment/services-start-alone',
     'deployment/systemd-units',
     'package/',
+    'tiered-storage/dev-banner',
     'tracing/one-command',
   ],
   'runs commands of the manual, which are written for plaintext': [
@@ -70,6 +71,7 @@ export const NOT_SECURED = {
     'zookeeper/',
   ],
   "uses Kafka's TransactionalMessageCopier, which takes no security settings": ['transactions/exactly-once'],
+  'runs two clusters at the same time': ['tiered-storage/shared-prefix'],
   'needs CLUSTER_ACTION, which the user of a secured cluster lacks': ['admin/nodes-configs-and-groups'],
   'needs the canary secrets, which servers with TLS do not get': ['security/secret-leak-detection'],
 };

@@ -1,6 +1,6 @@
 // Reads and corrupts the batches in a partition directory, without any of Milena's code.
 import { closeSync, openSync, readdirSync, readFileSync, readSync, writeSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
 export const HEADER_BYTES = 61;
 
@@ -9,6 +9,9 @@ const segmentsOf = (directory) =>
     .filter((name) => name.endsWith('.log'))
     .sort()
     .map((name) => join(directory, name));
+
+/** The base offset of the oldest segment of a replica, or 0 if it has none. */
+export const localStartOffset = (directory) => Number.parseInt(basename(segmentsOf(directory)[0] ?? '0'), 10);
 
 /** The content of all segments of a replica, in order. */
 export function logBytes(directory) {

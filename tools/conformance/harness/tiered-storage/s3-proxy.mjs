@@ -33,6 +33,8 @@ class S3Proxy {
   fault;
   /** The requests so far, including those that failed. */
   requests = { put: 0, get: 0, list: 0, delete: 0, copy: 0 };
+  /** @type {import('node:http').ServerResponse[]} */
+  #hung = [];
   #agent = new Agent({ keepAlive: true });
   #server = createServer({ noDelay: true, requestTimeout: 0, keepAliveTimeout: 20_000 }, (incoming, response) => {
     void this.#serve(incoming, response);
@@ -51,7 +53,8 @@ class S3Proxy {
     this.requests[operation] += 1;
     const fault = typeof this.fault === 'function' ? this.fault({ operation, path }) : this.fault;
     if (this.latencyMs > 0) await delay(this.latencyMs);
-    if (fault === 'hang' || response.destroyed) return;
+    if (response.destroyed) return;
+    if (fault === 'hang') return void this.#hung.push(response);
     if (fault === 'reset') return void response.destroy();
     if (fault === 'throttled' || fault === 'denied') {
       const { status, code, message } = ERRORS[fault];
@@ -69,14 +72,21 @@ class S3Proxy {
     incoming.pipe(upstream);
   }
 
+  /** Ends the latency and the fault, and resets the requests that still hang. */
+  heal() {
+    this.latencyMs = 0;
+    this.fault = undefined;
+    for (const response of this.#hung.splice(0)) response.destroy();
+  }
+
   stop() {
     this.#server.close().closeAllConnections();
     this.#agent.destroy();
   }
 }
 
-/** Starts a proxy to the S3 endpoint `target`. While the target is down, the proxy resets each connection. */
-export async function startS3Proxy(target, { host = '127.0.0.1' } = {}) {
+/** Starts a proxy on `host` to the S3 endpoint `target`. While the target is down, the proxy resets each connection. */
+export async function startS3Proxy(target, host) {
   const proxy = new S3Proxy({ target, host, port: await reservePort() });
   await proxy.listening;
   return proxy;

@@ -80,11 +80,11 @@ export function startDirectoryStore() {
  * Starts SeaweedFS (`server`) and a proxy (`proxy`), which the brokers use unless `isProxied` is false. Puts the
  * credentials into the environment of this process and its children. The case must list `seaweedfs` in its `needs`.
  */
-export async function startS3Store({ isProxied = true } = {}) {
+export async function startS3Store({ isProxied = true, proxyHost = '127.0.0.1' } = {}) {
   for (const name of Object.keys(process.env)) if (name.startsWith('AWS_')) delete process.env[name];
   Object.assign(process.env, S3_CREDENTIALS);
   const server = await startSeaweedfs();
-  const proxy = await startS3Proxy(server.endpoint);
+  const proxy = await startS3Proxy(server.endpoint, proxyHost);
   const stop = () => (proxy.stop(), server.stop());
   const endpoints = { endpoint: server.endpoint, brokerEndpoint: (isProxied ? proxy : server).endpoint };
   return Object.assign(new TestStore({ baseUrl: `s3://${BUCKET}`, ...endpoints, stop }), { server, proxy });

@@ -1,0 +1,29 @@
+import { startS3Store } from '../harness/tiered-storage/test-store.mjs';
+import { transactionsUnderKills } from '../harness/tiered-storage/transactions-under-kills.mjs';
+
+export const title =
+  'Java and librdkafka read every committed record of a tiered topic once, after brokers and the store were killed';
+export const needs = ['kcat', 'python', 'kafkaTools', 'seaweedfs'];
+export const clusterKinds = ['quorum', 'secured'];
+export const tier = 'rotation';
+export const timeoutMs = 300_000;
+export const covers = [
+  'libs/adapter/object-store/',
+  'libs/engine/remote-log/',
+  'libs/server/remote-log-manager/',
+  'tools/conformance/harness/tiered-storage/',
+];
+
+const SMALL = { megabytes: 80, localMegabytes: 4, seconds: 22, storeKills: 1 };
+
+export async function run(note, { startCluster }, size = SMALL) {
+  const store = await startS3Store({ isProxied: false });
+  let cluster;
+  try {
+    cluster = await startCluster(store.clusterOptions({ controllers: 1, set: ['broker.session.timeout.ms=3000'] }));
+    await transactionsUnderKills(note, { cluster, store, ...size });
+  } finally {
+    await cluster?.stop();
+    await store.stop();
+  }
+}
