@@ -8,6 +8,7 @@
  * | ---------------- | ----------------------------------------------- | --------------------------------------- |
  * | ack              | a record was acknowledged                       | position, record, bytes, key, isTombstone |
  * | read             | a consumer received a record                    | group, position, record                 |
+ * | reread           | old records were read again, and were the same  | position                                |
  * | commit           | an offset commit succeeded                      | group, position                         |
  * | offset-fetch     | the observer fetched a committed offset         | group, position, brokerId, sentAt       |
  * | accept           | a share group's acknowledgement succeeded       | group, position                         |
@@ -41,6 +42,7 @@ export const partitionOf = ({ topic, partition }) => `${topic}-${partition}`;
 export function flowOf(entry) {
   if (entry.type === 'ack') return `${entry.client} writes ${partitionOf(entry)}`;
   if (entry.type === 'read' && entry.group !== 'audit') return `${entry.group} reads ${partitionOf(entry)}`;
+  if (entry.type === 'reread') return `${entry.client} rereads ${partitionOf(entry)}`;
   if (entry.type === 'commit') return `${entry.group} commits ${partitionOf(entry)}`;
   if (entry.type === 'accept') return `${entry.group} accepts ${partitionOf(entry)}`;
   if (entry.type === 'lock-write') return `${entry.client} takes the lock`;

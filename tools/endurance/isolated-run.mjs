@@ -9,6 +9,7 @@ import { checkMaintenance } from './checks/check-maintenance.mjs';
 import { checkQuietPeriods } from './checks/check-quiet-periods.mjs';
 import { checkDelivery, checkRecords } from './checks/check-records.mjs';
 import { checkReplicas } from './checks/check-replicas.mjs';
+import { checkTiering } from './checks/check-tiering.mjs';
 import { longestPauses } from './checks/longest-pauses.mjs';
 import { startClients, startObservers } from './clients/start-clients.mjs';
 import { apacheKafkaSystem } from './cluster/apache-kafka.mjs';
@@ -61,7 +62,8 @@ async function audit({ cluster, clients }) {
   await cluster.waitUntilHealthy();
   for (const node of cluster.nodes) node.signal('SIGSTOP');
   await sleepSeconds(0.5);
-  return [...checkReplicas(cluster), ...checkMaintenance(cluster.withRole('controller'), history)];
+  const tiering = cluster.store === undefined ? [] : checkTiering(cluster, history, await cluster.store.objects());
+  return [...checkReplicas(cluster), ...checkMaintenance(cluster.withRole('controller'), history), ...tiering];
 }
 
 /** The firewall has denied nothing, and every node that can has exported spans. */
@@ -92,7 +94,7 @@ async function exercise() {
   const exporters = await startTraceCollector();
   print(`starting ${system.name}`);
   const cluster = await startCluster({ system, cliCommand: release.cli.command, directory, history, logs });
-  await cluster.operator.setUpApplication();
+  await cluster.operator.setUpApplication({ hasTieredStorage: cluster.store !== undefined });
   startObservers({ cluster, history, logs });
   print('starting the clients');
   const run = { cluster, history, timeline, print, clients: startClients({ cluster, history, logs }) };

@@ -42,7 +42,7 @@ export async function installPrerequisites() {
     const { code } = await run('sh', ['-c', `command -v ${program}`], { anyExit: true });
     if (code !== 0) return `it needs ${program}, from the package ${name}`;
   }
-  const problem = await unmet(['xfs', 'python']);
+  const problem = await unmet(['xfs', 'python', 'seaweedfs']);
   if (problem !== undefined) return problem;
   await once(jars, (into) => copyDependencies(POM, into));
   await once(classes, (into) => run('javac', ['-proc:none', '-cp', join(jars, '*'), '-d', into, ...javaSources]));

@@ -15,6 +15,8 @@ const BROKERS_PER_MACHINE = 4;
 const WITH_DISK = [...MACHINES, ...ROLE_TARGETS];
 const ANY_NODE = [...WITH_DISK, 'active controller', 'gateway', 'shim', 'registry-1', 'registry-2'];
 
+const STORE_FAULTS = ['slow', 'throttled', 'denied', 'hang', 'reset', 'lost-response'];
+
 const QUIET_SECONDS = 60;
 /** Planned time between two quiet periods. */
 const BUSY_SECONDS = 300;
@@ -30,6 +32,7 @@ const WORK_SECONDS = {
   balance: 15,
   'kill-all': 15,
   'flip-bit': 20,
+  'kill-store': 20,
 };
 
 const between = (random, min, max) => min + random.below(max - min + 1);
@@ -78,6 +81,8 @@ const KINDS = {
     ...onNode(ANY_NODE)(random),
     bySeconds: random.pick([-1, 1]) * random.pick([5, 30, 120, 900]),
   }),
+  'store-fault': (random) => ({ how: random.pick(STORE_FAULTS), seconds: between(random, 5, 20) }),
+  'kill-store': () => ({}),
   'last-replica': (random, decks) => ({
     firstFails: random.pick(['restart', 'kill']),
     intactFails: random.pick(['restart', 'restart', 'pause']),
@@ -99,7 +104,17 @@ const KINDS = {
 export const EVENT_KINDS = Object.keys(KINDS);
 
 /** The kinds that may follow another event at once. None of them can lose a write, so no pair loses two replicas. */
-const SECOND_KINDS = ['pause', 'pause-broker', 'restart', 'drop', 'reject', 'reset', 'delay', 'clock-jump'];
+const SECOND_KINDS = [
+  'pause',
+  'pause-broker',
+  'restart',
+  'drop',
+  'reject',
+  'reset',
+  'delay',
+  'clock-jump',
+  'store-fault',
+];
 const OVERLAPPABLE = new Set([
   ...SECOND_KINDS,
   ...['kill', 'kill-supervisor', 'power-failure', 'drop-volume', 'freeze-disk', 'fill-disk', 'replace-disk'],

@@ -1,7 +1,7 @@
 // The replicas of each partition end up identical. This reads the segment files, with none of Milena's code.
 import { join } from 'node:path';
-import { batchesIn, HEADER_BYTES } from '../../conformance/harness/bit-rot/segment-bytes.mjs';
-import { COMPACTED_TOPIC, TOPICS } from '../clients/workload.mjs';
+import { batchesIn, HEADER_BYTES, localStartOffset } from '../../conformance/harness/bit-rot/segment-bytes.mjs';
+import { COMPACTED_TOPIC, TIERED_TOPICS, TOPICS } from '../clients/workload.mjs';
 
 /** The offset of the last record of each key that is not deleted. The batches must be uncompressed. */
 function liveKeys(batches) {
@@ -41,10 +41,11 @@ const contentOf = (topic, batches, fromOffset) =>
         .filter(({ baseOffset }) => baseOffset >= fromOffset)
         .map(({ baseOffset, bytes }) => ({ offset: baseOffset, bytes }));
 
-function checkPartition(topic, partition, brokers) {
+function checkPartition(topic, partition, brokers, isTiered) {
   const logs = brokers.map(({ logDirectory }) => batchesIn(join(logDirectory, partition)));
   // Each replica deletes its old segments by itself.
-  const fromOffset = Math.max(...logs.map((batches) => batches[0]?.baseOffset ?? 0));
+  const startOf = ({ logDirectory }, at) => logs[at][0]?.baseOffset ?? localStartOffset(join(logDirectory, partition));
+  const fromOffset = Math.max(...brokers.map(startOf));
   const [first, ...others] = logs.map((batches) => contentOf(topic, batches, fromOffset));
   const problems = others.flatMap((content, index) => {
     const longer = content.length > first.length ? content : first;
@@ -53,10 +54,10 @@ function checkPartition(topic, partition, brokers) {
     if (different === undefined) return [];
     return [`${brokers[0].name} and ${brokers[index + 1].name} differ in ${partition} at offset ${different.offset}`];
   });
-  // Only `retention.bytes` may move the start of a log. Records below the start are not audited.
+  // Only `retention.bytes` and tiering may move the start of a local log. Records below the log start are not audited.
   const retainedBytes = logs[0].reduce((sum, { bytes }) => sum + bytes.length, 0);
   const wantedBytes = Number(TOPICS[topic].config['retention.bytes'] ?? Infinity) / 2;
-  if (topic !== COMPACTED_TOPIC && fromOffset > 0 && retainedBytes < wantedBytes)
+  if (topic !== COMPACTED_TOPIC && !isTiered && fromOffset > 0 && retainedBytes < wantedBytes)
     problems.push(`${partition} starts at offset ${fromOffset} and has only ${retainedBytes} bytes`);
   return problems.map((message) => ({ message }));
 }
@@ -72,7 +73,7 @@ export function checkReplicas(cluster) {
         name: `broker-${id}`,
         logDirectory: cluster.withId(id).logDirectoryOf(id),
       }));
-      return checkPartition(topic, partition, brokers);
+      return checkPartition(topic, partition, brokers, cluster.store !== undefined && TIERED_TOPICS.includes(topic));
     }),
   );
 }

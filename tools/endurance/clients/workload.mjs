@@ -14,6 +14,15 @@ export const LARGE_TOPIC = 'app.events';
 /** The input of the transactional pipelines and of the share group. */
 export const ORDERS_TOPIC = 'app.orders';
 export const SHARE_GROUP = 'app.share';
+/** On Milena, the old records of these topics are only in the object store. The second topic has aborted transactions. */
+export const TIERED_TOPICS = [ORDERS_TOPIC, 'app.invoices-java'];
+/** What Milena adds to the config of those topics. Their segments never fill, so the upload interval closes them. */
+export const TIERED_CONFIG = {
+  'remote.storage.enable': 'true',
+  'remote.upload.interval.ms': 10_000,
+  'local.retention.ms': 15_000,
+  'file.delete.delay.ms': 5_000,
+};
 
 /** @type {Record<string, { partitions: number, config: Record<string, string | number> }>} */
 export const TOPICS = {
@@ -37,8 +46,9 @@ export const TOPICS = {
  * @typedef {object} Client
  * @property {string} name
  * @property {'java' | 'librdkafka'} library
- * @property {'producer' | 'consumer' | 'pipeline' | 'share-consumer' | 'lock'} kind
+ * @property {'producer' | 'consumer' | 'pipeline' | 'share-consumer' | 'rereader' | 'lock'} kind
  * @property {string[]} [topics] What a consumer or a pipeline reads.
+ * @property {string[]} [rereads] The topics whose old records a rereader reads again.
  * @property {string} [output] What a producer or a pipeline writes.
  * @property {string} [group]
  * @property {'classic' | 'consumer'} [protocol] `consumer` is KIP-848.
@@ -97,6 +107,7 @@ export const CLIENTS = /** @type {any} */ ([
     group: SHARE_GROUP,
     topics: [ORDERS_TOPIC],
   })),
+  { name: 'rereader', library: 'java', kind: 'rereader', rereads: TIERED_TOPICS },
   ...[1, 2, 3].map((session) => ({ name: `lock-${session}`, library: 'java', kind: 'lock' })),
 ]);
 
@@ -106,12 +117,13 @@ export const COMMITTING_GROUPS = [
 ];
 
 /** The flows of history.mjs in which a client must make progress. @param {Client} client */
-export function flowsOf({ name, kind, group, topics = [], output = '' }) {
+export function flowsOf({ name, kind, group, topics = [], rereads = [], output = '' }) {
   const each = (subject, verb, names) =>
     names.flatMap((topic) =>
       Array.from({ length: TOPICS[topic].partitions }, (_, index) => `${subject} ${verb} ${topic}-${index}`),
     );
   if (kind === 'lock') return [`${name} takes the lock`];
+  if (kind === 'rereader') return each(name, 'rereads', rereads);
   if (kind === 'producer') return each(name, 'writes', [output]);
   const verb = kind === 'share-consumer' ? 'accepts' : 'commits';
   return [`${name} consumes`, ...each(group, 'reads', topics), ...each(group, verb, topics)];

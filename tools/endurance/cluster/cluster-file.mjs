@@ -13,11 +13,24 @@ const SMALL_FILES = {
   'metadata.max.retention.ms': 120_000,
 };
 
+/** The keys of tiered storage. The cache is so small that old records come from the store again. */
+function tieredStorage(store) {
+  return {
+    'remote.log.storage.system.enable': true,
+    'remote.log.storage.url': store.url(),
+    'remote.log.storage.s3.endpoint': store.proxy.endpoint,
+    'remote.log.manager.task.interval.ms': 5_000,
+    'remote.log.cache.bytes': MiB,
+    'remote.log.backup.interval.ms': 20_000,
+    'remote.log.backup.encryption.key': 'the key of the backups of the endurance test',
+  };
+}
+
 /**
  * Returns the text of `cluster.yaml`. It is JSON, which is valid YAML.
- * @param {import('./node.mjs').Node[]} nodes
+ * @param {Pick<import('./cluster.mjs').Cluster, 'nodes' | 'store'>} cluster
  */
-export function clusterFile(nodes) {
+export function clusterFile({ nodes, store }) {
   const hosts = nodes.map(({ name, host, processRole, id, brokerCount, logDirectory }) => ({
     name,
     address: host.address,
@@ -25,5 +38,6 @@ export function clusterFile(nodes) {
     brokers: brokerCount,
     ...(id !== undefined && { [`${processRole}Id`]: id, config: { [processRole]: { 'log.dirs': logDirectory } } }),
   }));
-  return JSON.stringify({ hosts, config: { broker: SMALL_FILES, controller: SMALL_FILES } }, undefined, 2);
+  const broker = { ...SMALL_FILES, ...(store !== undefined && tieredStorage(store)) };
+  return JSON.stringify({ hosts, config: { broker, controller: SMALL_FILES } }, undefined, 2);
 }

@@ -1,7 +1,8 @@
 // The nodes of a run, and what the observer last saw of their partitions.
 import { expect } from '../../conformance/harness/process.mjs';
 import { mountXfsVolume } from '../../conformance/harness/xfs-volume.mjs';
-import { createHosts } from '../../conformance/harness/hosts/network.mjs';
+import { createHosts, OPERATOR_ADDRESS } from '../../conformance/harness/hosts/network.mjs';
+import { startS3Store } from '../../conformance/harness/tiered-storage/test-store.mjs';
 import { waitFor } from '../wait-for.mjs';
 import { clusterFile } from './cluster-file.mjs';
 import { Node } from './node.mjs';
@@ -44,12 +45,14 @@ export class Cluster {
   #observedAt = 0;
   #history;
 
-  /** @param {{ system: System, nodes: Node[], clientHost: any, operator: Operator, directory: string, history: any }} options */
-  constructor({ system, nodes, clientHost, operator, directory, history }) {
+  /** @param {{ system: System, nodes: Node[], clientHost: any, operator: Operator, store: any, directory: string, history: any }} options */
+  constructor({ system, nodes, clientHost, operator, store, directory, history }) {
     this.system = system;
     this.nodes = nodes;
     this.clientHost = clientHost;
     this.operator = operator;
+    /** SeaweedFS and its proxy, on the operator's host. Apache Kafka has no object store. */
+    this.store = store;
     this.directory = directory;
     this.#history = history;
   }
@@ -148,11 +151,14 @@ export async function startCluster({ system, cliCommand, directory, history, log
     const volume = id === undefined ? undefined : await mountXfsVolume(VOLUME_MIB[role]);
     return new Node({ host: hosts[index], id, volume, directory, system, history, logs });
   };
-  const nodes = await Promise.all(planned.map(createNode));
+  const [store, ...nodes] = await Promise.all([
+    system.isMilena ? startS3Store({ proxyHost: OPERATOR_ADDRESS }) : undefined,
+    ...planned.map(createNode),
+  ]);
   const operator = new Operator({ command: cliCommand, directory, hosts });
-  await operator.createCluster(clusterFile(nodes));
+  await operator.createCluster(clusterFile({ nodes, store }));
   await Promise.all(nodes.map((node) => system.install(node, '--new-cluster')));
-  const cluster = new Cluster({ system, nodes, clientHost: hosts.at(-1), operator, directory, history });
+  const cluster = new Cluster({ system, nodes, clientHost: hosts.at(-1), operator, store, directory, history });
   for (const node of nodes) node.start();
   for (const node of nodes) await cluster.waitUntilReady(node);
   return cluster;

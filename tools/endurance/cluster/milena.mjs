@@ -14,6 +14,10 @@ const BROKER_EXIT = /^broker (exited|failed and is not restarted);/;
 /** The URL of a node's monitoring listener. */
 export const monitorOf = ({ host }) => `https://${host.address}:9404`;
 
+/** The variables that starting the object store has put into the runner's environment. */
+const storeCredentials = () =>
+  Object.fromEntries(Object.entries(process.env).filter(([name]) => name.startsWith('AWS_')));
+
 /** All hosts share the unpacked archives, which saves two gigabytes. */
 function install(release, node, option) {
   const links = join(node.directory, 'opt', 'milena');
@@ -57,7 +61,7 @@ export const milenaSystem = (release) => ({
   rejoinQuorum,
   commandOf: ({ service, directory }) => ({
     argv: [release[service].command, '--config', join(directory, 'etc', 'milena', service, 'server.properties')],
-    env: { OTEL_EXPORTER_OTLP_ENDPOINT: `http://${OPERATOR_ADDRESS}:${COLLECTOR_PORT}` },
+    env: { OTEL_EXPORTER_OTLP_ENDPOINT: `http://${OPERATOR_ADDRESS}:${COLLECTOR_PORT}`, ...storeCredentials() },
   }),
   readLogLine,
   async whyNotReady(node, operator) {

@@ -5,7 +5,7 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { capture, run } from '../../conformance/harness/process.mjs';
-import { SHARE_GROUP, TOPICS } from '../clients/workload.mjs';
+import { SHARE_GROUP, TIERED_CONFIG, TIERED_TOPICS, TOPICS } from '../clients/workload.mjs';
 
 const USER = 'app';
 const COMMAND_TIMEOUT_MS = 180_000;
@@ -111,7 +111,8 @@ export class Operator {
   }
 
   /** Creates the user, the ACLs and the topics of the workload. */
-  async setUpApplication() {
+  async setUpApplication({ hasTieredStorage }) {
+    const tieringOf = (topic) => (hasTieredStorage && TIERED_TOPICS.includes(topic) ? TIERED_CONFIG : {});
     const commands = [
       ['acl', 'allow', USER, 'READ,WRITE', 'topic', 'app.*'],
       ['acl', 'allow', USER, 'READ', 'group', 'app.*'],
@@ -119,7 +120,7 @@ export class Operator {
       ['config', 'set', 'group', SHARE_GROUP, 'share.auto.offset.reset=earliest'],
       ...Object.entries(TOPICS).map(([name, { partitions, config }]) => [
         ...['topic', 'create', name, '--partitions', `${partitions}`],
-        ...Object.entries(config).flatMap(([key, value]) => ['--config', `${key}=${value}`]),
+        ...Object.entries({ ...config, ...tieringOf(name) }).flatMap(([key, value]) => ['--config', `${key}=${value}`]),
       ]),
     ];
     await Promise.all([this.setPassword(), ...commands.map((args) => this.milena(args))]);

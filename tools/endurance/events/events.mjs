@@ -6,6 +6,7 @@ import { chooseMachines, lastReplica } from './last-replica.mjs';
 import { cut, delay } from './network-events.mjs';
 import * as operator from './operator-events.mjs';
 import { jumpClock, killAll, killBroker, pauseBroker, PROCESS_FAULTS, SUPERVISOR_FAULTS } from './process-events.mjs';
+import { killStore, storeFault } from './store-events.mjs';
 
 /**
  * @typedef {object} EventKind
@@ -58,6 +59,8 @@ export const EVENTS = {
   'replace-disk': { run: lasting(DISK_FAULTS['replace-disk']), mayLoseAcks1: onLeader },
   'flip-bit': { run: flipBit, mayLoseAcks1: onLeader, isMilenaOnly: true },
   'clock-jump': { run: jumpClock, mayLoseAcks1: never },
+  'store-fault': { run: storeFault, mayLoseAcks1: never, isMilenaOnly: true },
+  'kill-store': { run: killStore, mayLoseAcks1: never, isMilenaOnly: true },
   'last-replica': { run: lastReplica, mayLoseAcks1: always },
   'rolling-restart': { run: operator.rollingRestart, mayLoseAcks1: always },
   'rotate-certificates': { run: operator.rotateCertificates, mayLoseAcks1: never, isMilenaOnly: true },

@@ -83,7 +83,7 @@ export async function balance({ cluster, brokerIndex }) {
 /** "Change the number of brokers of a host" in docs/operate/production-deployment.md. */
 async function changeBrokerCount(cluster, node, count) {
   node.brokerCount = count;
-  await cluster.operator.updateService(node, clusterFile(cluster.nodes));
+  await cluster.operator.updateService(node, clusterFile(cluster));
   await cluster.system.install(node, '--overwrite');
   await restart(node);
   await cluster.waitUntilHealthy();

@@ -42,6 +42,7 @@ public class Clients {
             case "consumer" -> new ConsumerClient(name, definition);
             case "pipeline" -> new PipelineClient(name, definition);
             case "share-consumer" -> new ShareClient(name, definition);
+            case "rereader" -> new RereadClient(name, definition);
             case "lock" -> new LockClient(name);
             case "partition-observer" -> new PartitionObserver(name);
             case "offset-observer" -> new OffsetObserver(name);

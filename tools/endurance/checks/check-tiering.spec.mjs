@@ -1,0 +1,31 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { TIERED_TOPICS } from '../clients/workload.mjs';
+import { History } from '../history.mjs';
+import { checkTiering } from './check-tiering.mjs';
+
+const [topic] = TIERED_TOPICS;
+
+function findings({ logStart = 0, segment = '00000000000000000100.log', key = 'backup/metadata' }) {
+  const directory = mkdtempSync(join(tmpdir(), 'milena-tiering-'));
+  mkdirSync(join(directory, `${topic}-0`));
+  writeFileSync(join(directory, `${topic}-0`, segment), '');
+  const history = new History(() => {});
+  history.add({ type: 'log-start', topic, partition: 0, offset: logStart });
+  const partitions = { [`${topic}-0`]: { replicas: [1] } };
+  const cluster = /** @type {any} */ ({ partitions, withId: () => ({ logDirectoryOf: () => directory }) });
+  try {
+    return checkTiering(cluster, history, [{ key }]).map(({ message }) => message);
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
+
+it('passes a partition whose start is only in the store', () => expect(findings({})).toEqual([]));
+
+it.each([
+  [{ logStart: 100 }, 'has lost its records below offset 100'],
+  [{ segment: '00000000000000000000.log' }, 'has deleted no local segment'],
+  [{ key: 'owner.json' }, 'has no backup'],
+])('fails %j', (state, message) => expect(findings(state)).toEqual([expect.stringContaining(message)]));
