@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../harness/cluster.mjs';
 import { npm, withPackage } from '../harness/package/install.mjs';
@@ -48,11 +48,19 @@ async function checkLicenseAndVersion(project) {
   expect(JSON.parse(read(installed, 'package.json')).version === version, `the package's version is not ${version}`);
 }
 
+/** The package has no tiered storage, so it must neither contain the AWS SDK nor try to load it. */
+function checkWithoutAwsSdk(project) {
+  const installed = join(project, 'node_modules', 'milena-kafka');
+  for (const name of readdirSync(installed).filter((each) => /\.(js|json|txt)$/.test(each)))
+    expect(!/@aws-sdk|@smithy/.test(readFileSync(join(installed, name), 'utf8')), `${name} refers to the AWS SDK`);
+}
+
 export const run = (note, { rounds = 20 }) =>
   withPackage(async ({ directory, project: cwd, tarball, unpackedSize, added, installMs }) => {
     note(`${added} package, ${(unpackedSize / 1e6).toFixed(1)} MB unpacked, installed in ${Math.round(installMs)} ms`);
     expect(added === 1 && unpackedSize <= unpackedBytesMax, 'the package is too large');
     await checkLicenseAndVersion(cwd);
+    checkWithoutAwsSdk(cwd);
     const types = ['--types', 'node', '--typeRoots', join(root, 'node_modules', '@types')];
     await runCommand('tsc', ['--strict', '--target', 'es2022', '--module', 'node16', ...types, 'example.ts'], { cwd });
     for (const node of [...olderNodes(), process.execPath]) {
