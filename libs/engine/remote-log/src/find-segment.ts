@@ -1,6 +1,6 @@
 import type { Offset } from '@milena/model';
 import type { Manifest, ManifestPage, RemoteRange, RemoteSegment } from './format/manifest';
-import { objectKey } from './format/object-keys';
+import { objectKey, type RemotePartition } from './format/object-keys';
 import type { RemoteResult } from './remote-result';
 
 /** Returns the segments of a page: `readPage`, or a cache in front of it. */
@@ -29,16 +29,16 @@ export async function findSegment(
 /** Returns the keys of all objects that a manifest refers to, with its own key last. It loads every page. */
 export async function referencedKeys(manifest: Manifest, loadPage: PageLoader): Promise<RemoteResult<string[]>> {
   const keys: string[] = [];
-  const add = (segments: readonly RemoteSegment[]): void => {
-    for (const { name } of segments) keys.push(objectKey(manifest, name, 'log'), objectKey(manifest, name, 'index'));
-  };
   for (const page of manifest.pages) {
     const segments = await loadPage(page);
     if (!segments.ok) return segments;
-    add(segments.value);
-    keys.push(objectKey(manifest, page.name, 'page'));
+    keys.push(...segmentKeys(manifest, segments.value), objectKey(manifest, page.name, 'page'));
   }
-  add(manifest.segments);
-  keys.push(objectKey(manifest, manifest.name, 'manifest'));
+  keys.push(...segmentKeys(manifest, manifest.segments), objectKey(manifest, manifest.name, 'manifest'));
   return { ok: true, value: keys };
+}
+
+/** Returns the keys of the `.log` and `.index` objects of segments. */
+export function segmentKeys(partition: RemotePartition, segments: readonly RemoteSegment[]): string[] {
+  return segments.flatMap(({ name }) => [objectKey(partition, name, 'log'), objectKey(partition, name, 'index')]);
 }

@@ -22,3 +22,5 @@ export { readIndex, readManifest, readPage, type RemoteAccess } from './read-obj
 export type { RemoteError, RemoteResult } from './remote-result';
 export type { ReaderSettings } from './reader/reader-options';
 export { RemoteLogReader, type RemoteReadError } from './reader/remote-log-reader';
+export { writeManifest } from './write/write-manifest';
+export { writeSegment, type UploadPacer } from './write/write-segment';

@@ -14,3 +14,8 @@ export type RemoteResult<T> =
 export function corruptObject(key: string, problem: string): { readonly ok: false; readonly error: RemoteError } {
   return { ok: false, error: { kind: 'corrupt', message: `The object ${key} is corrupt: ${problem}.` } };
 }
+
+/** Whether an object is missing or corrupt, so that reading it again will not help. */
+export function isObjectLost({ kind }: RemoteError): boolean {
+  return kind === 'corrupt' || kind === 'not-found';
+}

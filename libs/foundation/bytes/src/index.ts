@@ -1,7 +1,7 @@
 export { ByteReader } from './byte-reader';
 export { ByteWriter } from './byte-writer';
 export { crc32 } from './crc32';
-export { crc32c } from './crc32c';
+export { crc32c, extendCrc32c } from './crc32c';
 export { detachedBytes } from './detached-bytes';
 export { loadBytes, materializeBytes, type LazyBytes, type LentBytes } from './lazy-bytes';
 export { MalformedInput, unlessMalformed } from './malformed-input';

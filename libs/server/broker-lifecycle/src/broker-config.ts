@@ -24,6 +24,12 @@ export interface BrokerLimits {
   readonly parkedFetchMax: number;
   /** Maximum duration of a controlled shutdown, whether or not a controller responds. */
   readonly controlledShutdownTimeoutMs: number;
+  /** Maximum size of a chunk of a remote segment, the unit of checksums and downloads, unless one batch is larger. */
+  readonly remoteChunkBytes: number;
+  /** Number of remote segments in a full page of a manifest. */
+  readonly remoteSegmentsPerPage: number;
+  /** Maximum interval at which a leader lists the objects of a tiered partition, to find those that nothing refers to. */
+  readonly remoteSweepIntervalMsMax: number;
 }
 
 /** Default limits, suitable for a broker of typical size. */
@@ -31,4 +37,7 @@ export const DEFAULT_BROKER_LIMITS: BrokerLimits = {
   pendingProduceMax: 50_000,
   parkedFetchMax: 20_000,
   controlledShutdownTimeoutMs: 5_000,
+  remoteChunkBytes: 1024 * 1024,
+  remoteSegmentsPerPage: 128,
+  remoteSweepIntervalMsMax: 24 * 3_600_000,
 };

@@ -1,4 +1,4 @@
-export { DEFAULT_BROKER_LIMITS, type BrokerConfig } from './broker-config';
+export { DEFAULT_BROKER_LIMITS, type BrokerConfig, type BrokerLimits } from './broker-config';
 export { BrokerLifecycle } from './broker-lifecycle';
 export { BrokerPeers } from './broker-peers';
 export { BrokerRegistrar } from './broker-registrar';

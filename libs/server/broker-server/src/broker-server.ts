@@ -10,7 +10,7 @@ import {
   type Registrar,
 } from '@milena/broker-lifecycle';
 import { layeredServerConfig, withoutDynamicConfigs, type EffectiveServerConfig } from '@milena/config-schema';
-import { createQuorumLeaderChannel, type ActiveControllerChannel } from '@milena/controller-client';
+import { createQuorumLeaderChannel, RemoteLogClient, type ActiveControllerChannel } from '@milena/controller-client';
 import { GroupCoordinators } from '@milena/group-coordinator';
 import {
   ClientThrottle,
@@ -25,6 +25,7 @@ import { randomUuid, type Endpoint, type Steps, type Uuid } from '@milena/model'
 import type { Connector, ObjectStore, Platform, ServiceHost } from '@milena/platform';
 import { removeMetadataLog, snapshotTriggers, type MetadataLog } from '@milena/raft-driver';
 import type { RemoteLogReader } from '@milena/remote-log';
+import { RemoteLogManager } from '@milena/remote-log-manager';
 import {
   cleanShutdownEpochOf,
   observers,
@@ -96,6 +97,8 @@ export class BrokerServer {
   readonly scrubber: LogScrubber;
   /** Undefined on a broker without tiered storage. */
   readonly remoteReader: RemoteLogReader | undefined;
+  /** Undefined on a broker without tiered storage. */
+  readonly remoteLogs: RemoteLogManager | undefined;
   readonly #incarnationId: Uuid;
   readonly #follower: MetadataFollower;
   readonly #lifecycle: BrokerLifecycle;
@@ -138,9 +141,11 @@ export class BrokerServer {
     this.#transactions = new TransactionCoordinators({ ...coordinated, groups: this.#groups, producerIds });
     this.#shares = createBrokerShares({ ...coordinated, groups: this.#groups });
     this.#subjectIds = this.#createSubjectIds();
+    this.remoteLogs = this.#createRemoteLogs(principal);
+    const coordinators = [this.#groups, this.#transactions, this.#shares];
     const remoteReads =
-      options.remoteStore &&
-      createRemoteReads({ platform, store: options.remoteStore, image, server: () => this.#effectiveConfig });
+      this.remoteLogs &&
+      createRemoteReads({ platform, store: this.remoteLogs.store, image, server: () => this.#effectiveConfig });
     this.remoteReader = remoteReads?.reader;
     this.#replicas = new BrokerReplicas({
       ...options,
@@ -151,8 +156,8 @@ export class BrokerServer {
       allowsFastFencing: () => this.#lifecycle.allowsFastFencing,
       onUnreplicatedWrite: () => this.#lifecycle.unreplicatedWrite(),
       reportsDirectories: options.registrar === undefined,
-      observer: observers([this.#groups.observer, this.#transactions.observer, this.#shares.observer]),
-      remoteLogs: undefined,
+      observer: observers([...coordinators, this.remoteLogs].flatMap((each) => each?.observer ?? [])),
+      remoteLogs: this.remoteLogs,
       onCorruption: (partition, at) => this.scrubber.readFailed(partition, at),
       verifyWithCoordinator: (beginning) => addOrVerifyPartitions(this.#transactions, beginning),
       subjectIds: this.#subjectIds,
@@ -202,8 +207,8 @@ export class BrokerServer {
 
   /**
    * Resolves once the broker is registered, unfenced and caught up with the metadata log; it waits indefinitely for a
-   * controller. Rejects with `BrokerStartFailure` if the cluster rejects the broker, and with an Error if the broker is
-   * stopped first.
+   * controller. Rejects with `BrokerStartFailure` if the cluster rejects the broker or the object store belongs to another
+   * cluster, and with an Error if the broker is stopped first.
    */
   start(): Promise<void> {
     this.#groups.start();
@@ -212,10 +217,12 @@ export class BrokerServer {
     this.#replicas.start();
     this.#follower.start();
     this.#lifecycle.start();
-    return new Promise((resolve, reject) => {
+    const isReady = new Promise<void>((resolve, reject) => {
       this.#started = { resolve, reject };
       this.#resolveStartIfReady();
     });
+    const { remoteLogs } = this;
+    return remoteLogs === undefined ? isReady : isReady.then(() => remoteLogs.start());
   }
 
   /** Whether the broker is registered, unfenced and caught up, and a heartbeat succeeded within the session timeout. */
@@ -263,6 +270,7 @@ export class BrokerServer {
     this.context.quorum.close();
     this.restartChecker.close();
     this.#subjectIds.close();
+    this.remoteLogs?.close();
     this.#follower.close();
     await isGone;
     await this.scrubber.close();
@@ -316,6 +324,22 @@ export class BrokerServer {
       backoffMs: config.server.number('schema.validation.lookup.backoff.ms'),
       timeoutMs: config.server.number('schema.validation.lookup.timeout.ms'),
       refreshMs: config.server.number('schema.validation.refresh.ms'),
+    });
+  }
+
+  #createRemoteLogs(principal: string): RemoteLogManager | undefined {
+    const { platform, config, controllerChannel: channel, remoteStore: store, restoreStore } = this.options;
+    if (store === undefined) return undefined;
+    const brokerEpoch = (): number => this.#lifecycle.brokerEpoch;
+    return new RemoteLogManager({
+      platform,
+      config,
+      server: () => this.#effectiveConfig,
+      store,
+      isRestoreSource: restoreStore?.url === store.url,
+      controller: new RemoteLogClient({ channel, nodeId: config.nodeId, principal, brokerEpoch }),
+      image: () => this.#follower.image,
+      hosted: () => this.#replicas.hosted,
     });
   }
 
@@ -412,6 +436,7 @@ export class BrokerServer {
     this.#lostBrokers.apply(delta, image);
     yield* this.#replicas.apply(delta, image);
     this.scrubber.apply(delta, image);
+    this.remoteLogs?.apply(delta, image);
     this.#groups.apply(delta);
     this.#transactions.replicasKnown();
     this.#shares.apply(delta);

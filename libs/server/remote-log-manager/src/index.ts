@@ -6,3 +6,5 @@ export type {
   StoreState,
   StoreStatus,
 } from './remote-log-status';
+export { RemoteLogManager } from './remote-log-manager';
+export type { StoreOwnership } from './store/store-ownership';

@@ -42,8 +42,8 @@ export interface StoreStatus {
 }
 
 /**
- * Why the oldest local segment of a tiered partition is still on the leader's disk.
- * - `within-local-retention`: the segment is uploaded, and stays until `local.retention.ms` or `.bytes` removes it.
+ * Why the leader's disk does not shrink further. Whatever stops the next upload is reported before local retention.
+ * - `within-local-retention`: all closed segments are uploaded, and stay until `local.retention.ms` or `.bytes` removes them.
  * - `active-segment`: all closed segments are uploaded and deleted, and the active segment has not been rolled yet.
  * - `open-transaction`: the next segment to upload ends above the last stable offset.
  * - `not-replicated`: the next segment to upload ends above the high watermark.
@@ -89,6 +89,8 @@ export interface RemotePartitionStatus extends TopicPartition {
   /** The closed local segments that are not uploaded yet (Kafka's RemoteCopyLagBytes and RemoteCopyLagSegments). */
   readonly copyLagBytes: number;
   readonly copyLagSegments: number;
+  /** When this leader first saw the oldest closed segment that is not uploaded, in milliseconds since 1970. */
+  readonly waitingSinceMs: number | undefined;
   /** When this leader last committed an upload, in milliseconds since 1970; undefined if it has not. */
   readonly lastUploadMs: number | undefined;
   /** The failure of the last attempt; undefined once an attempt has succeeded. */

@@ -1,9 +1,6 @@
 import { invariant, type Offset, type RemoteLogState } from '@milena/model';
 import { parseObjectName, type RemotePartition } from './object-keys';
 
-/** A manifest lists at most this many segments itself. Older ones are in pages of this size. */
-export const SEGMENTS_PER_PAGE = 128;
-
 /** What a manifest records about a segment or about a page of segments. Timestamps are milliseconds since 1970. */
 export interface RemoteRange {
   /** The name of the objects, without prefix and kind. */

@@ -1,4 +1,4 @@
-import { DEFAULT_BROKER_LIMITS } from '@milena/broker-lifecycle';
+import { DEFAULT_BROKER_LIMITS, type BrokerLimits } from '@milena/broker-lifecycle';
 import { materializeBytes } from '@milena/bytes';
 import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
 import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
@@ -16,6 +16,7 @@ import {
 import {
   createMemoryDisk,
   createMemoryNetwork,
+  createMemoryObjectService,
   createMemoryStateStores,
   createProcessTime,
   createRecordingLogger,
@@ -23,6 +24,7 @@ import {
   createVirtualTime,
   type MemoryDisk,
   type MemoryNetwork,
+  type MemoryObjectService,
   type MemoryStateStores,
   type VirtualTime,
   memoryCompressor,
@@ -57,6 +59,7 @@ export interface ClusterFixtureOptions {
   /** Wraps the connector of each broker, to observe its calls. */
   readonly wrapConnector?: (connector: Connector) => Connector;
   readonly staysWithoutLogs?: boolean;
+  readonly limits?: Partial<BrokerLimits>;
   /** `broker.rack` by broker id. */
   readonly racks?: Readonly<Record<number, string>>;
   /** Log directories of each broker, all on one disk. The first one holds the coordinators' state. */
@@ -82,6 +85,8 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
   readonly time: VirtualTime = createVirtualTime();
   readonly network: MemoryNetwork = createMemoryNetwork(this.time);
   readonly log = new ScriptedMetadataLog(this.time.timers);
+  /** The service behind `remote.log.storage.url` and `remote.log.restore.url`. */
+  readonly objectService: MemoryObjectService = createMemoryObjectService(this.time.timers);
   readonly server: ServerConfig;
   readonly controller: ScriptedController;
   readonly #disks = new Map<number, FixtureDisk>();
@@ -176,7 +181,7 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
         ],
         interBrokerListenerName: 'INTERNAL',
         server: this.server,
-        limits: DEFAULT_BROKER_LIMITS,
+        limits: { ...DEFAULT_BROKER_LIMITS, ...this.options.limits },
       },
       metadataLog: this.log.view(id, () => broker.isAlive),
       controllerChannel: this.controller.channel(),
@@ -184,6 +189,7 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
       connector: this.options.wrapConnector?.(process.connector) ?? process.connector,
       serviceHost: host,
       ...opened,
+      ...this.#openStores(platform),
       stateDir: this.#directories[0] ?? DATA,
       onConfigured: (inForce) => connectionsMax.push(inForce.number('max.connections')),
       onFatal: (error) => fatal.push(error),
@@ -219,6 +225,15 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
 
   get #directories(): readonly string[] {
     return this.options.directories ?? [DATA];
+  }
+
+  #openStores({ timers }: Platform) {
+    const open = (url: string | undefined) =>
+      url === undefined ? undefined : this.objectService.open(url, { timers });
+    return {
+      remoteStore: open(this.server.string('remote.log.storage.url')),
+      restoreStore: open(this.server.string('remote.log.restore.url')),
+    };
   }
 
   async #openDirectories(platform: Platform, firstId: Uuid) {

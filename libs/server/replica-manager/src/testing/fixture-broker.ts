@@ -1,7 +1,7 @@
 import type { BrokerConfig } from '@milena/broker-lifecycle';
 import { type EffectiveServerConfig } from '@milena/config-schema';
 import type { ActiveControllerChannel } from '@milena/controller-client';
-import type { Connector, Platform, ServiceHost } from '@milena/platform';
+import type { Connector, ObjectStore, Platform, ServiceHost } from '@milena/platform';
 import type { NetworkProcess, ProcessTime, RecordingLogger } from '@milena/platform/testing';
 import type { MetadataLog } from '@milena/raft-driver';
 import type { OpenedDirectory } from '../log-dirs/broker-directory';
@@ -20,6 +20,8 @@ export interface FixtureServerOptions {
   readonly unopenedDirectories: readonly string[];
   readonly stateDir: string;
   readonly staysWithoutLogs: boolean;
+  readonly remoteStore: ObjectStore | undefined;
+  readonly restoreStore: ObjectStore | undefined;
   readonly onConfigured: (server: EffectiveServerConfig) => void;
   readonly onFatal: (error: Error) => void;
 }

@@ -3,8 +3,11 @@ import {
   alterPartitionRpc,
   assignDirectoriesRpc,
   brokerHeartbeatRpc,
+  claimStorageIdRpc,
+  commitRemoteLogsRpc,
   createTopicsRpc,
   registerBrokerRpc,
+  removeRemoteTombstoneRpc,
   type Rpc,
 } from '@milena/cluster-protocol';
 import type { ServerConfig } from '@milena/config-schema';
@@ -14,10 +17,13 @@ import {
   alterPartitionReassignments,
   assignDirectories,
   brokerHeartbeat,
+  claimStorageId,
+  commitRemoteLogs,
   controllerDefaults,
   createTopics,
   fenceBroker,
   registerBroker,
+  removeRemoteTombstone,
   topicConfigRules,
   type AlterPartitionRequest,
   type Decision,
@@ -40,6 +46,8 @@ export class ScriptedController {
   isDown = false;
   /** While true, AlterPartition requests time out. */
   losesIsrChanges = false;
+  /** While set, commits of remote logs time out, either without an effect or after they have taken effect. */
+  losesCommits: 'requests' | 'responses' | undefined;
   #topics = 0;
 
   constructor(
@@ -77,7 +85,10 @@ export class ScriptedController {
     return {
       unary: (method, request, timeoutMs) =>
         new Promise<UnaryOutcome>((resolve) => {
-          const lost = this.isDown || (this.losesIsrChanges && method === alterPartitionRpc.method);
+          const lostCommit = method === commitRemoteLogsRpc.method ? this.losesCommits : undefined;
+          const lost =
+            this.isDown || (this.losesIsrChanges && method === alterPartitionRpc.method) || lostCommit !== undefined;
+          if (lostCommit === 'responses') this.#handle(method, request);
           if (lost) {
             const error = { reason: 'timeout' as const, message: 'no controller is known' };
             this.timers.after(timeoutMs, () => resolve({ ok: false, error }));
@@ -130,6 +141,12 @@ export class ScriptedController {
             newTopicId: () => this.#newTopicId(),
           }),
         );
+      case commitRemoteLogsRpc.method:
+        return this.#call(commitRemoteLogsRpc, bytes, (request) => commitRemoteLogs(image, request));
+      case claimStorageIdRpc.method:
+        return this.#call(claimStorageIdRpc, bytes, (request) => claimStorageId(image, request));
+      case removeRemoteTombstoneRpc.method:
+        return this.#call(removeRemoteTombstoneRpc, bytes, (request) => removeRemoteTombstone(image, request));
       default:
         throw new Error(`the scripted controller does not serve ${method}`);
     }

@@ -13,6 +13,7 @@ class ScriptedRemoteLogs implements RemoteLogs<Partition> {
   /** The restart points by remote end. */
   readonly points = new Map<number, RestartPoint>();
   readonly brokersWithoutTiering = new Set<number>();
+  mayDeleteLocalSegments = true;
   isDown = false;
   dueCount = 0;
 

@@ -238,7 +238,8 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
   #uploadedEnd(): Offset {
     const { remoteLog } = this;
     const { log, settings, options } = this.replica;
-    const isReadable = !this.#isClosed && options.remoteLogs !== undefined && settings.tiering !== undefined;
+    const isReadable =
+      !this.#isClosed && options.remoteLogs?.mayDeleteLocalSegments === true && settings.tiering !== undefined;
     if (!isReadable || remoteLog === undefined || !log.isTiered || !this.agreesWithRemoteLog) return ZERO_OFFSET;
     return remoteLog.startOffset <= log.logStartOffset ? remoteLog.endOffset : ZERO_OFFSET;
   }

@@ -14,6 +14,8 @@ export interface RestartPoint {
 
 /** The port through which the replicas of a broker reach tiered storage. `remote-log-manager` implements it. */
 export interface RemoteLogs<Partition> {
+  /** False while the store belongs to another cluster or has lost its objects, so that local segments may be the only copies. */
+  readonly mayDeleteLocalSegments: boolean;
   /**
    * Downloads the restart point of `state`, which is not empty. It must end within a timeout, and never rejects. Every
    * replica of a broker may call it at the same time, so the implementation limits the requests in flight.

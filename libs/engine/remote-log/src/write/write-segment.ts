@@ -1,0 +1,117 @@
+import { crc32c } from '@milena/bytes';
+import type { UploadSource } from '@milena/log-store';
+import { invariant, type Failure, type Result } from '@milena/model';
+import type { ObjectBody } from '@milena/platform';
+import { checksumOf } from '../format/envelope';
+import type { RemoteSegment } from '../format/manifest';
+import { objectKey } from '../format/object-keys';
+import { encodeIndex, type Chunk } from '../format/segment-index';
+import type { RemoteAccess } from '../read-objects';
+import { corruptObject, type RemoteResult } from '../remote-result';
+import { ChunkTable } from './chunk-table';
+import { putVerified } from './put-verified';
+
+/** The read-back downloads this many chunks per request, and holds no more in memory. */
+const CHUNKS_PER_READ = 4;
+
+/** Slows an upload down. */
+export interface UploadPacer {
+  /** The most bytes to send after one pause. It keeps the pauses of a low rate shorter than the store's timeout. */
+  pieceBytesMax(): number;
+  /** Resolves to true when `bytes` may be sent, or to false if the upload must end. */
+  pause(bytes: number): Promise<boolean>;
+}
+
+/** A segment to upload. */
+export interface SegmentUpload {
+  readonly name: string;
+  readonly source: UploadSource;
+  /** The size of a chunk, unless one batch is larger. */
+  readonly chunkBytes: number;
+  readonly pacer: UploadPacer;
+}
+
+/** The uploaded segment, the failure of the store, or the failure of the local log (`sourceError`). */
+export type SegmentOutcome = RemoteResult<RemoteSegment> | { readonly ok: false; readonly sourceError: Failure };
+
+/** Streams a segment to `NAME.log`, reads it back, and then writes `NAME.index`. Objects may remain after a failure. */
+export async function writeSegment(access: RemoteAccess, upload: SegmentUpload): Promise<SegmentOutcome> {
+  const { store, partition, signal } = access;
+  const { name, source } = upload;
+  const body = new SegmentBody(upload);
+  const key = objectKey(partition, name, 'log');
+  const written = await store.put(key, body, { signal });
+  if (!written.ok) return body.sourceError === undefined ? written : { ok: false, sourceError: body.sourceError };
+  const chunks = body.table.finish();
+  invariant(chunks.at(-1)?.endOffset === source.endOffset, 'an upload must end with its last batch', { key });
+  const verified = await verifyChunks(access, key, chunks);
+  if (!verified.ok) return verified;
+  const bytes = encodeIndex(partition, name, { ...source, chunks });
+  const indexed = await putVerified(access, { name, kind: 'index', bytes });
+  if (!indexed.ok) return indexed;
+  const segment = {
+    name,
+    baseOffset: source.startOffset,
+    endOffset: source.endOffset,
+    sizeBytes: source.sizeBytes,
+    minTimestamp: body.table.minTimestamp,
+    maxTimestamp: chunks.reduce((max, { maxTimestamp }) => Math.max(max, maxTimestamp), -1),
+    // A modification time may have a fraction.
+    retentionTimestamp: Math.max(-1, Math.ceil(source.retentionTimestamp)),
+    lastEpoch: source.lastEpoch,
+    indexBytes: bytes.length,
+    indexCrc: checksumOf(bytes),
+  };
+  return { ok: true, value: segment };
+}
+
+/** The batches of a segment, of which it holds one slice at a time. */
+class SegmentBody implements ObjectBody {
+  readonly sizeBytes: number;
+  readonly table: ChunkTable;
+  sourceError: Failure | undefined;
+  readonly #slices: AsyncIterator<Result<Buffer>>;
+  readonly #pacer: UploadPacer;
+  #unsent: Buffer = Buffer.alloc(0);
+
+  constructor({ source, chunkBytes, pacer }: SegmentUpload) {
+    this.sizeBytes = source.sizeBytes;
+    this.table = new ChunkTable(source.startOffset, chunkBytes);
+    this.#slices = source.slices()[Symbol.asyncIterator]();
+    this.#pacer = pacer;
+  }
+
+  async next(): Promise<Uint8Array | undefined> {
+    if (this.#unsent.length === 0) {
+      const slice = await this.#slices.next();
+      if (slice.done === true) return undefined;
+      if (!slice.value.ok) return void (this.sourceError = slice.value.error);
+      this.#unsent = slice.value.value;
+      this.table.add(this.#unsent);
+    }
+    const piece = this.#unsent.subarray(0, this.#pacer.pieceBytesMax());
+    this.#unsent = this.#unsent.subarray(piece.length);
+    return (await this.#pacer.pause(piece.length)) ? piece : undefined;
+  }
+}
+
+async function verifyChunks(
+  { store, signal }: RemoteAccess,
+  key: string,
+  chunks: readonly Chunk[],
+): Promise<RemoteResult<void>> {
+  let position = 0;
+  for (let first = 0; first < chunks.length; first += CHUNKS_PER_READ) {
+    const run = chunks.slice(first, first + CHUNKS_PER_READ);
+    const length = run.reduce((sum, chunk) => sum + chunk.length, 0);
+    const stored = await store.getRange(key, { position, length }, signal);
+    if (!stored.ok) return stored;
+    for (const chunk of run) {
+      const bytes = stored.value.subarray(chunk.position - position, chunk.position - position + chunk.length);
+      if (bytes.length !== chunk.length || crc32c(bytes) !== chunk.crc)
+        return corruptObject(key, 'it differs from what was just written');
+    }
+    position += length;
+  }
+  return { ok: true, value: undefined };
+}

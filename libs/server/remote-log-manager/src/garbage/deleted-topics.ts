@@ -1,0 +1,101 @@
+import type { RemoteLogClient } from '@milena/controller-client';
+import { remoteStorageBroker, type MetadataImage } from '@milena/metadata';
+import type { Uuid } from '@milena/model';
+import type { ObjectStore, Platform } from '@milena/platform';
+import { parseObjectKey, topicPrefix } from '@milena/remote-log';
+import { FailureStreak } from '../failure-streak';
+import type { LastError } from '../remote-log-status';
+import type { StoreOwnership } from '../store/store-ownership';
+import { deleteObjects } from './delete-objects';
+
+export interface DeletedTopicsOptions {
+  readonly platform: Pick<Platform, 'clock' | 'random' | 'logger'>;
+  readonly nodeId: number;
+  readonly store: ObjectStore;
+  readonly ownership: Pick<StoreOwnership, 'mayWrite' | 'check'>;
+  readonly controller: Pick<RemoteLogClient, 'removeTombstone'>;
+  readonly image: () => MetadataImage;
+  /** `remote.log.delete.delay.ms`. */
+  readonly delayMs: number;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Deletes the objects of the topics that have a tombstone in the metadata image, if this broker has that role. A fenced
+ * broker may not know of the deletion and go on uploading. So a tombstone is removed only after a listing that found
+ * nothing, made when the last deletion and the last fencing of any broker are at least `delayMs` ago.
+ */
+export class DeletedTopics {
+  /** When this broker last deleted the objects of each topic, on the monotonic clock. */
+  readonly #emptiedMs = new Map<Uuid, number>();
+  readonly #failures: FailureStreak;
+  #allUnfencedSinceMs = Infinity;
+  #isRunning = false;
+
+  constructor(private readonly options: DeletedTopicsOptions) {
+    this.#failures = new FailureStreak(options.platform);
+  }
+
+  get lastError(): LastError | undefined {
+    return this.#failures.lastError;
+  }
+
+  /** Must be called for the first image, and for each one in which a broker has changed. */
+  brokersChanged(image: MetadataImage): void {
+    const isAnyFenced = image.brokers().some(({ fenced, hasRemoteStorage }) => fenced && hasRemoteStorage === true);
+    const nowMs = this.options.platform.clock.monotonicMs();
+    this.#allUnfencedSinceMs = isAnyFenced ? Infinity : Math.min(this.#allUnfencedSinceMs, nowMs);
+  }
+
+  /** Takes the next step for each deleted topic, unless an earlier call is still running. */
+  async deleteDue(): Promise<void> {
+    if (this.#isRunning) return;
+    const { image, nodeId, ownership, platform } = this.options;
+    const tombstones = new Map(remoteStorageBroker(image()) === nodeId ? image().remoteTombstones : []);
+    for (const topicId of this.#emptiedMs.keys()) if (!tombstones.has(topicId)) this.#emptiedMs.delete(topicId);
+    if (tombstones.size > 0 && !ownership.mayWrite) return;
+    this.#isRunning = true;
+    let failed: { readonly topic: string; readonly error: string } | undefined;
+    for (const [topicId, topic] of tombstones) {
+      const error = ownership.mayWrite ? await this.#advance(topicId, topic) : undefined;
+      if (error !== undefined) failed = { topic, error };
+    }
+    this.#isRunning = false;
+    if (failed === undefined || this.options.signal.aborted) return this.#failures.succeeded();
+    if (this.lastError === undefined) platform.logger.warn('failed to delete the objects of a deleted topic', failed);
+    this.#failures.failed(`Failed to delete the objects of the deleted topic '${failed.topic}': ${failed.error}`);
+  }
+
+  /** Returns an error message if the step failed. */
+  async #advance(topicId: Uuid, topic: string): Promise<string | undefined> {
+    const { platform, controller, delayMs } = this.options;
+    const emptiedMs = this.#emptiedMs.get(topicId);
+    const isFinal = platform.clock.monotonicMs() >= Math.max(emptiedMs ?? Infinity, this.#allUnfencedSinceMs) + delayMs;
+    if (emptiedMs !== undefined && !isFinal) return undefined;
+    const deleted = await this.#deleteAll(topicId);
+    if (typeof deleted === 'string') return deleted;
+    if (!isFinal || deleted > 0) return void this.#emptiedMs.set(topicId, platform.clock.monotonicMs());
+    const removed = await controller.removeTombstone(topicId);
+    if (!removed.ok) return removed.error.message;
+    platform.logger.info('deleted the objects of a deleted topic', { topic, topicId });
+    return undefined;
+  }
+
+  /** Returns the number of deleted objects, or an error message. */
+  async #deleteAll(topicId: Uuid): Promise<number | string> {
+    const { store, ownership, signal } = this.options;
+    let count = 0;
+    for (let after: string | undefined, hasMore = true; hasMore;) {
+      const page = await store.list(topicPrefix(topicId), after, signal);
+      if (!page.ok) return page.error.message;
+      const keys = page.value.objects.map(({ key }) => key).filter((key) => parseObjectKey(key) !== undefined);
+      if (keys.length > 0 && !(await ownership.check())) return 'The owner of the object store is not verified.';
+      const deleted = await deleteObjects(store, keys, signal);
+      if (!deleted.ok) return deleted.error.message;
+      count += keys.length;
+      after = page.value.objects.at(-1)?.key ?? after;
+      ({ hasMore } = page.value);
+    }
+    return count;
+  }
+}

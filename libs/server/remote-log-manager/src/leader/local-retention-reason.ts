@@ -1,0 +1,32 @@
+import type { UploadBlocker } from '@milena/replica-manager';
+import type { LocalRetentionReason } from '../remote-log-status';
+import type { FailingState } from '../store/observed-store';
+import type { StoreOwnership } from '../store/store-ownership';
+
+/** What a leader knows about its uploads. */
+export interface UploadFacts {
+  /** Why the log has nothing to upload; undefined if it has something. */
+  readonly blocker: Exclude<UploadBlocker, 'not-leader'> | undefined;
+  readonly ownership: Pick<StoreOwnership, 'state'>;
+  /** How the requests of this broker fail, for any partition. */
+  readonly storeFailure: FailingState | undefined;
+  /** How the last upload or commit of this partition failed. */
+  readonly lastFailure: LocalRetentionReason | undefined;
+  readonly isUploading: boolean;
+  readonly isRateLimited: boolean;
+  /** Whether the local log still has records that are uploaded. */
+  readonly hasUploadedSegment: boolean;
+}
+
+/** Returns the one reason that an operator should look at first. It stays the same while an upload is retried. */
+export function localRetentionReason(facts: UploadFacts): LocalRetentionReason {
+  const { blocker, ownership, storeFailure, lastFailure } = facts;
+  if (ownership.state === 'owner-missing') return 'owner-missing';
+  if (ownership.state === 'foreign-owner' || ownership.state === 'awaiting-restore') return 'foreign-owner';
+  if (blocker === 'active-segment' && facts.hasUploadedSegment) return 'within-local-retention';
+  if (blocker !== undefined) return blocker;
+  if (ownership.state === 'unverified') return `store-${storeFailure ?? 'unreachable'}`;
+  if (lastFailure !== undefined && lastFailure !== 'queued') return lastFailure;
+  if (facts.isUploading) return facts.isRateLimited ? 'rate-limited' : 'uploading';
+  return storeFailure === undefined ? 'queued' : `store-${storeFailure}`;
+}

@@ -1,0 +1,230 @@
+import { maxOffset, type Offset, type RemoteLogState } from '@milena/model';
+import type { Timer } from '@milena/platform';
+import type { Partition } from '@milena/replica-manager';
+import type { RemotePartitionStatus } from '../remote-log-status';
+import type { TaskQueue } from '../task-queue';
+import { Attempts, remoteFailure, type AttemptFailure } from './attempts';
+import { Committer } from './committer';
+import { GarbageCollector } from './garbage-collector';
+import type { BrokerContext, LeaderContext } from './leader-context';
+import { localRetentionReason } from './local-retention-reason';
+import { ManifestCache, type SegmentTotals } from './manifest-cache';
+import { RemoteLogWriter } from './remote-log-writer';
+import { emptyState, retainedStart, stateWithStart } from './remote-retention';
+
+/** The queues in which the leaders of a broker wait for their turn at the store. */
+export interface LeaderQueues {
+  readonly uploads: TaskQueue<RemoteLogLeader>;
+  readonly cleanups: TaskQueue<RemoteLogLeader>;
+}
+
+/**
+ * Maintains the remote log of one partition during one leader epoch (decision 86). It has three kinds of work: uploads,
+ * cleanups in the store, and commits that need no store. The last kind waits in no queue, so that retention and
+ * DeleteRecords work while the store is down.
+ */
+export class RemoteLogLeader {
+  readonly leaderEpoch: number;
+  readonly #abort = new AbortController();
+  readonly #context: LeaderContext;
+  readonly #committer: Committer;
+  readonly #manifests: ManifestCache;
+  readonly #garbage: GarbageCollector;
+  readonly #writer: RemoteLogWriter;
+  readonly #uploads: Attempts;
+  readonly #cleanups: Attempts;
+  readonly #running = { upload: false, cleanup: false, commit: false };
+  #waiting: { readonly uploadOffset: Offset; readonly sinceMs: number } | undefined;
+  #retry: Timer | undefined;
+
+  constructor(
+    broker: BrokerContext,
+    readonly partition: Partition,
+    private readonly queues: LeaderQueues,
+  ) {
+    this.leaderEpoch = partition.leader.leaderEpoch;
+    const remotePartition = { topicId: partition.topicId, partition: partition.topicPartition.partition };
+    const access = { store: broker.store, partition: remotePartition, signal: this.#abort.signal };
+    const context = { ...broker, partition, leaderEpoch: this.leaderEpoch, access };
+    this.#context = context;
+    this.#committer = new Committer(context);
+    this.#manifests = new ManifestCache(access);
+    this.#garbage = new GarbageCollector(context);
+    const parts = { committer: this.#committer, manifests: this.#manifests, garbage: this.#garbage };
+    this.#writer = new RemoteLogWriter(context, parts);
+    this.#uploads = new Attempts(context, 'upload');
+    this.#cleanups = new Attempts(context, 'cleanup');
+  }
+
+  /** Starts or queues whatever work is due. It makes no request itself. */
+  poll(): void {
+    if (this.#abort.signal.aborted) return;
+    this.#committer.wake();
+    this.#retry?.cancel();
+    this.#noteWaiting();
+    const backoffsMs: number[] = [];
+    const isReady = ({ backoffMs }: Attempts): boolean => {
+      if (backoffMs > 0) backoffsMs.push(backoffMs);
+      return backoffMs === 0;
+    };
+    const { upload, cleanup, commit } = this.#running;
+    if (!commit && this.#stateWithoutStore() !== undefined && isReady(this.#committer.attempts)) void this.#commit();
+    if (!upload && this.#isUploadDue() && isReady(this.#uploads)) this.queues.uploads.add(this);
+    if (!cleanup && this.#isCleanupDue() && isReady(this.#cleanups)) this.queues.cleanups.add(this);
+    if (backoffsMs.length > 0)
+      this.#retry = this.#context.platform.timers.after(Math.min(...backoffsMs), () => this.poll());
+  }
+
+  /** The task of the upload queue: uploads at most one segment. */
+  async upload(): Promise<AttemptFailure | undefined> {
+    this.#running.upload = true;
+    const failure = await this.#committer.inTurn(async () => {
+      if (!this.#isUploadDue()) return undefined;
+      const failed = await this.#writer.uploadNext();
+      this.#uploads.ended(failed);
+      return failed;
+    });
+    this.#running.upload = false;
+    this.poll();
+    return failure;
+  }
+
+  /** The task of the cleanup queue: loads what retention needs, drops expired segments, and sweeps. */
+  async cleanUp(): Promise<AttemptFailure | undefined> {
+    const state = this.partition.tiering.committed;
+    if (state === undefined || !this.#isCleanupDue()) return undefined;
+    this.#running.cleanup = true;
+    const failure = await this.#cleanUp(state);
+    this.#cleanups.ended(failure);
+    this.#running.cleanup = false;
+    this.poll();
+    return failure;
+  }
+
+  /** Ends the leadership: cancels the requests in flight, and makes no further one. */
+  close(): void {
+    this.#abort.abort();
+    this.#committer.wake();
+    this.#retry?.cancel();
+    this.queues.uploads.remove(this);
+    this.queues.cleanups.remove(this);
+  }
+
+  /** Undefined if the topic is no longer tiered. */
+  get status(): RemotePartitionStatus | undefined {
+    const { tiering, log, topicPartition } = this.partition;
+    const { uploadBlocker: blocker, committed: state, backlog } = tiering;
+    if (blocker === 'not-leader') return undefined;
+    const { ownership, store, pacer } = this.#context;
+    const { attempts: commits } = this.#committer;
+    const reason = localRetentionReason({
+      blocker,
+      ownership,
+      storeFailure: store.failure?.state,
+      lastFailure: commits.reason ?? this.#uploads.reason,
+      isUploading: this.#running.upload,
+      isRateLimited: pacer.isRateLimited,
+      hasUploadedSegment: log.localLogStartOffset < (state?.endOffset ?? 0),
+    });
+    const uploadError = blocker === undefined ? this.#uploads.lastError : undefined;
+    return {
+      ...topicPartition,
+      state,
+      localStartOffset: log.localLogStartOffset,
+      localBytes: log.sizeInBytes,
+      copyLagBytes: backlog.closedBytes,
+      copyLagSegments: backlog.closedSegments,
+      waitingSinceMs: this.#noteWaiting(),
+      lastUploadMs: this.#writer.lastUploadMs,
+      lastError: commits.lastError ?? uploadError ?? this.#cleanups.lastError ?? this.#garbage.lastError,
+      reason,
+    };
+  }
+
+  /** The segments that have expired and are still in the store (Kafka's RemoteDeleteLagBytes and -Segments). */
+  get deleteLag(): SegmentTotals {
+    const state = this.partition.tiering.committed;
+    const { queued } = this.#garbage;
+    if (state === undefined) return queued;
+    const { sizeBytes, segmentCount } = this.#manifests.expired(state);
+    return { sizeBytes: queued.sizeBytes + sizeBytes, segmentCount: queued.segmentCount + segmentCount };
+  }
+
+  #noteWaiting(): number | undefined {
+    const { uploadOffset, backlog } = this.partition.tiering;
+    if (backlog.closedSegments === 0) this.#waiting = undefined;
+    else if (this.#waiting?.uploadOffset !== uploadOffset)
+      this.#waiting = { uploadOffset, sinceMs: this.#context.platform.clock.wallMs() };
+    return this.#waiting?.sinceMs;
+  }
+
+  get #mayUseStore(): boolean {
+    return this.#context.ownership.mayWrite && !this.#abort.signal.aborted;
+  }
+
+  #isUploadDue(): boolean {
+    return this.#mayUseStore && this.partition.tiering.uploadBlocker === undefined;
+  }
+
+  #isCleanupDue(): boolean {
+    const state = this.partition.tiering.committed;
+    if (state === undefined || !this.#mayUseStore) return false;
+    return this.#garbage.isSweepDue || this.#manifests.lacksParts(state) || this.#isTrimDue(state);
+  }
+
+  /** An upload drops the expired segments too, and a cleanup must not wait for its turn behind one. */
+  #isTrimDue(state: RemoteLogState): boolean {
+    return this.#manifests.isStale(state) && !this.#running.upload && !this.#running.commit;
+  }
+
+  async #cleanUp(state: RemoteLogState): Promise<AttemptFailure | undefined> {
+    const manifest = await this.#manifests.load(state);
+    if (!manifest.ok) return remoteFailure(manifest.error);
+    const page = await this.#manifests.loadOldestPage(state);
+    const trimFailure = this.#isTrimDue(state)
+      ? await this.#committer.inTurn(() => this.#writer.trimManifest())
+      : undefined;
+    // The pages of a replaced manifest may be gone, so the next cleanup sweeps.
+    const isCurrent = this.partition.tiering.committed?.manifest === state.manifest;
+    const sweepFailure =
+      isCurrent && this.#garbage.isSweepDue ? await this.#garbage.sweep(state, manifest.value) : undefined;
+    return page.ok ? (trimFailure ?? sweepFailure) : remoteFailure(page.error);
+  }
+
+  /** Returns the state to commit next, if the leader has one that needs no object. */
+  #stateWithoutStore(): RemoteLogState | undefined {
+    const { tiering, settings, log, role } = this.partition;
+    const state = tiering.committed;
+    if (state === undefined) return undefined;
+    const isEmpty = state.startOffset === state.endOffset;
+    // Tiering was turned off with remote.log.delete.on.disable. The records that are still local stay.
+    if (settings.tiering === undefined && !isEmpty)
+      return emptyState(state.version + 1, maxOffset(state.startOffset, log.localLogStartOffset));
+    // The offsets and the size of a log that does not continue the remote log say nothing about it.
+    if (!isEmpty && role.kind === 'leader') {
+      const ranges = this.#manifests.ranges(state);
+      const start = retainedStart({
+        ...log.config,
+        ranges,
+        logStartOffset: maxOffset(state.startOffset, log.logStartOffset),
+        localOnlyBytes: tiering.backlog.bytes,
+        nowMs: this.#context.platform.clock.wallMs(),
+      });
+      if (start > state.startOffset) return stateWithStart(state, ranges, start);
+    }
+    return state.version < this.#garbage.undecidedVersion ? { ...state, version: state.version + 1 } : undefined;
+  }
+
+  async #commit(): Promise<void> {
+    this.#running.commit = true;
+    await this.#committer.inTurn(async () => {
+      const { committed } = this.partition.tiering;
+      const next = this.#abort.signal.aborted ? undefined : this.#stateWithoutStore();
+      if (next === undefined) return;
+      await this.#committer.commit(next, undefined);
+      if (next.manifest !== committed?.manifest) this.#garbage.suspectGarbage();
+    });
+    this.#running.commit = false;
+    this.poll();
+  }
+}

@@ -1,0 +1,197 @@
+import { BrokerStartFailure, type BrokerConfig } from '@milena/broker-lifecycle';
+import type { EffectiveServerConfig } from '@milena/config-schema';
+import type { RemoteLogClient } from '@milena/controller-client';
+import type { MetadataDelta, MetadataImage } from '@milena/metadata';
+import type { RemoteLogState, Result, TopicPartition } from '@milena/model';
+import { RateLimitedWarning, Waiters, type ObjectStore, type Platform, type Timer } from '@milena/platform';
+import type { BrokerReplicas, Partition, PartitionObserver, RemoteLogs, RestartPoint } from '@milena/replica-manager';
+import { DeletedTopics } from './garbage/deleted-topics';
+import { ObjectDeleter } from './garbage/object-deleter';
+import type { BrokerContext } from './leader/leader-context';
+import { RemoteLogLeaders } from './leader/remote-log-leaders';
+import { registerRemoteLogGauges } from './metrics/remote-log-gauges';
+import { RemoteTraffic } from './metrics/remote-traffic';
+import { readRestartPoint } from './read-restart-point';
+import type { RemoteLogStatus, RemotePartitionStatus, StoreStatus } from './remote-log-status';
+import { ObservedStore } from './store/observed-store';
+import { StoreOwnership } from './store/store-ownership';
+import { TaskQueue } from './task-queue';
+import { UploadThrottle } from './upload-throttle';
+
+/** A store that takes longer to return the owner object counts as unreachable for the start of the broker. */
+const START_WAIT_MS = 5_000;
+/** Maximum number of replicas that download their restart points at the same time. */
+const RESTARTS_MAX = 16;
+
+export interface RemoteLogManagerOptions {
+  readonly platform: Platform;
+  readonly config: BrokerConfig;
+  /** The configuration including the dynamic broker configs. */
+  readonly server: () => EffectiveServerConfig;
+  readonly store: ObjectStore;
+  /** Whether `remote.log.restore.url` is the URL of `store`. */
+  readonly isRestoreSource: boolean;
+  readonly controller: RemoteLogClient;
+  readonly image: () => MetadataImage;
+  readonly hosted: () => BrokerReplicas['hosted'];
+}
+
+/** Tiered storage on one broker, except for reads: uploads, remote retention and garbage collection (decision 86). */
+export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus {
+  /** The store, with metrics and a status. All other users on this broker should call it through this object. */
+  readonly store: ObservedStore;
+  /** Whether this broker may write to the store and delete from it. */
+  readonly ownership: StoreOwnership;
+  readonly observer: PartitionObserver = {
+    roleChanged: (partition) => this.#leaders.changed(partition),
+    committed() {},
+    removed: (partition) => this.#leaders.removed(partition),
+  };
+  readonly #abort = new AbortController();
+  readonly #context: BrokerContext;
+  readonly #leaders: RemoteLogLeaders;
+  readonly #deletedTopics: DeletedTopics;
+  readonly #throttle: UploadThrottle;
+  readonly #restarts = new TaskQueue<() => Promise<void>>(
+    (run) => run(),
+    () => RESTARTS_MAX,
+  );
+  #timer: Timer | undefined;
+
+  constructor(private readonly options: RemoteLogManagerOptions) {
+    const { platform, config, controller, image, isRestoreSource, server } = options;
+    const { nodeId, clusterId, limits } = config;
+    const { signal } = this.#abort;
+    const taskIntervalMs = config.server.number('remote.log.manager.task.interval.ms');
+    const delayMs = config.server.number('remote.log.delete.delay.ms');
+    const store = new ObservedStore(options.store, platform, 2 * taskIntervalMs);
+    const shared = { platform, store, controller, image, signal };
+    const onChanged = (): void => this.#pollAll();
+    const ownership = new StoreOwnership({
+      ...shared,
+      clusterId,
+      isRestoreSource,
+      checkIntervalMs: taskIntervalMs,
+      onChanged,
+    });
+    this.store = store;
+    this.ownership = ownership;
+    this.#throttle = new UploadThrottle(platform, server);
+    this.#deletedTopics = new DeletedTopics({ ...shared, nodeId, ownership, delayMs });
+    this.#context = {
+      platform,
+      limits,
+      taskIntervalMs,
+      deleteDelayMs: delayMs,
+      store,
+      ownership,
+      controller,
+      deleter: new ObjectDeleter({ clock: platform.clock, store, ownership, delayMs, signal }),
+      pacer: this.#throttle,
+      traffic: new RemoteTraffic(platform.meter),
+      warnings: {
+        upload: warning(platform, 'failed to upload log segment; retrying'),
+        cleanup: warning(platform, 'failed to delete expired or unreferenced objects; retrying'),
+        commit: warning(platform, 'failed to commit remote log; retrying'),
+      },
+    };
+    this.#leaders = new RemoteLogLeaders(this.#context, server);
+    registerRemoteLogGauges(platform, { leaders: () => this.#leaders.all(), storeStatus: () => this.storeStatus() });
+  }
+
+  /**
+   * Verifies the owner of the store and starts the periodic work. The broker must be registered and caught up. Rejects
+   * with `BrokerStartFailure` if the store belongs to another cluster, but not if it is unreachable.
+   */
+  async start(): Promise<void> {
+    const { platform, image } = this.options;
+    this.#deletedTopics.brokersChanged(image());
+    this.#tick();
+    const checked = new Waiters();
+    void this.ownership.check().then(() => checked.wake());
+    await checked.wait(platform.timers, START_WAIT_MS);
+    const { state, lastError } = this.ownership;
+    if (state === 'foreign-owner') throw new BrokerStartFailure('INCONSISTENT_CLUSTER_ID', lastError?.message ?? state);
+  }
+
+  /** Applies metadata, after the replicas have. */
+  apply(delta: MetadataDelta, image: MetadataImage): void {
+    if (this.#timer === undefined) return;
+    if (delta.changedBrokers.size > 0) this.#deletedTopics.brokersChanged(image);
+    // The cluster gets its storage id only once it has the feature.
+    if (delta.hasChanged('features') && !this.ownership.mayWrite) void this.ownership.check();
+    for (const [topicId, indexes] of delta.changedRemoteLogs) {
+      for (const index of indexes) {
+        const partition = this.options.hosted().byId(topicId, index);
+        if (partition !== undefined) this.#leaders.changed(partition);
+      }
+    }
+  }
+
+  /** Cancels all requests. Objects of an upload in progress remain until the next leader finds them. */
+  close(): void {
+    this.#abort.abort();
+    this.#timer?.cancel();
+    this.#leaders.close();
+    this.#throttle.close();
+  }
+
+  get mayDeleteLocalSegments(): boolean {
+    return !this.ownership.isDisowned;
+  }
+
+  onDue(partition: Partition): void {
+    this.#leaders.changed(partition);
+  }
+
+  restartPoint({ topicId, topicPartition }: Partition, state: RemoteLogState): Promise<Result<RestartPoint>> {
+    const { topic, partition } = topicPartition;
+    const { traffic } = this.#context;
+    return new Promise((resolve) => {
+      this.#restarts.add(async () => {
+        const access = { store: this.store, partition: { topicId, partition }, signal: this.#abort.signal };
+        const point = await readRestartPoint(access, state);
+        traffic.add(topic, 'restartRequests', 1);
+        if (!point.ok) traffic.add(topic, 'restartErrors', 1);
+        resolve(point);
+      });
+    });
+  }
+
+  storeStatus(): StoreStatus {
+    const { url, failure } = this.store;
+    const { state, lastError } = this.ownership;
+    const common = { url, topicDeletionError: this.#deletedTopics.lastError };
+    if (state === 'owned') return { ...common, state: failure?.state ?? 'available', lastError: failure?.lastError };
+    return { ...common, state: state === 'unverified' ? (failure?.state ?? state) : state, lastError };
+  }
+
+  partitionStatus({ topic, partition }: TopicPartition): RemotePartitionStatus | undefined {
+    const topicId = this.options.image().topicByName(topic)?.id;
+    const hosted = topicId === undefined ? undefined : this.options.hosted().byId(topicId, partition);
+    return hosted === undefined ? undefined : this.#leaders.of(hosted)?.status;
+  }
+
+  partitionStatuses(): RemotePartitionStatus[] {
+    return [...this.#leaders.all()].flatMap(({ status }) => status ?? []);
+  }
+
+  #tick(): void {
+    if (this.#abort.signal.aborted) return;
+    const { platform, image } = this.options;
+    this.#timer = platform.timers.after(this.#context.taskIntervalMs, () => this.#tick());
+    this.#pollAll();
+    this.#context.traffic.retainTopics((topic) => image().topicByName(topic) !== undefined);
+    void this.#context.deleter.deleteDue();
+    void this.#deletedTopics.deleteDue();
+  }
+
+  #pollAll(): void {
+    for (const partition of this.options.hosted().all()) this.#leaders.changed(partition);
+  }
+}
+
+function warning({ logger, clock }: Platform, message: string): RateLimitedWarning {
+  const monotonicMs = (): number => clock.monotonicMs();
+  return new RateLimitedWarning({ logger, monotonicMs, message, linesMax: 10, intervalMs: 60_000 });
+}
