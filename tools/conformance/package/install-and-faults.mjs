@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../harness/cluster.mjs';
 import { npm, withPackage } from '../harness/package/install.mjs';
