@@ -19,7 +19,7 @@ async function* piecesOf(body: ObjectBody, call: StoreCall): AsyncGenerator<Uint
   }
 }
 
-/** Returns the body of a `put` as pieces, which are read only when a backend asks for them. */
+/** Returns the body of a `put` as pieces, which are read only when a backend needs them. */
 export function objectContent(body: Uint8Array | ObjectBody, call: StoreCall): ObjectContent {
   const source = 'sizeBytes' in body ? body : { sizeBytes: body.length, next: () => Promise.resolve(body) };
   return { sizeBytes: source.sizeBytes, pieces: piecesOf(source, call) };

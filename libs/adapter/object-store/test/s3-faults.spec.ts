@@ -151,11 +151,11 @@ describe('a call that makes no progress (Aiven 820)', () => {
   });
 
   it('lets a download take longer than the timeout while bytes arrive', async () => {
-    const call = outcomeOf(open(1_000).get('a', 100, signal));
+    const call = open(1_000).get('a', 100, signal);
     const [, response] = await nextRequest();
     for (let piece = 0; piece < 25; piece += 1) await delay(50, response.write('x'));
     response.end();
-    expect(await call).toBe('ok');
+    expect(await call).toEqual({ ok: true, value: Buffer.alloc(25, 'x') });
   });
 
   it('ends a lookup of credentials, and starts another for the next call', async () => {

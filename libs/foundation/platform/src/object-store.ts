@@ -3,7 +3,7 @@
  * - `not-found`: the object does not exist. A missing bucket is `rejected`.
  * - `exists`: a `put` with `ifAbsent` found an object.
  * - `denied`: there are no credentials, or the store rejects them or the operation.
- * - `throttled`: the store asks for fewer requests.
+ * - `throttled`: the store demands fewer requests.
  * - `unavailable`: the store cannot be reached, failed, or made no progress in time.
  * - `rejected`: the store refuses the request for another reason, which a retry is unlikely to remove.
  * - `aborted`: the caller's signal aborted, or the body of a `put` failed.

@@ -159,7 +159,8 @@ export async function transactionsUnderKills(note, { cluster, store, megabytes, 
   await untilStable(bootstrap);
   // Retention deletes a segment only if the rest still has the retained size.
   await untilTiered(cluster, TOPIC, { bytesMax: PARTITIONS * (retentionBytes + segmentBytes), timeoutMs: 300_000 });
-  const [local, remote] = [localBytes(cluster, TOPIC), await remoteBytes(store)];
+  const local = localBytes(cluster, TOPIC);
+  const remote = await remoteBytes(store);
   note(`${megabytesOf(local)} MB on the fullest broker, ${megabytesOf(remote)} MB in the store`);
   const readStartMs = performance.now();
   const offsets = await verifyComplete(bootstrap, transactions);

@@ -11,20 +11,26 @@ import { parseS3Url, type S3Location } from './s3-location';
 const RANGE_NOT_SATISFIABLE = 416;
 
 /** Reads the body of a response. Throws if the connection ends before the body does, or the body exceeds the limit. */
-async function readBody({ Body }: GetObjectCommandOutput, bytesMax: number, call: StoreCall): Promise<Buffer> {
+async function readBody(
+  { Body, ContentLength = 0 }: GetObjectCommandOutput,
+  bytesMax: number,
+  call: StoreCall,
+): Promise<Buffer> {
   const body = Body as Readable;
-  const pieces: Buffer[] = [];
+  let bytes = Buffer.allocUnsafeSlow(Math.min(ContentLength, bytesMax));
   let sizeBytes = 0;
   body.on('data', (piece: Buffer) => {
     call.reportProgress();
-    pieces.push(piece);
-    sizeBytes += piece.length;
-    if (sizeBytes > bytesMax) body.destroy(tooLarge(bytesMax));
+    const endBytes = sizeBytes + piece.length;
+    if (endBytes > bytesMax) return void body.destroy(tooLarge(bytesMax));
+    // A chunked response has no length.
+    if (endBytes > bytes.length) bytes = Buffer.concat([bytes], Math.min(2 * endBytes, bytesMax));
+    sizeBytes += piece.copy(bytes, sizeBytes);
   });
   await finished(body).catch((error: unknown) => {
     throw error instanceof StoreFailure ? error : new Error(`the response ended after ${sizeBytes} bytes`);
   });
-  return Buffer.concat(pieces, sizeBytes);
+  return bytes.subarray(0, sizeBytes);
 }
 
 /** The number of bytes that the response to a range request must have. Throws if the response is for other bytes. */
