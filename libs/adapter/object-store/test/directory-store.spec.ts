@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import type { ObjectStore, StoreResult } from '@milena/platform';
 import { describeObjectStoreContract } from '@milena/platform/testing';
@@ -22,6 +23,15 @@ function open(name: string, timeoutMs = 30_000): ObjectStore {
 async function kindOf(call: Promise<StoreResult<unknown>>): Promise<string> {
   const result = await call;
   return result.ok ? 'ok' : result.error.kind;
+}
+
+function isRemoved(directory: string): boolean {
+  try {
+    fs.rmdirSync(directory);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 beforeEach(() => void (base = fs.mkdtempSync(join(tmpdir(), 'milena-objects-'))));
@@ -62,19 +72,15 @@ describe('the directory store', () => {
     expect(filesOf('main')).toEqual(['.tmp', '.tmp/recent', 'd']);
   });
 
-  it('writes into a directory that another process empties at the same time', async () => {
-    const kinds = await Promise.all(
-      ['1', '2'].map(async (name) => {
-        const store = open('main');
-        const seen = new Set<string>();
-        for (let round = 0; round < 20; round += 1) {
-          seen.add(await kindOf(store.put(`a/b/${name}`, CONTENT, { signal })));
-          seen.add(await kindOf(store.delete([`a/b/${name}`], signal)));
-        }
-        return [...seen];
-      }),
-    );
-    expect(kinds).toEqual([['ok'], ['ok']]);
+  it('writes an object whose new directory another process removes as empty', async () => {
+    const store = open('main');
+    for (let round = 0, removals = 0; removals < 3; round += 1) {
+      const put = kindOf(store.put(`${round}/a`, CONTENT, { signal }));
+      while ((await Promise.race([put, setImmediate()])) === undefined) {
+        if (removals < 3 && isRemoved(path('main', `${round}`))) removals += 1;
+      }
+      expect(await put).toBe('ok');
+    }
   });
 
   it('lists nothing outside its directory', async () => {

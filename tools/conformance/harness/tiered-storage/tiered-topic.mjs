@@ -11,6 +11,8 @@ const LINE_BYTES = 1024;
 
 /**
  * Creates a tiered topic with a replica on up to three brokers. By default each replica retains about one segment of 1 MiB.
+ * @param {any} cluster
+ * @param {string} topic
  * @param {{ partitions?: number, configs?: Record<string, string | number> }} [options]
  */
 export async function createTieredTopic(cluster, topic, { partitions = 1, configs = {} } = {}) {
