@@ -50,7 +50,8 @@ export function tryRoll(log: LogState, options: { readonly deletesAll: boolean }
   }
 }
 
-function moveLogStart(log: LogState, to: Offset): void {
+/** Advances the log start offset, and drops the leader epochs below it. */
+export function moveLogStart(log: LogState, to: Offset): void {
   if (to <= log.logStartOffset) return;
   setLogStartOffset(log, to);
   if (log.epochs.truncateFromStart(to)) log.flusher.epochsChanged();

@@ -13,7 +13,7 @@ import type { EpochEntry } from '@milena/replication';
 import { localLogStartOffset, setLogStartOffset } from '../log-start';
 import type { LogState } from '../log-state';
 import type { ScannedBatch } from '../segments/batch-scan';
-import { deleteRecordsBefore } from '../segments/delete-segments';
+import { moveLogStart } from '../segments/delete-segments';
 import type { LogSegment } from '../segments/log-segment';
 import { deleteUploadedSegments, type LocalRetention } from './delete-uploaded-segments';
 import { endRestart, restartLog, startAtBase, type LogBase } from './restart-log';
@@ -72,8 +72,7 @@ export class LogTiering {
   /** Raises the log start offset to the local one, because there are no remote records. */
   dropRemotePart(): void {
     const { log } = this;
-    const localStart = localLogStartOffset(log);
-    if (localStart > log.logStartOffset) void deleteRecordsBefore(log, localStart);
+    moveLogStart(log, localLogStartOffset(log));
     endRestart(log);
   }
 

@@ -183,6 +183,7 @@ describe('retention of a tiered partition', () => {
     const brokers = await withUpload();
     await brokers.commit({ maxTimestamp: brokers.time.clock.wallMs() + 60_000 });
     await brokers.configure('retention.ms', '1');
+    await brokers.time.advance(1_000);
     await brokers.applyRetention(1, 2);
     expect([brokers.offsets(1), brokers.offsets(2)]).toEqual([
       [0, 3, 4],
@@ -210,8 +211,9 @@ describe('retention of a tiered partition', () => {
     await brokers.write('e');
     await brokers.time.advance(1_000);
     brokers.roll(1, 2);
+    await brokers.write('f');
     await brokers.upload();
-    expect(brokers.offsets(2)).toEqual([0, 3, 5]);
+    expect([brokers.offsets(1)[1], brokers.offsets(2)[1]]).toEqual([5, 3]);
     expect(JSON.stringify(brokers.broker(2).logger)).toContain('lacks remote.log.storage.system.enable');
   });
 });

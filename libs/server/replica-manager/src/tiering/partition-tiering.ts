@@ -120,9 +120,11 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     const { log, role } = replica;
     if (role.kind === 'offline' || this.#isClosed || (remoteLog === undefined && !log.isTiered)) return;
     const { logStartOffset } = log;
-    void replica.onLog(() => (remoteLog === undefined ? success(log.tiering.disable()) : this.#adopt(remoteLog)));
+    const applied = replica.onLog(() =>
+      remoteLog === undefined ? success(log.tiering.disable()) : this.#adopt(remoteLog),
+    );
     if (log.logStartOffset > logStartOffset) replica.options.events.onRecordsDeleted(replica.partition);
-    if (remoteLog === undefined || this.#isClosed) return;
+    if (!applied.ok || remoteLog === undefined) return;
     this.#warnIfUnreachable(remoteLog);
     this.recover();
     void this.deleteUploadedSegments();
