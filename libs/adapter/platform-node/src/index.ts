@@ -4,4 +4,5 @@ export { createNodePlatform } from './node-platform';
 export { openFilesLimit } from './open-files-limit';
 export { portProblem, reservePort, reservePorts } from './reserve-port';
 export { deriveScramKeys, scramHashes } from './scram-keys';
+export { createSecretCipher } from './secret-cipher';
 export { sizeThreadPoolForBroker } from './size-thread-pool';

@@ -1,7 +1,8 @@
 export { callIdInSeries, isCallId, parseCallId, type CallSequence } from './call-id';
+export type { Cipher } from './cipher';
 export type { Clock } from './clock';
 export { DeadlineTimer } from './deadline-timer';
-export { sleep, type Timer, type Timers } from './timers';
+export { pause, sleep, type Timer, type Timers } from './timers';
 export type { Random } from './random';
 export type { CompressionCodec, Compressor, DecompressionFailure, InlineDecompression } from './compressor';
 export {

@@ -15,3 +15,17 @@ export function sleep(timers: Timers, delayMs: number): Promise<void> {
     timers.after(delayMs, resolve);
   });
 }
+
+/** Resolves after `delayMs`, or as soon as the signal aborts. It leaves no timer behind. */
+export function pause(timers: Timers, delayMs: number, signal: AbortSignal): Promise<void> {
+  if (signal.aborted) return Promise.resolve();
+  return new Promise((resolve) => {
+    const end = (): void => {
+      timer.cancel();
+      signal.removeEventListener('abort', end);
+      resolve();
+    };
+    const timer = timers.after(delayMs, end);
+    signal.addEventListener('abort', end);
+  });
+}

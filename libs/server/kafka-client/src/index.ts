@@ -1,4 +1,3 @@
-export { pause } from './cancellation';
 export { BrokerConnection, type ConnectionOptions, type RequestOptions } from './cluster/broker-connection';
 export type { Leader } from './cluster/metadata-cache';
 export { consumeInGroup, type Assignment } from './groups/consume-in-group';

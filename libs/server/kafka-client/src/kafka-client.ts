@@ -9,7 +9,8 @@ import {
   type Failure,
   type Result,
 } from '@milena/model';
-import { CANCELLED, pause, unlessAborted } from './cancellation';
+import { pause } from '@milena/platform';
+import { CANCELLED, unlessAborted } from './cancellation';
 import type { BrokerConnection, ConnectionOptions } from './cluster/broker-connection';
 import { ConnectionPool, type Lane } from './cluster/connection-pool';
 import { MetadataCache } from './cluster/metadata-cache';

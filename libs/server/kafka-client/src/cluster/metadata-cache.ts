@@ -9,8 +9,7 @@ import {
   type TopicPartition,
   type Uuid,
 } from '@milena/model';
-import type { Platform } from '@milena/platform';
-import { pause } from '../cancellation';
+import { pause, type Platform } from '@milena/platform';
 import { responseResult } from '../response-result';
 import type { ConnectionPool } from './connection-pool';
 

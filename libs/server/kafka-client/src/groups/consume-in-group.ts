@@ -1,5 +1,6 @@
 import { success, topicPartitionName, type ErrorName, type Result, type TopicPartition } from '@milena/model';
-import { CANCELLED, pause, whileListening } from '../cancellation';
+import { pause } from '@milena/platform';
+import { CANCELLED, whileListening } from '../cancellation';
 import type { KafkaClient } from '../kafka-client';
 import { GroupMembership, type GroupOptions, type Position } from './group-membership';
 

@@ -7,7 +7,8 @@ import {
   type Result,
   type TopicPartition,
 } from '@milena/model';
-import { CANCELLED, pause, whileListening } from '../cancellation';
+import { pause } from '@milena/platform';
+import { CANCELLED, whileListening } from '../cancellation';
 import type { BrokerConnection } from '../cluster/broker-connection';
 import type { Lane } from '../cluster/connection-pool';
 import type { KafkaClient } from '../kafka-client';

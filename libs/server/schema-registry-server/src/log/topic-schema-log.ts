@@ -1,6 +1,6 @@
-import { PartitionClient, pause, type AppendOutcome } from '@milena/kafka-client';
+import { PartitionClient, type AppendOutcome } from '@milena/kafka-client';
 import { exponentialBackoffMs, failure, success, type Failure, type Result } from '@milena/model';
-import { Waiters, type TraceContext } from '@milena/platform';
+import { pause, Waiters, type TraceContext } from '@milena/platform';
 import { LogReader } from './log-reader';
 import type { SchemaLog, SchemaLogConsumer, SchemaLogRecord, SchemaLogView } from './schema-log';
 import { checkSchemasTopic, createSchemasTopic, type SchemasTopicOptions } from './schemas-topic';
