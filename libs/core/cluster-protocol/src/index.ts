@@ -76,4 +76,5 @@ export { writeShareStateRpc, type WriteShareState } from './share/write-share-st
 export { addPartitionsRpc, type AddTransactionPartitions } from './transaction/add-partitions-rpc';
 export { writeMarkersRpc, type TxnMarkerEntry } from './transaction/write-markers-rpc';
 export { alterAclsRpc } from './controller/alter-acls-rpc';
+export { restoreTopicsRpc, updateRestoreRpc } from './controller/restore-rpcs';
 export { claimStorageIdRpc, commitRemoteLogsRpc, removeRemoteTombstoneRpc } from './controller/remote-log-rpcs';

@@ -148,5 +148,7 @@ export {
   type CommitRemoteLogsResponse,
   type RemoteLogCommit,
 } from './remote-log/commit-remote-logs';
+export { restoreTopics, type RestorableTopic, type RestoreTopicsRequest } from './restore/restore-topics';
+export { updateRestore, type RestoreResponse, type UpdateRestoreRequest } from './restore/update-restore';
 export { claimStorageId, type ClaimStorageIdRequest } from './remote-log/claim-storage-id';
 export { removeRemoteTombstone, type RemoveRemoteTombstoneRequest } from './remote-log/remove-remote-tombstone';

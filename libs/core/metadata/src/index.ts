@@ -30,6 +30,7 @@ export type { ClientQuotaRecord, ClientRecord } from './records/client-record-ty
 export type { ConfigRecord } from './records/config-record-types';
 export type { FeatureLevelRecord } from './records/feature-record-types';
 export { brokerRecord, type RegisterBrokerRecord, type UnregisterBrokerRecord } from './records/node-record-types';
+export type { RestoreState } from './records/restore-record-types';
 export type { ProducerIdsRecord } from './records/producer-record-types';
 export type { PartitionChangeRecord, PartitionRecord, RemoveTopicRecord, TopicRecord } from './topic-records';
 export { isInternalTopic, OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTION_TOPIC } from './internal-topics';

@@ -20,6 +20,7 @@ import { NODE_PARTS, type NodeParts } from './records/node-record-types';
 import { PRODUCER_PARTS, type ProducerParts } from './records/producer-record-types';
 import type { PartTable } from './records/record-type';
 import { REMOTE_LOG_PARTS, type RemoteLogParts } from './records/remote-log-record-types';
+import { RESTORE_PARTS, type RestoreParts, type RestoreState } from './records/restore-record-types';
 import { TOPIC_PARTS, type TopicParts } from './records/topic-record-types';
 import { ZNODE_PARTS, type ZnodeParts } from './records/znode-record-types';
 import { SCRAM_SECRET_KEY, scramCredentialKey, type ScramCredential } from './scram-credential';
@@ -58,6 +59,7 @@ export type ImageParts = FeatureParts &
   ZnodeParts &
   BalancingParts &
   RemoteLogParts &
+  RestoreParts &
   ProducerParts;
 
 /** The empty value and the snapshot records of every part of an image, in the order of a snapshot. */
@@ -71,6 +73,7 @@ export const IMAGE_PARTS: PartTable<ImageParts, MetadataRecord> = {
   ...ZNODE_PARTS,
   ...BALANCING_PARTS,
   ...REMOTE_LOG_PARTS,
+  ...RESTORE_PARTS,
   ...PRODUCER_PARTS,
 };
 
@@ -237,6 +240,11 @@ export class MetadataImage {
   /** The deleted topics that may still have objects in the object store: their names by id. */
   get remoteTombstones(): Map<Uuid, string> {
     return this.#contents.remoteTombstones;
+  }
+
+  /** The restore from a backup that is in progress or complete; undefined if the cluster was not restored. */
+  get restore(): RestoreState | undefined {
+    return this.#contents.restore;
   }
 
   /** The dynamic configuration of a resource, without defaults; empty if nothing is set. */

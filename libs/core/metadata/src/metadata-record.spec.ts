@@ -86,6 +86,7 @@ const LOG: readonly MetadataRecord[] = [
     iterations: 4096,
   },
   { type: 'AccessControlEntryRecord', ...acl },
+  { type: 'RestoreRecord', sourceUrl: 's3://bucket/prefix', generation: 2, isComplete: true },
   {
     type: 'ZnodeRecord',
     path: '/a',

@@ -7,6 +7,7 @@ import { MIGRATION_RECORD_TYPES, type ZkMigrationStateRecord } from './records/m
 import { NODE_RECORD_TYPES, type NodeRecord } from './records/node-record-types';
 import { PRODUCER_RECORD_TYPES, type ProducerIdsRecord } from './records/producer-record-types';
 import { REMOTE_LOG_RECORD_TYPES, type AnyRemoteLogRecord } from './records/remote-log-record-types';
+import { RESTORE_RECORD_TYPES, type RestoreRecord } from './records/restore-record-types';
 import { TOPIC_RECORD_TYPES } from './records/topic-record-types';
 import { ZNODE_RECORD_TYPES } from './records/znode-record-types';
 import type { AnyTopicRecord } from './topic-records';
@@ -26,6 +27,7 @@ export type MetadataRecord =
   | AnyZnodeRecord
   | BalancingRecord
   | AnyRemoteLogRecord
+  | RestoreRecord
   | ProducerIdsRecord
   | MarkerRecord;
 
@@ -43,6 +45,7 @@ export const RECORD_TYPES = {
   ...ZNODE_RECORD_TYPES,
   ...BALANCING_RECORD_TYPES,
   ...REMOTE_LOG_RECORD_TYPES,
+  ...RESTORE_RECORD_TYPES,
   ...PRODUCER_RECORD_TYPES,
   ...MARKER_RECORD_TYPES,
 };

@@ -43,6 +43,7 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(CONTROLLER, 'AlterClientQuotas AlterUserScramCredentials', ['broker', 'gateway', 'controller']),
   ...rows(CONTROLLER, 'StartBalance CancelBalance SetBrokerMode', ['gateway']),
   ...rows(CONTROLLER, 'AlterPartition AssignDirectories AllocateProducerIds', ['broker']),
+  ...rows('controller.v1.RestoreService', 'UpdateRestore RestoreTopics', ['broker']),
   ...rows('controller.v1.RemoteLogService', 'CommitRemoteLogs ClaimStorageId RemoveRemoteTombstone', ['broker']),
   ...rows(CONTROLLER, 'AttachZookeeperSession RenewZookeeperSessions StreamZnodeWrites', ['zookeeper']),
   ...rows(MIGRATION, 'AnnounceZkBroker', ['broker']),

@@ -12,6 +12,7 @@ import { apiHandler, serveApi } from './api/controller-api';
 import { registerBrokerApi } from './api/register-broker-api';
 import { registerControllerApi } from './api/register-controller-api';
 import { serveRemoteLogApis } from './api/remote-log-apis';
+import { serveRestoreApis } from './api/restore-apis';
 import { renewZookeeperSessionsApi } from './znodes/renew-zookeeper-sessions-api';
 import { writeZnodesApi } from './znodes/write-znodes-api';
 import { registerBalancingMetrics } from './balancing/balancing-metrics';
@@ -79,6 +80,7 @@ export function createControllerServer(options: ControllerServerOptions): Contro
   serveApi(serviceHost, controller, assignDirectoriesApi);
   serveApi(serviceHost, controller, allocateProducerIdsApi);
   serveRemoteLogApis(serviceHost, controller);
+  serveRestoreApis(serviceHost, controller);
   serveApi(serviceHost, controller, registerControllerApi);
   serveApi(serviceHost, controller, attachZookeeperSessionApi);
   serveApi(serviceHost, controller, renewZookeeperSessionsApi);

@@ -27,7 +27,10 @@ const TYPE_FILTERS: Readonly<Record<string, readonly [label: string, types: stri
   ],
   controllers: ['Controllers', 'leader-change voters RegisterControllerRecord UnregisterControllerRecord'],
   balances: ['Balances', 'BalanceRecord BalanceMoveRecord'],
-  remote: ['Tiered storage', 'RemoteLogRecord RemoteStorageRecord RemoteTombstoneRecord RemoveRemoteTombstoneRecord'],
+  remote: [
+    'Tiered storage',
+    'RemoteLogRecord RemoteStorageRecord RemoteTombstoneRecord RemoveRemoteTombstoneRecord RestoreRecord',
+  ],
   features: ['Features', 'FeatureLevelRecord kraft-version'],
   users: ['Users', 'UserScramCredentialRecord RemoveUserScramCredentialRecord'],
   acls: ['ACLs', 'AccessControlEntryRecord RemoveAccessControlEntryRecord'],

@@ -31,7 +31,8 @@ export function remoteLogChangeError(
   return `without an upload, the remote log must still end at offset ${current.endOffset} in epoch ${current.lastEpoch}`;
 }
 
-function malformedStateError({ state, leaderEpoch }: Change): string | undefined {
+/** The reason why a state is invalid in itself, for a leader in `leaderEpoch`; undefined if it is valid. */
+export function malformedStateError({ state, leaderEpoch }: Omit<Change, 'uploadOffset'>): string | undefined {
   const { startOffset, endOffset, lastEpoch, sizeBytes, segmentCount, manifest } = state;
   if (startOffset > endOffset) return 'the start offset is above the end offset';
   if (!MANIFEST_NAME.test(manifest)) return 'the name of the manifest is invalid';

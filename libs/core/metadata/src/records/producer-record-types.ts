@@ -11,7 +11,7 @@ export interface ProducerIdsRecord {
   readonly brokerId: number;
   readonly brokerEpoch: Offset;
   readonly nextProducerId: ProducerId;
-  /** Only in snapshots. A snapshot without it comes from a cluster that did not record its deleted topics. */
+  /** In snapshots, and at the start of a restore. A snapshot without it is from a cluster that did not record them. */
   readonly deletedTopics?: DeletedTopicsFields;
 }
 

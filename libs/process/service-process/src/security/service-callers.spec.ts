@@ -73,7 +73,11 @@ const CLAIMS: readonly Claim[] = [
       BrokerBackupService: 'GetBackupStatus BackUp StartRestore ReadRestoreReport',
     },
   ],
-  ['a broker that carries out a restore', ['broker'], { BrokerBackupService: 'RestoreOffsets RestoreSchemas' }],
+  [
+    'a broker that carries out a restore',
+    ['broker'],
+    { BrokerBackupService: 'RestoreOffsets RestoreSchemas', RestoreService: 'UpdateRestore RestoreTopics' },
+  ],
   [
     'an administrator of the quorum',
     ['controller', 'broker', 'gateway', 'operator'],
@@ -147,7 +151,9 @@ describe('the RPCs between services', () => {
       expect([serverRole(path, 'kraft'), serverRole(path, 'zookeeper')]).toEqual(['registry', 'registry']);
     for (const path of paths.filter((each) => !isOfRegistry(each))) {
       expect(serverRole(path, 'kraft')).toBe(
-        /\.(Raft|History|Controller|RemoteLog|NodeRelay|ZkMigration|\w+Lifecycle)Service\//.test(path) ? 'controller' : 'broker',
+        /\.(Raft|History|RemoteLog|Restore|Controller|NodeRelay|ZkMigration|\w+Lifecycle)Service\//.test(path)
+          ? 'controller'
+          : 'broker',
       );
       expect(serverRole(path, 'zookeeper')).toBe('broker');
     }

@@ -1,0 +1,42 @@
+import { RestoreRecordSchema } from '@milena/proto/metadata/restore_records';
+import { recordMessage } from '../codec/record-message';
+import type { PartTable, RecordTypes } from './record-type';
+
+/** The restore from a backup that has created, or is creating, the cluster's content (decision 87). */
+export interface RestoreState {
+  /** The `remote.log.restore.url` with which the restore began. */
+  readonly sourceUrl: string;
+  /** Ranks this cluster's backups above those of its source. A cluster that was not restored has generation 0. */
+  readonly generation: number;
+  readonly isComplete: boolean;
+}
+
+/** A restore has begun, or is complete. */
+export interface RestoreRecord extends RestoreState {
+  readonly type: 'RestoreRecord';
+}
+
+export interface RestoreParts {
+  restore: RestoreState | undefined;
+}
+
+export const RESTORE_RECORD_TYPES: RecordTypes<RestoreRecord, RestoreParts> = {
+  RestoreRecord: {
+    id: 111,
+    message: recordMessage(
+      RestoreRecordSchema,
+      ({ sourceUrl, generation, isComplete }: RestoreRecord) => ({ sourceUrl, generation, isComplete }),
+      ({ sourceUrl, generation, isComplete }) => ({ type: 'RestoreRecord', sourceUrl, generation, isComplete }),
+    ),
+    replay: (draft, { sourceUrl, generation, isComplete }) => {
+      draft.restore = { sourceUrl, generation, isComplete };
+    },
+  },
+};
+
+export const RESTORE_PARTS: PartTable<RestoreParts, RestoreRecord> = {
+  restore: {
+    empty: undefined,
+    snapshot: (restore) => (restore === undefined ? [] : [{ type: 'RestoreRecord', ...restore }]),
+  },
+};
