@@ -5,6 +5,7 @@ import { MILENA_VERSION } from '@milena/model';
 import { Help } from 'commander';
 import { addAcl } from './commands/acl/acl-definitions';
 import { addAudit } from './commands/audit/audit-definitions';
+import { addBackup } from './commands/backup/backup-definitions';
 import { addBroker } from './commands/broker/broker-definitions';
 import { addCluster } from './commands/cluster/cluster-definitions';
 import { addConfig } from './commands/config/config-definitions';
@@ -59,6 +60,7 @@ export function createProgram(context: ProgramContext): MilenaCommand {
   addQuorum(program, context);
   addMetadata(program);
   addCluster(program);
+  addBackup(program);
   addNode(program);
   addZnode(program);
   addDebug(program);

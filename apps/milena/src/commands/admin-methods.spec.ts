@@ -10,6 +10,8 @@ const METHODS: Readonly<Record<string, readonly string[]>> = {
   'acl list': ['AclService/ListAcls'],
   'acl remove': ['AclService/DeleteAcl'],
   'acl why': ['UserService/ExplainAccess'],
+  'backup create': ['BackupService/CreateBackup'],
+  'backup status': ['BackupService/GetBackup'],
   'broker decommission': [
     'BrokerService/DecommissionBroker',
     'BrokerService/RecommissionBroker',
@@ -74,6 +76,7 @@ const METHODS: Readonly<Record<string, readonly string[]>> = {
   'quota delete': ['QuotaService/DeleteQuota'],
   'quota list': ['QuotaService/ListQuotas'],
   'quota set': ['QuotaService/SetQuota'],
+  restore: ['BackupService/RestoreCluster'],
   'schema check': ['SchemaService/CheckCompatibility'],
   'schema compatibility': ['SchemaService/GetSubjectConfig', 'SchemaService/UpdateSubjectConfig'],
   'schema delete': ['SchemaService/DeleteSubject'],

@@ -24,3 +24,5 @@ export type { ReaderSettings } from './reader/reader-options';
 export { RemoteLogReader, type RemoteReadError } from './reader/remote-log-reader';
 export { writeManifest } from './write/write-manifest';
 export { writeSegment, type UploadPacer } from './write/write-segment';
+export { readText, writeText } from './format/envelope';
+export { corruptObject } from './remote-result';

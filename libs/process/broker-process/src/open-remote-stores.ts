@@ -2,9 +2,10 @@ import type { BrokerServerOptions } from '@milena/broker-server';
 import type { NodeConfig } from '@milena/config';
 import { openObjectStore } from '@milena/object-store';
 import type { ObjectStore } from '@milena/platform';
+import { createSecretCipher } from '@milena/platform-node';
 
-/** The object stores of a broker. Both are unset if tiered storage is disabled. */
-export type RemoteStores = Pick<BrokerServerOptions, 'remoteStore' | 'restoreStore'>;
+/** The object stores of a broker, and the cipher of its backups. All are unset if tiered storage is disabled. */
+export type RemoteStores = Pick<BrokerServerOptions, 'remoteStore' | 'restoreStore' | 'backupCipher'>;
 
 type UrlKey = 'remote.log.storage.url' | 'remote.log.restore.url';
 
@@ -35,8 +36,11 @@ export function openRemoteStores({ server }: Pick<NodeConfig, 'server'>): Remote
   const restoreStore = openStore(server, 'remote.log.restore.url');
   if (remoteStore === undefined)
     throw invalidConfig('remote.log.storage.system.enable=true needs remote.log.storage.url');
-  if (restoreStore === undefined) return { remoteStore };
-  if (restoreStore.url === remoteStore.url) return { remoteStore, restoreStore: remoteStore };
+  const secret = server.string('remote.log.backup.encryption.key');
+  if (secret === '') throw new Error('remote.log.backup.encryption.key must not be empty');
+  const backupCipher = secret === undefined ? undefined : createSecretCipher(secret);
+  if (restoreStore === undefined) return { remoteStore, backupCipher };
+  if (restoreStore.url === remoteStore.url) return { remoteStore, restoreStore: remoteStore, backupCipher };
   const both = `remote.log.restore.url=${restoreStore.url} and remote.log.storage.url=${remoteStore.url}`;
   if (restoreStore.url.split(':')[0] !== remoteStore.url.split(':')[0]) {
     throw invalidConfig(`${both} must both be in S3 or both be directories, because a restore copies within the store`);
@@ -44,5 +48,5 @@ export function openRemoteStores({ server }: Pick<NodeConfig, 'server'>): Remote
   if (remoteStore.url.startsWith(`${restoreStore.url}/`) || restoreStore.url.startsWith(`${remoteStore.url}/`)) {
     throw invalidConfig(`${both} must be equal, or else neither may contain the other`);
   }
-  return { remoteStore, restoreStore };
+  return { remoteStore, restoreStore, backupCipher };
 }

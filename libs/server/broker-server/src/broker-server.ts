@@ -9,6 +9,7 @@ import {
   type BrokerStartFailure,
   type Registrar,
 } from '@milena/broker-lifecycle';
+import { ClusterBackup } from '@milena/cluster-backup';
 import { layeredServerConfig, withoutDynamicConfigs, type EffectiveServerConfig } from '@milena/config-schema';
 import { createQuorumLeaderChannel, RemoteLogClient, type ActiveControllerChannel } from '@milena/controller-client';
 import { GroupCoordinators } from '@milena/group-coordinator';
@@ -22,7 +23,7 @@ import { LogScrubber } from '@milena/log-scrubber';
 import { SUPPORTED_FEATURES, type MetadataDelta, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { MetadataFollower } from '@milena/metadata-follower';
 import { randomUuid, type Endpoint, type Steps, type Uuid } from '@milena/model';
-import type { Connector, ObjectStore, Platform, ServiceHost } from '@milena/platform';
+import type { Cipher, Connector, ObjectStore, Platform, ServiceHost } from '@milena/platform';
 import { removeMetadataLog, snapshotTriggers, type MetadataLog } from '@milena/raft-driver';
 import type { RemoteLogReader } from '@milena/remote-log';
 import { RemoteLogManager } from '@milena/remote-log-manager';
@@ -39,6 +40,7 @@ import { RegistryChannel, SubjectIdCache } from '@milena/schema-registry-client'
 import { createBrokerShares, serveDeadLetters, serveShareStates, type HostedShares } from '@milena/share-coordinator';
 import { addOrVerifyPartitions, serveTransactions, TransactionCoordinators } from '@milena/transaction-coordinator';
 import { serveBrokerAdmin } from './admin/broker-admin-service';
+import { serveBrokerBackup } from './admin/broker-backup-service';
 import { serveBrokerRecords } from './admin/broker-record-service';
 import { serveTransactionAdmin } from './admin/transaction-admin-service';
 import { createRemoteReads } from './remote-reads';
@@ -74,6 +76,8 @@ export interface BrokerServerOptions {
   readonly remoteStore?: ObjectStore | undefined;
   /** The store at `remote.log.restore.url`, if that key is set. */
   readonly restoreStore?: ObjectStore | undefined;
+  /** The cipher of `remote.log.backup.encryption.key`, if that key is set. */
+  readonly backupCipher?: Cipher | undefined;
   /** Called with the effective configuration whenever a per-broker or cluster-wide dynamic broker config changes. */
   readonly onConfigured: (server: EffectiveServerConfig) => void;
   /** Creates the Kafka API handler: `createApiHandler`, or a fake in specs. */
@@ -99,6 +103,8 @@ export class BrokerServer {
   readonly remoteReader: RemoteLogReader | undefined;
   /** Undefined on a broker without tiered storage. */
   readonly remoteLogs: RemoteLogManager | undefined;
+  /** Undefined on a broker without tiered storage. */
+  readonly backup: ClusterBackup | undefined;
   readonly #incarnationId: Uuid;
   readonly #follower: MetadataFollower;
   readonly #lifecycle: BrokerLifecycle;
@@ -184,6 +190,7 @@ export class BrokerServer {
       waitForMetadata,
     };
     this.restartChecker = this.#createRestartChecker();
+    this.backup = this.#createBackup();
     this.#serveRpcs();
     this.handleRequest = options.requestHandler(this.context);
   }
@@ -270,6 +277,7 @@ export class BrokerServer {
     this.context.quorum.close();
     this.restartChecker.close();
     this.#subjectIds.close();
+    this.backup?.close();
     this.remoteLogs?.close();
     this.#follower.close();
     await isGone;
@@ -300,6 +308,7 @@ export class BrokerServer {
     serveShareStates(serviceHost, this.#shares.states.here);
     serveDeadLetters(serviceHost, () => this.#replicas);
     serveBrokerRecords(serviceHost, this.context);
+    serveBrokerBackup(serviceHost, this.backup);
     serveBrokerAdmin(serviceHost, {
       broker: this.context,
       replicaLogs: this.#replicas.logs,
@@ -341,6 +350,23 @@ export class BrokerServer {
       image: () => this.#follower.image,
       hosted: () => this.#replicas.hosted,
     });
+  }
+
+  #createBackup(): ClusterBackup | undefined {
+    if (this.remoteLogs === undefined) return undefined;
+    const { store, ownership } = this.remoteLogs;
+    const { connector, restoreStore: source, backupCipher: cipher } = this.options;
+    const {
+      platform,
+      config,
+      image,
+      controllerChannel,
+      waitForMetadata,
+      groups,
+      replicaManager: replicas,
+    } = this.context;
+    const broker = { platform, config, image, controllerChannel, waitForMetadata, connector, groups, replicas };
+    return new ClusterBackup({ ...broker, store, source, cipher, ownership });
   }
 
   #createRestartChecker(): RestartChecker {
@@ -440,6 +466,7 @@ export class BrokerServer {
     this.#groups.apply(delta);
     this.#transactions.replicasKnown();
     this.#shares.apply(delta);
+    this.backup?.apply(delta, image);
     const { config, onConfigured } = this.options;
     if (isServerConfigChanged(delta, config.nodeId)) {
       this.#effectiveConfig = layeredServerConfig(serverConfigLayers(image, config));

@@ -1,1 +1,2 @@
-export {};
+export { ClusterBackup } from './cluster-backup';
+export { findRemoteLog } from './restore/find-remote-log';

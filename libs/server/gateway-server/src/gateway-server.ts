@@ -16,6 +16,7 @@ import { snapshotTriggers, type RaftDriver } from '@milena/raft-driver';
 import { RegistryChannel } from '@milena/schema-registry-client';
 import { Authorizer, type AdmitChange, type Audit } from '@milena/security';
 import type { AppliedMetadata } from './applied-metadata';
+import { backupService } from './backup/backup-service';
 import { balanceService } from './balancing/balance-service';
 import { Planner } from './balancing/planner';
 import { BrokerCalls } from './broker-calls';
@@ -54,6 +55,7 @@ const SERVICES = [
   nodeService,
   brokerService,
   balanceService,
+  backupService,
   // The metadata log and the znodes in it
   metadataService,
   znodeService,

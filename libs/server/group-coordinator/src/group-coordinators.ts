@@ -288,6 +288,16 @@ export class GroupCoordinators {
     return Promise.resolve({ error: this.#partitions.isLoading ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NONE', groups });
   }
 
+  /**
+   * Returns the committed groups of a partition; undefined unless this broker leads it and has loaded it. `position` is
+   * the offset after the coordinator's last committed write, or 0 before its first.
+   */
+  committedGroups(partition: number): { readonly groups: GroupsImage; readonly position: number } | undefined {
+    const found = this.#partitions.coordinator(partition);
+    if (typeof found === 'string') return undefined;
+    return { groups: found.committed, position: found.committedUpTo?.nextOffset ?? 0 };
+  }
+
   /** Deletes groups. The results are in the order of `groupIds`. */
   deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]> {
     return Promise.all(

@@ -412,6 +412,9 @@ export function grpcRequests(cluster, methods) {
     ...['Check', 'Rollback', 'Finalize'].map((verb) =>
       admin(`MigrationService/${verb}Migration`, 'no migration', {}, { code: INVALID_ARGUMENT }),
     ),
+    ...['GetBackup', 'CreateBackup', 'RestoreCluster'].map((method) =>
+      admin(`BackupService/${method}`, 'no tiered storage', {}, { code: INVALID_ARGUMENT }),
+    ),
     admin('AclService/CreateAcl', 'name of 1,900 characters', { acl }),
     admin('AclService/ListAcls', page, { pageSize }),
     admin('AclService/DeleteAcl', 'name of 1,900 characters', { acl }),

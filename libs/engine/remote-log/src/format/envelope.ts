@@ -52,11 +52,13 @@ export function check(condition: boolean, problem: string): asserts condition {
   if (!condition) throw new MalformedInput(problem);
 }
 
+/** Writes a string in UTF-8, after its length. */
 export function writeText(writer: ByteWriter, text: string): void {
   writer.unsignedVarint(Buffer.byteLength(text));
   writer.utf8(text);
 }
 
+/** Reads a string of `writeText`. Throws MalformedInput. */
 export function readText(reader: ByteReader): string {
   return reader.utf8(reader.unsignedVarint());
 }

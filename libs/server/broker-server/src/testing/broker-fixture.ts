@@ -1,9 +1,17 @@
 import { ClusterFixture, type ClusterFixtureOptions, type FixtureServerOptions } from '@milena/replica-manager/testing';
 import { BrokerServer } from '../broker-server';
+import { fakeCipher } from './fake-cipher';
 
 /** Creates a complete broker for a `ClusterFixture`. */
 export function createBrokerServer(options: FixtureServerOptions): BrokerServer {
-  return new BrokerServer({ ...options, requestHandler: () => () => Promise.resolve(undefined), registrar: undefined });
+  const secret = options.config.server.string('remote.log.backup.encryption.key');
+  const backupCipher = secret === undefined ? undefined : fakeCipher(secret);
+  return new BrokerServer({
+    ...options,
+    backupCipher,
+    requestHandler: () => () => Promise.resolve(undefined),
+    registrar: undefined,
+  });
 }
 
 /** Test fixture: a cluster of complete brokers. */

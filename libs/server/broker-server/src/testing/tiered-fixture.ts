@@ -19,6 +19,7 @@ export class TieredFixture extends BrokerFixture {
       'remote.log.manager.task.interval.ms': `${TASK_INTERVAL_MS}`,
       'remote.log.delete.delay.ms': `${DELETE_DELAY_MS}`,
       'log.retention.check.interval.ms': `${TASK_INTERVAL_MS}`,
+      'remote.log.backup.interval.ms': '-1',
       ...options.config,
     };
     super({ ...options, config });

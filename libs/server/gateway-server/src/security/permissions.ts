@@ -73,6 +73,10 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('PlanBalance ListPlannedMoves GetBalance', cluster('DESCRIBE')),
   ...all('ExecuteBalance CancelBalance SetReplicationFactor', cluster('ALTER')),
   ...all('DecommissionBroker RecommissionBroker StartBrokerMaintenance EndBrokerMaintenance', cluster('ALTER')),
+  ...all('GetBackup', cluster('DESCRIBE')),
+  ...all('CreateBackup', cluster('ALTER')),
+  // A restore creates topics, configs, quotas, users and ACLs. Its dry run names all topics of another cluster.
+  ...all('RestoreCluster', both(cluster('ALTER'), both(cluster('ALTER_CONFIGS'), cluster('CREATE')))),
   ...all('GetMigration', cluster('DESCRIBE')),
   // A check changes nothing, but it makes the active controller read all znodes of the cluster.
   ...all('CheckMigration RollbackMigration FinalizeMigration', cluster('ALTER')),

@@ -1,20 +1,29 @@
 import {
   allocateProducerIdsRpc,
+  alterAclsRpc,
+  alterClientQuotasRpc,
   alterPartitionRpc,
+  alterUserScramCredentialsRpc,
   assignDirectoriesRpc,
   brokerHeartbeatRpc,
   claimStorageIdRpc,
   commitRemoteLogsRpc,
   createTopicsRpc,
+  incrementalAlterConfigsRpc,
   registerBrokerRpc,
   removeRemoteTombstoneRpc,
+  restoreTopicsRpc,
+  updateRestoreRpc,
   type Rpc,
 } from '@milena/cluster-protocol';
 import type { ServerConfig } from '@milena/config-schema';
 import {
   allocateProducerIds,
+  alterAcls,
+  alterClientQuotas,
   alterPartition,
   alterPartitionReassignments,
+  alterUserScramCredentials,
   assignDirectories,
   brokerHeartbeat,
   claimStorageId,
@@ -22,9 +31,12 @@ import {
   controllerDefaults,
   createTopics,
   fenceBroker,
+  incrementalAlterConfigs,
   registerBroker,
   removeRemoteTombstone,
+  restoreTopics,
   topicConfigRules,
+  updateRestore,
   type AlterPartitionRequest,
   type Decision,
   type RegisterBrokerResponse,
@@ -147,6 +159,32 @@ export class ScriptedController {
         return this.#call(claimStorageIdRpc, bytes, (request) => claimStorageId(image, request));
       case removeRemoteTombstoneRpc.method:
         return this.#call(removeRemoteTombstoneRpc, bytes, (request) => removeRemoteTombstone(image, request));
+      default:
+        return this.#handleRestore(method, bytes);
+    }
+  }
+
+  #handleRestore(method: string, bytes: Uint8Array): Uint8Array {
+    const { server } = this;
+    const { image } = this.log;
+    const defaults = controllerDefaults(server);
+    switch (method) {
+      case updateRestoreRpc.method:
+        return this.#call(updateRestoreRpc, bytes, (request) => updateRestore(image, request));
+      case restoreTopicsRpc.method:
+        return this.#call(restoreTopicsRpc, bytes, (request) =>
+          restoreTopics(image, request, { defaults, topicConfigs: topicConfigRules(image, server), draw: () => 0 }),
+        );
+      case incrementalAlterConfigsRpc.method:
+        return this.#call(incrementalAlterConfigsRpc, bytes, (request) =>
+          incrementalAlterConfigs(image, request, { defaults, server }),
+        );
+      case alterClientQuotasRpc.method:
+        return this.#call(alterClientQuotasRpc, bytes, (request) => alterClientQuotas(image, request));
+      case alterAclsRpc.method:
+        return this.#call(alterAclsRpc, bytes, (request) => alterAcls(image, request));
+      case alterUserScramCredentialsRpc.method:
+        return this.#call(alterUserScramCredentialsRpc, bytes, (request) => alterUserScramCredentials(image, request));
       default:
         throw new Error(`the scripted controller does not serve ${method}`);
     }

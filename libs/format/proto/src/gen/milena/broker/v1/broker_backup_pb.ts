@@ -10,7 +10,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/broker/v1/broker_backup.proto.
  */
 export const file_milena_broker_v1_broker_backup: GenFile = /*@__PURE__*/
-  fileDesc("CiRtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9iYWNrdXAucHJvdG8SEG1pbGVuYS5icm9rZXIudjEi7AEKDEJhY2t1cFN0YXR1cxIYChB1cGxvYWRzX21ldGFkYXRhGAEgASgIEh8KF29mZnNldHNfcGFydGl0aW9uX2NvdW50GAIgASgFEhcKD3VwbG9hZHNfc2NoZW1hcxgDIAEoCBIXCg9sYXN0X3N1Y2Nlc3NfbXMYBCABKBISDQoFZXJyb3IYBSABKAkSGAoQc3VzcGVuZGVkX3JlYXNvbhgGIAEoCRIRCgllbmNyeXB0ZWQYByABKAgSEwoLaW50ZXJ2YWxfbXMYCCABKAMSCwoDdXJsGAkgASgJEhEKCXJlc3RvcmluZxgKIAEoCCIYChZHZXRCYWNrdXBTdGF0dXNSZXF1ZXN0IkkKF0dldEJhY2t1cFN0YXR1c1Jlc3BvbnNlEi4KBnN0YXR1cxgBIAEoCzIeLm1pbGVuYS5icm9rZXIudjEuQmFja3VwU3RhdHVzIg8KDUJhY2tVcFJlcXVlc3QiQAoOQmFja1VwUmVzcG9uc2USLgoGc3RhdHVzGAEgASgLMh4ubWlsZW5hLmJyb2tlci52MS5CYWNrdXBTdGF0dXMioAEKE1N0YXJ0UmVzdG9yZVJlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEhYKDnJlbW90ZV9hZGRyZXNzGAIgASgJEhUKDXZhbGlkYXRlX29ubHkYAyABKAgSEQoJdGFrZV9vdmVyGAQgASgIEhcKD2FsbG93X2RhdGFfbG9zcxgFIAEoCBIbChN1bmxpbWl0ZWRfcmV0ZW50aW9uGAYgASgIIiYKFFN0YXJ0UmVzdG9yZVJlc3BvbnNlEg4KBnJ1bl9pZBgBIAEoCSI8ChhSZWFkUmVzdG9yZVJlcG9ydFJlcXVlc3QSDgoGcnVuX2lkGAEgASgJEhAKCHBvc2l0aW9uGAIgASgFIj8KGVJlYWRSZXN0b3JlUmVwb3J0UmVzcG9uc2USEAoIbWVzc2FnZXMYASADKAwSEAoIY29tcGxldGUYAiABKAgiTQoVUmVzdG9yZU9mZnNldHNSZXF1ZXN0EjQKB29mZnNldHMYASADKAsyIy5taWxlbmEuYnJva2VyLnYxLkdyb3VwVG9waWNPZmZzZXRzIhgKFlJlc3RvcmVPZmZzZXRzUmVzcG9uc2UixwEKEUdyb3VwVG9waWNPZmZzZXRzEhAKCGdyb3VwX2lkGAEgASgJEg0KBXRvcGljGAIgASgJEhAKCHRvcGljX2lkGAMgASgJEkEKCnBhcnRpdGlvbnMYBCADKAsyLS5taWxlbmEuYnJva2VyLnYxLkdyb3VwVG9waWNPZmZzZXRzLlBhcnRpdGlvbho8CglQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSDgoGb2Zmc2V0GAIgASgDEhAKCG1ldGFkYXRhGAMgASgJIjsKFVJlc3RvcmVTY2hlbWFzUmVxdWVzdBILCgNrZXkYASABKAkSFQoNdmFsaWRhdGVfb25seRgCIAEoCCIYChZSZXN0b3JlU2NoZW1hc1Jlc3BvbnNlMuEEChNCcm9rZXJCYWNrdXBTZXJ2aWNlEmYKD0dldEJhY2t1cFN0YXR1cxIoLm1pbGVuYS5icm9rZXIudjEuR2V0QmFja3VwU3RhdHVzUmVxdWVzdBopLm1pbGVuYS5icm9rZXIudjEuR2V0QmFja3VwU3RhdHVzUmVzcG9uc2USSwoGQmFja1VwEh8ubWlsZW5hLmJyb2tlci52MS5CYWNrVXBSZXF1ZXN0GiAubWlsZW5hLmJyb2tlci52MS5CYWNrVXBSZXNwb25zZRJdCgxTdGFydFJlc3RvcmUSJS5taWxlbmEuYnJva2VyLnYxLlN0YXJ0UmVzdG9yZVJlcXVlc3QaJi5taWxlbmEuYnJva2VyLnYxLlN0YXJ0UmVzdG9yZVJlc3BvbnNlEmwKEVJlYWRSZXN0b3JlUmVwb3J0EioubWlsZW5hLmJyb2tlci52MS5SZWFkUmVzdG9yZVJlcG9ydFJlcXVlc3QaKy5taWxlbmEuYnJva2VyLnYxLlJlYWRSZXN0b3JlUmVwb3J0UmVzcG9uc2USYwoOUmVzdG9yZU9mZnNldHMSJy5taWxlbmEuYnJva2VyLnYxLlJlc3RvcmVPZmZzZXRzUmVxdWVzdBooLm1pbGVuYS5icm9rZXIudjEuUmVzdG9yZU9mZnNldHNSZXNwb25zZRJjCg5SZXN0b3JlU2NoZW1hcxInLm1pbGVuYS5icm9rZXIudjEuUmVzdG9yZVNjaGVtYXNSZXF1ZXN0GigubWlsZW5hLmJyb2tlci52MS5SZXN0b3JlU2NoZW1hc1Jlc3BvbnNlYgZwcm90bzM");
+  fileDesc("CiRtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9iYWNrdXAucHJvdG8SEG1pbGVuYS5icm9rZXIudjEi7AEKDEJhY2t1cFN0YXR1cxIYChB1cGxvYWRzX21ldGFkYXRhGAEgASgIEh8KF29mZnNldHNfcGFydGl0aW9uX2NvdW50GAIgASgFEhcKD3VwbG9hZHNfc2NoZW1hcxgDIAEoCBIXCg9sYXN0X3N1Y2Nlc3NfbXMYBCABKBISDQoFZXJyb3IYBSABKAkSGAoQc3VzcGVuZGVkX3JlYXNvbhgGIAEoCRIRCgllbmNyeXB0ZWQYByABKAgSEwoLaW50ZXJ2YWxfbXMYCCABKBISCwoDdXJsGAkgASgJEhEKCXJlc3RvcmluZxgKIAEoCCIYChZHZXRCYWNrdXBTdGF0dXNSZXF1ZXN0IkkKF0dldEJhY2t1cFN0YXR1c1Jlc3BvbnNlEi4KBnN0YXR1cxgBIAEoCzIeLm1pbGVuYS5icm9rZXIudjEuQmFja3VwU3RhdHVzIg8KDUJhY2tVcFJlcXVlc3QiQAoOQmFja1VwUmVzcG9uc2USLgoGc3RhdHVzGAEgASgLMh4ubWlsZW5hLmJyb2tlci52MS5CYWNrdXBTdGF0dXMioAEKE1N0YXJ0UmVzdG9yZVJlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEhYKDnJlbW90ZV9hZGRyZXNzGAIgASgJEhUKDXZhbGlkYXRlX29ubHkYAyABKAgSEQoJdGFrZV9vdmVyGAQgASgIEhcKD2FsbG93X2RhdGFfbG9zcxgFIAEoCBIbChN1bmxpbWl0ZWRfcmV0ZW50aW9uGAYgASgIIiYKFFN0YXJ0UmVzdG9yZVJlc3BvbnNlEg4KBnJ1bl9pZBgBIAEoCSI8ChhSZWFkUmVzdG9yZVJlcG9ydFJlcXVlc3QSDgoGcnVuX2lkGAEgASgJEhAKCHBvc2l0aW9uGAIgASgFIj8KGVJlYWRSZXN0b3JlUmVwb3J0UmVzcG9uc2USEAoIbWVzc2FnZXMYASADKAwSEAoIY29tcGxldGUYAiABKAgiTQoVUmVzdG9yZU9mZnNldHNSZXF1ZXN0EjQKB29mZnNldHMYASABKAsyIy5taWxlbmEuYnJva2VyLnYxLkdyb3VwVG9waWNPZmZzZXRzIisKFlJlc3RvcmVPZmZzZXRzUmVzcG9uc2USEQoJcmVqZWN0aW9uGAEgASgJIrUBChFHcm91cFRvcGljT2Zmc2V0cxIQCghncm91cF9pZBgBIAEoCRINCgV0b3BpYxgCIAEoCRJBCgpwYXJ0aXRpb25zGAMgAygLMi0ubWlsZW5hLmJyb2tlci52MS5Hcm91cFRvcGljT2Zmc2V0cy5QYXJ0aXRpb24aPAoJUGFydGl0aW9uEg0KBWluZGV4GAEgASgFEg4KBm9mZnNldBgCIAEoAxIQCghtZXRhZGF0YRgDIAEoCSI7ChVSZXN0b3JlU2NoZW1hc1JlcXVlc3QSCwoDa2V5GAEgASgJEhUKDXZhbGlkYXRlX29ubHkYAiABKAgiQQoWUmVzdG9yZVNjaGVtYXNSZXNwb25zZRIRCglyZWplY3Rpb24YASABKAkSFAoMcmVjb3JkX2NvdW50GAIgASgFMuEEChNCcm9rZXJCYWNrdXBTZXJ2aWNlEmYKD0dldEJhY2t1cFN0YXR1cxIoLm1pbGVuYS5icm9rZXIudjEuR2V0QmFja3VwU3RhdHVzUmVxdWVzdBopLm1pbGVuYS5icm9rZXIudjEuR2V0QmFja3VwU3RhdHVzUmVzcG9uc2USSwoGQmFja1VwEh8ubWlsZW5hLmJyb2tlci52MS5CYWNrVXBSZXF1ZXN0GiAubWlsZW5hLmJyb2tlci52MS5CYWNrVXBSZXNwb25zZRJdCgxTdGFydFJlc3RvcmUSJS5taWxlbmEuYnJva2VyLnYxLlN0YXJ0UmVzdG9yZVJlcXVlc3QaJi5taWxlbmEuYnJva2VyLnYxLlN0YXJ0UmVzdG9yZVJlc3BvbnNlEmwKEVJlYWRSZXN0b3JlUmVwb3J0EioubWlsZW5hLmJyb2tlci52MS5SZWFkUmVzdG9yZVJlcG9ydFJlcXVlc3QaKy5taWxlbmEuYnJva2VyLnYxLlJlYWRSZXN0b3JlUmVwb3J0UmVzcG9uc2USYwoOUmVzdG9yZU9mZnNldHMSJy5taWxlbmEuYnJva2VyLnYxLlJlc3RvcmVPZmZzZXRzUmVxdWVzdBooLm1pbGVuYS5icm9rZXIudjEuUmVzdG9yZU9mZnNldHNSZXNwb25zZRJjCg5SZXN0b3JlU2NoZW1hcxInLm1pbGVuYS5icm9rZXIudjEuUmVzdG9yZVNjaGVtYXNSZXF1ZXN0GigubWlsZW5hLmJyb2tlci52MS5SZXN0b3JlU2NoZW1hc1Jlc3BvbnNlYgZwcm90bzM");
 
 /**
  * The state of one broker's part of the backup.
@@ -69,9 +69,9 @@ export type BackupStatus = Message<"milena.broker.v1.BackupStatus"> & {
   encrypted: boolean;
 
   /**
-   * The value of `remote.log.backup.interval.ms`.
+   * The value of `remote.log.backup.interval.ms`; -1 if backups are disabled.
    *
-   * @generated from field: int64 interval_ms = 8;
+   * @generated from field: sint64 interval_ms = 8;
    */
   intervalMs: bigint;
 
@@ -183,7 +183,7 @@ export type StartRestoreRequest = Message<"milena.broker.v1.StartRestoreRequest"
   principal: string;
 
   /**
-   * IP address of the gateway's caller.
+   * Address of the gateway's caller, as `host:port`.
    *
    * @generated from field: string remote_address = 2;
    */
@@ -309,11 +309,11 @@ export const ReadRestoreReportResponseSchema: GenMessage<ReadRestoreReportRespon
  */
 export type RestoreOffsetsRequest = Message<"milena.broker.v1.RestoreOffsetsRequest"> & {
   /**
-   * The offsets, by group and topic.
+   * The offsets.
    *
-   * @generated from field: repeated milena.broker.v1.GroupTopicOffsets offsets = 1;
+   * @generated from field: milena.broker.v1.GroupTopicOffsets offsets = 1;
    */
-  offsets: GroupTopicOffsets[];
+  offsets?: GroupTopicOffsets | undefined;
 };
 
 /**
@@ -324,11 +324,17 @@ export const RestoreOffsetsRequestSchema: GenMessage<RestoreOffsetsRequest> = /*
   messageDesc(file_milena_broker_v1_broker_backup, 9);
 
 /**
- * Confirms that all offsets are committed.
+ * The outcome of RestoreOffsets. The call itself fails only with errors that a retry may remove.
  *
  * @generated from message milena.broker.v1.RestoreOffsetsResponse
  */
 export type RestoreOffsetsResponse = Message<"milena.broker.v1.RestoreOffsetsResponse"> & {
+  /**
+   * Why the offsets cannot be committed; empty if they are committed.
+   *
+   * @generated from field: string rejection = 1;
+   */
+  rejection: string;
 };
 
 /**
@@ -339,7 +345,7 @@ export const RestoreOffsetsResponseSchema: GenMessage<RestoreOffsetsResponse> = 
   messageDesc(file_milena_broker_v1_broker_backup, 10);
 
 /**
- * Committed offsets of one group in one topic. This is also an entry of a backup of offsets.
+ * Committed offsets of one group in one topic.
  *
  * @generated from message milena.broker.v1.GroupTopicOffsets
  */
@@ -352,23 +358,16 @@ export type GroupTopicOffsets = Message<"milena.broker.v1.GroupTopicOffsets"> & 
   groupId: string;
 
   /**
-   * Topic name; empty in the only entry of a share group, whose offsets are not backed up.
+   * Topic name.
    *
    * @generated from field: string topic = 2;
    */
   topic: string;
 
   /**
-   * Topic id, which tells a topic from an earlier one with the same name.
-   *
-   * @generated from field: string topic_id = 3;
-   */
-  topicId: string;
-
-  /**
    * The offsets.
    *
-   * @generated from field: repeated milena.broker.v1.GroupTopicOffsets.Partition partitions = 4;
+   * @generated from field: repeated milena.broker.v1.GroupTopicOffsets.Partition partitions = 3;
    */
   partitions: GroupTopicOffsets_Partition[];
 };
@@ -444,11 +443,24 @@ export const RestoreSchemasRequestSchema: GenMessage<RestoreSchemasRequest> = /*
   messageDesc(file_milena_broker_v1_broker_backup, 12);
 
 /**
- * Confirms that the schemas topic has all records of the backup.
+ * The outcome of RestoreSchemas. The call itself fails only with errors that a retry may remove.
  *
  * @generated from message milena.broker.v1.RestoreSchemasResponse
  */
 export type RestoreSchemasResponse = Message<"milena.broker.v1.RestoreSchemasResponse"> & {
+  /**
+   * Why the schemas cannot be restored; empty if they can.
+   *
+   * @generated from field: string rejection = 1;
+   */
+  rejection: string;
+
+  /**
+   * Number of records of the backup that the topic did not have.
+   *
+   * @generated from field: int32 record_count = 2;
+   */
+  recordCount: number;
 };
 
 /**
@@ -506,7 +518,7 @@ export const BrokerBackupService: GenService<{
     output: typeof ReadRestoreReportResponseSchema;
   },
   /**
-   * Commits restored offsets of groups that this broker coordinates.
+   * Commits restored offsets of a group that this broker coordinates.
    *
    * @generated from rpc milena.broker.v1.BrokerBackupService.RestoreOffsets
    */

@@ -1,0 +1,87 @@
+import { TOPIC } from '@milena/replica-manager/testing';
+import { BACKUP_INTERVAL_MS, BackupFixture, userRecord, WITH_KEY } from '../testing/backup-fixture';
+import { STORE_URL } from '../testing/tiered-fixture';
+
+const contentOf = ({ objectService }: BackupFixture): string =>
+  [...objectService.objects]
+    .flatMap(([url, bytes]) => (url.includes('/backup/') ? [bytes.toString('latin1')] : []))
+    .join();
+
+describe('the backup of a cluster', () => {
+  it('uploads offsets at the interval if they have changed, and definitions and schemas within seconds', async () => {
+    const cluster = await new BackupFixture().startWithTopic([1]);
+    await cluster.commit('billing', 1);
+    await cluster.appendSchemas(['a', '1']);
+    await cluster.backUp(1);
+    const counts = () => ['metadata', 'offsets', 'schemas'].map((part) => cluster.uploads(part).length);
+    const newestMetadata = () => cluster.uploads('metadata').at(-1);
+    const first = newestMetadata();
+    await cluster.commit('billing', 2);
+    await cluster.time.advance(6_000);
+    expect([counts(), newestMetadata()]).toEqual([[1, 2, 1], first]);
+
+    cluster.setTopicConfig({ 'retention.ms': '99999999' });
+    await cluster.appendSchemas(['b', '2']);
+    await cluster.time.advance(6_000);
+    expect(counts()).toEqual([2, 2, 2]);
+
+    await cluster.time.advance(4 * BACKUP_INTERVAL_MS);
+    expect(counts()).toEqual([3, 3, 2]);
+    expect(cluster.uploads('metadata')).not.toContain(first);
+    expect(cluster.backup().status.lastSuccessMs).toBeGreaterThan(cluster.time.clock.wallMs() - 2 * BACKUP_INTERVAL_MS);
+  });
+
+  it('has no secrets without a key, and nothing readable with one', async () => {
+    const contents: string[] = [];
+    for (const config of [{}, WITH_KEY]) {
+      const cluster = await new BackupFixture(config).startWithTopic([1]);
+      cluster.log.append([
+        userRecord('alice', 'verifier', 'SCRAM-SHA-256'),
+        { type: 'ConfigRecord', resourceType: 'BROKER', resourceName: '', name: 'plugin.token', value: 'hunter2' },
+      ]);
+      await cluster.commit('billing', 1);
+      await cluster.backUp(1);
+      contents.push(contentOf(cluster));
+    }
+    const found = (content: string) =>
+      [TOPIC.name, 'billing', 'verifier', 'hunter2'].filter((text) => content.includes(text));
+    expect(contents.map(found)).toEqual([[TOPIC.name, 'billing'], []]);
+  });
+
+  it('is not replaced by a broker with old metadata that uploads later', async () => {
+    const cluster = await new BackupFixture().startWithTopic([1, 2]);
+    cluster.log.hold(1, true);
+    cluster.controller.isDown = true;
+    cluster.controller.fence(1);
+    cluster.setTopicConfig({ 'retention.ms': '99999999' });
+    await cluster.backUp(2);
+    const newest = cluster.uploads('metadata').at(-1);
+    await expect(cluster.backUp(1)).rejects.toThrow('has newer metadata than this broker');
+    expect(cluster.uploads('metadata').at(-1)).toBe(newest);
+  });
+
+  it('reports a store that fails, and catches up when it is back', async () => {
+    const cluster = await new BackupFixture().startWithTopic([1]);
+    cluster.objectService.inject({ operation: 'put', keyIncludes: 'backup/', fault: 'denied' });
+    await cluster.time.advance(6_000);
+    expect(cluster.backup().status).toMatchObject({
+      error: expect.stringContaining('backup/metadata'),
+      lastSuccessMs: -1,
+    });
+    cluster.objectService.clearFaults();
+    await cluster.time.advance(6_000);
+    expect([cluster.backup().status.error, cluster.uploads('metadata').length]).toEqual(['', 1]);
+  });
+
+  it('stops when another cluster has taken the objects over', async () => {
+    const cluster = await new BackupFixture().startWithTopic([1]);
+    await cluster.backUp(1);
+    const successor = await cluster.successor();
+    await successor.restore({ takeOver: true });
+    const owner = `${STORE_URL}/owner.json`;
+    cluster.objectService.objects.set(owner, successor.objectService.objects.get(owner)!);
+    const before = cluster.uploads('');
+    await expect(cluster.backUp(1)).rejects.toThrow('belongs to another cluster');
+    expect(cluster.uploads('')).toEqual(before);
+  });
+});

@@ -1,0 +1,35 @@
+import type { BrokerConfig, BrokerPeers, ControllerCaller } from '@milena/broker-lifecycle';
+import type { GroupCoordinators } from '@milena/group-coordinator';
+import type { MetadataImage } from '@milena/metadata';
+import type { Result } from '@milena/model';
+import type { Cipher, ObjectStore } from '@milena/platform';
+import type { ReplicaManager } from '@milena/replica-manager';
+
+/** The parts of a broker that a backup and a restore use. */
+export interface BackupContext extends ControllerCaller {
+  readonly config: BrokerConfig;
+  readonly image: () => MetadataImage;
+  /** The store at `remote.log.storage.url`. */
+  readonly store: ObjectStore;
+  /** The store at `remote.log.restore.url`, if that is set. */
+  readonly source: ObjectStore | undefined;
+  /** The cipher of `remote.log.backup.encryption.key`, if that is set. */
+  readonly cipher: Cipher | undefined;
+  readonly ownership: {
+    /** Reads the owner object of `store`, and resolves to whether this cluster may write there. */
+    check(): Promise<boolean>;
+    takeOver(): Promise<Result<void>>;
+    /** Why the last check did not allow writing. */
+    readonly lastError: { readonly message: string } | undefined;
+  };
+  readonly groups: Pick<GroupCoordinators, 'locate' | 'commitOffsets' | 'committedGroups'>;
+  readonly replicas: Pick<ReplicaManager, 'append' | 'fetch' | 'listOffsets'>;
+  readonly peers: Pick<BrokerPeers, 'call'>;
+  /** Aborts when the broker stops. */
+  readonly signal: AbortSignal;
+}
+
+/** Whether the cluster is configured to be restored in place, by taking over the objects of its source. */
+export function isRestoredInPlace({ store, source }: BackupContext): boolean {
+  return source?.url === store.url;
+}

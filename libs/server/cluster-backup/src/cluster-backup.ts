@@ -1,0 +1,60 @@
+import { BrokerPeers } from '@milena/broker-lifecycle';
+import type { Plain } from '@milena/cluster-protocol';
+import type { MetadataDelta, MetadataImage } from '@milena/metadata';
+import type { Result } from '@milena/model';
+import type { Connector } from '@milena/platform';
+import type * as Rpc from '@milena/proto/broker/broker_backup';
+import type { BackupContext } from './backup-context';
+import { BackupWriter } from './backup/backup-writer';
+import { commitRestoredOffsets } from './restore/offset-restorer';
+import { RestoreRunner } from './restore/restore-runner';
+import { appendRestoredSchemas } from './restore/restore-schemas';
+
+export interface ClusterBackupOptions extends Omit<BackupContext, 'peers' | 'signal'> {
+  readonly connector: Connector;
+}
+
+/** One broker's part in the backup of its cluster, and in the restore of a backup (decision 87). */
+export class ClusterBackup {
+  readonly restores: Pick<RestoreRunner, 'start' | 'read' | 'isRunning'>;
+  readonly #stopping = new AbortController();
+  readonly #peers: BrokerPeers;
+  readonly #context: BackupContext;
+  readonly #writer: BackupWriter;
+
+  constructor(options: ClusterBackupOptions) {
+    this.#peers = new BrokerPeers(options, 'restore');
+    this.#context = { ...options, peers: this.#peers, signal: this.#stopping.signal };
+    this.#writer = new BackupWriter(this.#context);
+    this.restores = new RestoreRunner(this.#context);
+  }
+
+  get status(): Plain<Rpc.BackupStatus> {
+    return { ...this.#writer.status, restoring: this.restores.isRunning };
+  }
+
+  /** Applies a metadata delta, after the replicas and the coordinators have. */
+  apply(delta: MetadataDelta, image: MetadataImage): void {
+    this.#writer.apply(delta, image);
+  }
+
+  /** Uploads this broker's parts of the backup now, and returns the status after that. */
+  async backUp(): Promise<Plain<Rpc.BackupStatus>> {
+    await this.#writer.backUpNow();
+    return this.status;
+  }
+
+  restoreOffsets({ offsets }: Plain<Rpc.RestoreOffsetsRequest>): Promise<Result<Plain<Rpc.RestoreOffsetsResponse>>> {
+    return commitRestoredOffsets(this.#context, offsets);
+  }
+
+  restoreSchemas(request: Plain<Rpc.RestoreSchemasRequest>): Promise<Result<Plain<Rpc.RestoreSchemasResponse>>> {
+    return appendRestoredSchemas(this.#context, request);
+  }
+
+  /** Cancels the uploads and the restore in progress. */
+  close(): void {
+    this.#stopping.abort();
+    this.#peers.close();
+  }
+}

@@ -1,0 +1,125 @@
+// An object of a backup is a header and a sequence of blocks. The header is the magic number, the format version, and
+// whether the blocks are encrypted. A block is its length, its CRC-32C and its bytes, which are a flag for the last block
+// and entries with their lengths. The object's key and the block's index are authenticated with each block, so that blocks
+// cannot be reordered or dropped, and an old upload cannot be presented as a new one.
+import { ByteReader, ByteWriter, crc32c, MalformedInput } from '@milena/bytes';
+import { UnsupportedMetadataRecord } from '@milena/metadata';
+import { TimeSlicer, type ObjectBody, type ObjectStore } from '@milena/platform';
+import { corruptObject, type RemoteResult } from '@milena/remote-log';
+import type { BackupContext } from '../backup-context';
+import { withRetries } from '../store-calls';
+
+/** "MLNB" in ASCII. */
+const MAGIC = 0x4d4c4e42;
+const FORMAT_VERSION = 1;
+/** Encrypting and checksumming a block of this size takes well under a millisecond. */
+const BLOCK_BYTES = 256 * 1024;
+/** An object is held in memory. The metadata of a million partitions takes about a fifth of this. */
+const OBJECT_BYTES_MAX = 1024 * 1024 * 1024;
+
+type Context = Pick<BackupContext, 'platform' | 'cipher' | 'signal'>;
+
+/** Encodes the object `key` in time slices, and encrypts it if the broker has a key. */
+export async function encodeBackupObject(
+  { platform, cipher, signal }: Context,
+  key: string,
+  entries: Iterable<Uint8Array>,
+): Promise<RemoteResult<ObjectBody>> {
+  const header = new ByteWriter();
+  header.uint32(MAGIC);
+  header.uint16(FORMAT_VERSION);
+  header.boolean(cipher !== undefined);
+  const pieces = [header.finish()];
+  let sizeBytes = header.length;
+  let block = newBlock();
+  const endBlock = async (isLast: boolean): Promise<void> => {
+    const plain = block.finish();
+    plain[0] = Number(isLast);
+    const bytes = cipher === undefined ? plain : await cipher.seal(plain, `${key}#${pieces.length - 1}`);
+    const framed = new ByteWriter(bytes.length + 8);
+    framed.uint32(bytes.length);
+    framed.uint32(crc32c(bytes));
+    framed.bytes(bytes);
+    sizeBytes += framed.length;
+    pieces.push(framed.finish());
+    block = newBlock();
+  };
+  const slicer = new TimeSlicer(platform);
+  for (const entry of entries) {
+    block.unsignedVarint(entry.length);
+    block.bytes(entry);
+    if (block.length >= BLOCK_BYTES) await endBlock(false);
+    if (slicer.isDue()) await slicer.pause();
+    if (signal.aborted) return { ok: false, error: { kind: 'aborted', message: 'The broker is stopping.' } };
+    if (sizeBytes > OBJECT_BYTES_MAX - 2 * BLOCK_BYTES)
+      return { ok: false, error: { kind: 'rejected', message: `The object ${key} would exceed 1 GiB.` } };
+  }
+  await endBlock(true);
+  return { ok: true, value: { sizeBytes, next: () => Promise.resolve(pieces.shift()) } };
+}
+
+function newBlock(): ByteWriter {
+  const block = new ByteWriter();
+  block.boolean(false);
+  return block;
+}
+
+/**
+ * Downloads the object `key`, and passes its entries to `onEntry` in time slices. `onEntry` may throw MalformedInput. After
+ * a failure, the caller must discard the entries. An object is `corrupt` also if the broker's key does not authenticate it.
+ */
+export async function readBackupObject(
+  context: Context,
+  { store, key }: { readonly store: ObjectStore; readonly key: string },
+  onEntry: (entry: Buffer) => void,
+): Promise<RemoteResult<void>> {
+  const bytes = await withRetries(context, () => store.get(key, OBJECT_BYTES_MAX, context.signal));
+  if (!bytes.ok) return bytes;
+  const rejected = (problem: string): RemoteResult<never> => ({
+    ok: false,
+    error: { kind: 'rejected', message: `The object ${key} ${problem}.` },
+  });
+  try {
+    const reader = new ByteReader(bytes.value);
+    if (reader.uint32() !== MAGIC) throw new MalformedInput('Milena did not write it');
+    if (reader.uint16() !== FORMAT_VERSION) return rejected('has a format that this version of Milena cannot read');
+    const isEncrypted = reader.boolean();
+    if (isEncrypted && context.cipher === undefined)
+      return rejected("is encrypted. Set the source's remote.log.backup.encryption.key on the brokers");
+    // Otherwise anyone who may write to the bucket could supply users and ACLs in an unencrypted object.
+    if (!isEncrypted && context.cipher !== undefined)
+      throw new MalformedInput('it is not encrypted, but this cluster has a remote.log.backup.encryption.key');
+    await readBlocks(context, key, reader, onEntry);
+    return { ok: true, value: undefined };
+  } catch (error) {
+    if (error instanceof UnsupportedMetadataRecord) return rejected('was written by a newer version of Milena');
+    if (error instanceof MalformedInput) return corruptObject(key, error.message);
+    throw error;
+  }
+}
+
+async function readBlocks(
+  { platform, cipher }: Context,
+  key: string,
+  reader: ByteReader,
+  onEntry: (entry: Buffer) => void,
+): Promise<void> {
+  const slicer = new TimeSlicer(platform);
+  for (let index = 0, isLast = false; !isLast; index += 1) {
+    const length = reader.uint32();
+    const crc = reader.uint32();
+    const bytes = reader.bytes(length);
+    if (crc32c(bytes) !== crc) throw new MalformedInput('its checksum does not match');
+    const plain = cipher === undefined ? bytes : await cipher.open(bytes, `${key}#${index}`);
+    if (plain === undefined)
+      throw new MalformedInput('it was altered, or written with another remote.log.backup.encryption.key');
+    const block = new ByteReader(plain);
+    isLast = block.boolean();
+    while (block.remaining > 0) {
+      onEntry(block.bytes(block.unsignedVarint()));
+      if (slicer.isDue()) await slicer.pause();
+    }
+    await slicer.pause();
+  }
+  if (reader.remaining > 0) throw new MalformedInput('it has bytes after its end');
+}

@@ -1,0 +1,131 @@
+import type { MessageInitShape } from '@bufbuild/protobuf';
+import { timestampFromMs } from '@bufbuild/protobuf/wkt';
+import { updateRestoreRpc } from '@milena/cluster-protocol';
+import { failure, producerId, success, type Result } from '@milena/model';
+import type { RestoreSummarySchema } from '@milena/proto/admin/backup';
+import { isRestoredInPlace, type BackupContext } from '../backup-context';
+import { loadBackup, type LoadedBackup } from './load-backup';
+import { planTopics } from './plan-topics';
+import { restoreAcls, restoreUsers } from './restore-access';
+import { change, type RestorePass } from './restore-pass';
+import type { RestoreReport } from './restore-report';
+import { restoreSchemas } from './restore-schemas';
+import { checkFeatures, restoreConfigs, restoreQuotas } from './restore-settings';
+import { TopicRestorer } from './topic-restorer';
+
+/** How many producer ids a restore skips, as a quorum recovery does. The source has issued more since its backup. */
+const PRODUCER_ID_STEP = 1_000_000_000;
+
+type Summary = MessageInitShape<typeof RestoreSummarySchema>;
+
+/** Restores the backup at `remote.log.restore.url`, or only checks it (decision 87). It can be repeated after a failure. */
+export async function runRestore(
+  context: BackupContext,
+  request: RestorePass['request'],
+  report: RestoreReport,
+): Promise<Result<void>> {
+  const { source, config } = context;
+  if (source === undefined)
+    return failure('INVALID_CONFIG', `Broker ${config.nodeId} has no remote.log.restore.url. Set it on all brokers.`);
+  const dryRun: RestorePass = { ...context, source, request, report, isDryRun: true };
+  const accepted = await checkTarget(dryRun);
+  if (!accepted.ok) return accepted;
+  const checked = await runPass(dryRun);
+  const summary = checked.ok && !request.validateOnly ? await runPass({ ...dryRun, isDryRun: false }) : checked;
+  if (!summary.ok) return summary;
+  report.add({ case: 'summary', value: summary.value });
+  return success(undefined);
+}
+
+async function checkTarget(pass: RestorePass): Promise<Result<void>> {
+  const { request, source, store, ownership, report } = pass;
+  if (isRestoredInPlace(pass)) {
+    const message = `remote.log.restore.url is also this cluster's remote.log.storage.url, so the restore needs --take-over, which ends the source's use of ${source.url}. To make a copy instead, give this cluster another remote.log.storage.url.`;
+    if (!request.takeOver && !request.validateOnly) return failure('POLICY_VIOLATION', message);
+    if (!request.takeOver) report.warn(message);
+    return success(undefined);
+  }
+  if (request.takeOver) {
+    const message = `--take-over needs remote.log.storage.url=${source.url}. With ${store.url}, the restore copies the objects.`;
+    return failure('POLICY_VIOLATION', message);
+  }
+  if (await ownership.check()) return success(undefined);
+  return failure('KAFKA_STORAGE_ERROR', ownership.lastError?.message ?? `Cannot write to ${store.url}.`);
+}
+
+async function runPass(pass: RestorePass): Promise<Result<Summary>> {
+  const loaded = await loadBackup(pass);
+  if (!loaded.ok) return loaded;
+  const begun = await begin(pass, loaded.value);
+  if (!begun.ok) return begun;
+  const backup = begun.value;
+  const { metadata } = backup;
+  const topics = await planTopics(pass, metadata);
+  if (!topics.ok) return topics;
+  // ACLs precede the topics that they protect, and users come last, so that their clients find a complete cluster.
+  const acls = await restoreAcls(pass, metadata);
+  if (!acls.ok) return acls;
+  const configs = await restoreConfigs(pass, metadata);
+  if (!configs.ok) return configs;
+  const quotas = await restoreQuotas(pass, metadata);
+  if (!quotas.ok) return quotas;
+  const schemas = await restoreSchemas(pass, backup);
+  if (!schemas.ok) return schemas;
+  const restorer = new TopicRestorer(pass, backup);
+  const restored = await restorer.restore(topics.value);
+  if (!restored.ok) return restored;
+  const users = await restoreUsers(pass, metadata);
+  if (!users.ok) return users;
+  const completed = pass.isDryRun ? success(null) : await updateState(pass, backup, true);
+  if (!completed.ok) return completed;
+  return success({
+    sourceUrl: pass.source.url,
+    backupTime: timestampFromMs(backup.timeMs),
+    encrypted: metadata.isEncrypted,
+    topicCount: topics.value.length,
+    groupCount: restorer.offsets.groups.size,
+    clampedCount: restorer.offsets.clampedCount,
+    userCount: users.value,
+    aclCount: acls.value,
+    quotaCount: quotas.value,
+    schemaRecordCount: schemas.value,
+    dataLossCount: pass.report.dataLossCount,
+  });
+}
+
+/** Records that the restore has begun, and takes the source's objects over if requested. Returns the backup to restore. */
+async function begin(pass: RestorePass, backup: LoadedBackup): Promise<Result<LoadedBackup>> {
+  const { request, report, ownership } = pass;
+  const allowed = checkFeatures(pass, backup.metadata);
+  if (!allowed.ok) return allowed;
+  const tolerated = checkDataLoss(pass);
+  if (!tolerated.ok) return tolerated;
+  // First the record, which suspends this cluster's backups. As the owner, it would otherwise replace the source's.
+  const recorded = await updateState(pass, backup, false);
+  if (!recorded.ok) return recorded;
+  if (pass.isDryRun || !request.takeOver) return success(backup);
+  report.progress('Taking over the objects');
+  const owned = await ownership.takeOver();
+  if (!owned.ok) return owned;
+  // A source that is still running checks the owner before every deletion, so what is listed from now on stays.
+  const last = await loadBackup(pass);
+  const stillTolerated = checkDataLoss(pass);
+  return stillTolerated.ok ? last : stillTolerated;
+}
+
+function checkDataLoss({ isDryRun, request, report }: RestorePass): Result<void> {
+  if (isDryRun || request.allowDataLoss || report.dataLossCount === 0) return success(undefined);
+  const message = `Objects of the source are missing or corrupt; see the warnings. Repair them, or restore what is intact with --allow-data-loss.`;
+  return failure('CORRUPT_MESSAGE', message);
+}
+
+async function updateState(pass: RestorePass, backup: LoadedBackup, isComplete: boolean): Promise<Result<null>> {
+  const response = await change(pass, updateRestoreRpc, {
+    sourceUrl: pass.source.url,
+    generation: backup.generation + 1,
+    isComplete,
+    nextProducerId: producerId(backup.metadata.nextProducerId + PRODUCER_ID_STEP),
+    validateOnly: pass.isDryRun,
+  });
+  return response.ok ? response.value.result : response;
+}

@@ -1,0 +1,112 @@
+import { MalformedInput } from '@milena/bytes';
+import { failure, NO_EPOCH, offset, success, type ErrorName, type Result, type TopicPartition } from '@milena/model';
+import { TimeSlicer } from '@milena/platform';
+import { batchesOf, decodeRecords, encodeBatch, replaceRecords, type BatchView } from '@milena/record-batch';
+import {
+  loadRecords,
+  openStoredRecords,
+  type AppendOutcome,
+  type FetchOutcome,
+  type OffsetQueryResult,
+} from '@milena/replica-manager';
+import type { BackupContext } from './backup-context';
+import { decodeSchemaEntry, encodeSchemaEntry } from './format/schema-entries';
+
+const FETCH_BYTES = 256 * 1024;
+const APPEND_TIMEOUT_MS = 15_000;
+
+/** The partition of the schemas topic, on its leader. Records are in the form of `encodeSchemaEntry`. */
+export class SchemasPartition {
+  readonly #topicPartition: TopicPartition;
+
+  constructor(private readonly context: BackupContext) {
+    this.#topicPartition = { topic: context.config.server.string('schema.registry.topic'), partition: 0 };
+  }
+
+  /** Returns the high watermark. A new leader fails until that is current (KIP-207). */
+  endOffset(): Promise<Result<number>> {
+    return this.#findOffset('latest');
+  }
+
+  /** Reads all records below `endOffset`. */
+  async read(endOffset: number): Promise<Result<readonly Buffer[]>> {
+    const start = await this.#findOffset('earliest');
+    if (!start.ok) return start;
+    const entries: Buffer[] = [];
+    const slicer = new TimeSlicer(this.context.platform);
+    for (let from = start.value; from < endOffset;) {
+      const fetched = await this.#fetch(from);
+      if (!fetched.ok) return fetched;
+      if (fetched.value.length === 0) return this.#failure('OFFSET_NOT_AVAILABLE');
+      for (const batch of batchesOf(fetched.value)) {
+        if (from >= endOffset) break;
+        const added = await this.#addRecords(batch, entries);
+        if (!added.ok) return added;
+        from = batch.header.nextOffset;
+      }
+      await slicer.pause();
+    }
+    return success(entries);
+  }
+
+  /** Appends records as one batch, only if that lands at `expectedOffset` (decision 84), and waits until it is committed. */
+  async append(entries: readonly Buffer[], expectedOffset: number): Promise<Result<void>> {
+    const { platform, replicas } = this.context;
+    const batches = encodeBatch({
+      baseOffset: offset(0),
+      partitionLeaderEpoch: NO_EPOCH,
+      timestamp: platform.clock.wallMs(),
+      records: entries.map(decodeSchemaEntry),
+    });
+    const entry = { topicPartition: this.#topicPartition, batches, expectedOffset };
+    const [outcome] = await new Promise<readonly AppendOutcome[]>((resolve) =>
+      replicas.append(
+        { acks: -1, timeoutMs: APPEND_TIMEOUT_MS, entries: [entry], onWork() {}, onWaiting() {} },
+        resolve,
+      ),
+    );
+    return outcome?.error === 'NONE' ? success(undefined) : this.#failure(outcome?.error);
+  }
+
+  async #addRecords(batch: BatchView, entries: Buffer[]): Promise<Result<void>> {
+    if (batch.header.isControl || batch.header.recordCount === 0) return success(undefined);
+    const opened = await openStoredRecords(batch, this.context.platform.compressor);
+    if (!opened.ok) return opened;
+    try {
+      for (const record of decodeRecords(replaceRecords(batch.bytes, 'none', opened.value)))
+        entries.push(encodeSchemaEntry(record));
+      return success(undefined);
+    } catch (error) {
+      if (error instanceof MalformedInput) return this.#failure('CORRUPT_MESSAGE');
+      throw error;
+    }
+  }
+
+  async #findOffset(spec: 'earliest' | 'latest'): Promise<Result<number>> {
+    const query = { topicPartition: this.#topicPartition, spec, currentLeaderEpoch: NO_EPOCH };
+    const [found] = await new Promise<readonly OffsetQueryResult[]>((resolve) =>
+      this.context.replicas.listOffsets([{ ...query, isolation: 'uncommitted' }], resolve),
+    );
+    return found?.error === 'NONE' ? success(found.offset) : this.#failure(found?.error);
+  }
+
+  #fetch(from: number): Promise<Result<Buffer>> {
+    const entry = {
+      topicPartition: this.#topicPartition,
+      fetchOffset: offset(from),
+      currentLeaderEpoch: NO_EPOCH,
+      lastFetchedEpoch: NO_EPOCH,
+      maxBytes: FETCH_BYTES,
+    };
+    const request = { entries: [entry], maxBytes: FETCH_BYTES, minBytes: 0, maxWaitMs: 0, onResumed: undefined };
+    const load = ([outcome]: readonly FetchOutcome[]) =>
+      outcome?.error === 'NONE' ? loadRecords(outcome) : this.#failure(outcome?.error);
+    return new Promise((resolve) =>
+      this.context.replicas.fetch({ ...request, isolation: 'uncommitted' }, (outcomes) => resolve(load(outcomes))),
+    );
+  }
+
+  #failure(error: ErrorName = 'UNKNOWN_SERVER_ERROR'): Result<never> {
+    return failure(error, `Failed to access topic '${this.#topicPartition.topic}': ${error}.`);
+  }
+}

@@ -1,0 +1,4 @@
+// The example cluster has no tiered storage. The cases in tiered-storage/ call these methods on clusters that do.
+const rejection = 'INVALID_CONFIG';
+
+export const rejections = { GetBackup: rejection, CreateBackup: rejection, RestoreCluster: rejection };
