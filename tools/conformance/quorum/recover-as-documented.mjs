@@ -9,7 +9,7 @@ export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = [
   'libs/core/controller/src/cluster/',
-  'docs/operate/backup-and-disaster-recovery.md',
+  'docs/operate/disaster-recovery.md',
   'apps/milena/src/commands/quorum/',
 ];
 
@@ -49,7 +49,7 @@ function deployment() {
 
 /** Kills the three nodes with both roles, and recovers on node 1. The gateway and the shim keep running. */
 function recovery() {
-  const blocks = codeBlocks('operate/backup-and-disaster-recovery.md', 'sh');
+  const blocks = codeBlocks('operate/disaster-recovery.md', 'sh');
   const step = (text) => blocks.find((block) => block.includes(text));
   return `
     for id in 1 2 3; do stop KILL $id; done
