@@ -70,6 +70,7 @@ export function gateStages() {
         sim(`--profile fencing --seeds 10 ${from} --minutes 1`),
         sim(`--profile kafka-client --seeds 10 ${from} --minutes 1`),
         sim(`--profile schema-registry --seeds 10 ${from} --minutes 1`),
+        sim(`--profile tiered-storage --seeds 12 ${from} --minutes 1`),
         sim(`--profile balancing --seeds 10 ${from} --minutes 1`),
         sim(`--profile machines --seeds 4 ${from} --minutes 1`),
         sim(`--profile migration --seeds 6 ${from} --minutes 1`),
@@ -115,6 +116,7 @@ export function fullStages() {
         'zookeeper-mode': 1_000,
       }),
     },
+    { name: 'simulation-tiered-storage', steps: profiles({ 'tiered-storage': 1_000 }) },
     ...Array.from({ length: CLUSTER_PARTS }, (_, part) => ({
       name: `simulation-cluster-${part + 1}`,
       steps: [

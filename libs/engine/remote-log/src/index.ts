@@ -17,7 +17,8 @@ export {
   type ParsedKey,
   type RemotePartition,
 } from './format/object-keys';
-export type { Chunk, SegmentIndex } from './format/segment-index';
+export { decodeManifest, decodePage } from './format/manifest-codec';
+export { decodeIndex, type Chunk, type SegmentIndex } from './format/segment-index';
 export { readIndex, readManifest, readPage, type RemoteAccess } from './read-objects';
 export type { RemoteError, RemoteResult } from './remote-result';
 export type { ReaderSettings } from './reader/reader-options';

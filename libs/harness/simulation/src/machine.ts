@@ -66,6 +66,7 @@ export class Machine {
   #incarnations = 0;
   #pausedUntil = 0;
   #jumpedMs = 0;
+  #jumpedMsMax = 0;
   #onEffect: ((effect: string) => void) | undefined;
   #isInRepair = false;
 
@@ -116,6 +117,11 @@ export class Machine {
   /** Virtual time in milliseconds at which the last pause or disk stall ended; the current time during a stall. */
   get worksSinceMs(): number {
     return Math.max(this.#pausedUntil, this.#diskErrors.syncsSinceMs);
+  }
+
+  /** A time that the machine's wall clock has not passed so far, if it has no `clockError`. */
+  get latestWallMs(): number {
+    return this.options.world.time.clock.wallMs() + this.#jumpedMsMax;
   }
 
   /** Whether a sync has failed in the current process. */
@@ -217,6 +223,7 @@ export class Machine {
   jumpClock(byMs: number): void {
     this.options.world.note(`jump the clock of ${this.host}`);
     this.#jumpedMs += byMs;
+    this.#jumpedMsMax = Math.max(this.#jumpedMsMax, this.#jumpedMs);
     this.#incarnation?.time.jump(byMs);
   }
 

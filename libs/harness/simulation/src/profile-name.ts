@@ -8,6 +8,7 @@ export type ProfileName =
   | 'fencing'
   | 'kafka-client'
   | 'schema-registry'
+  | 'tiered-storage'
   | 'balancing'
   | 'machines'
   | 'zookeeper-mode'

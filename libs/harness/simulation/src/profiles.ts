@@ -13,6 +13,7 @@ import { runMigrationSeed } from './profiles/migration-profile';
 import type { ProfileOptions } from './profiles/profile-options';
 import { runQuorumSeed } from './profiles/quorum-profile';
 import { runSchemaRegistrySeed } from './profiles/schema-registry-profile';
+import { runTieredStorageSeed } from './profiles/tiered-storage-profile';
 import { runZookeeperModeSeed } from './profiles/zookeeper-mode-profile';
 import { runZookeeperSeed } from './profiles/zookeeper-profile';
 import type { SeedReport } from './seed-report';
@@ -43,6 +44,7 @@ export const PROFILES: readonly Profile[] = [
   profile('fencing', runFencingSeed),
   profile('kafka-client', runKafkaClientSeed),
   profile('schema-registry', runSchemaRegistrySeed),
+  profile('tiered-storage', runTieredStorageSeed),
   profile('balancing', runBalancingSeed),
   profile('machines', runMachinesSeed),
   profile('zookeeper-mode', runZookeeperModeSeed),

@@ -106,6 +106,36 @@ const OF_MIGRATION = [
   'a broker returned to ZooKeeper mode',
 ] as const;
 
+/** Rare states of tiered storage. */
+const OF_TIERING = [
+  'the store had an outage',
+  'a put took effect late',
+  'a delete took effect late',
+  'an upload was stored with a flipped bit',
+  'a download had a flipped bit',
+  'the commit of a remote log arrived late',
+  'a leader was lost in an upload',
+  'a remote segment ended inside a transaction',
+  'a remote segment had several chunks',
+  'a manifest had full pages',
+  'local retention deleted a segment',
+  'the start of a remote log rose',
+  'a start was committed without a manifest',
+  'retention emptied a remote log',
+  'DeleteRecords succeeded on a tiered topic',
+  'uploads were stopped',
+  'a remote log was discarded',
+  'a topic with objects was deleted',
+  'a follower restarted its log in the remote log',
+  'an empty leader restarted at the remote end',
+  'a leader that was behind restarted at the remote end',
+  'a leader that had diverged restarted at the remote end',
+  'a leader wrote a marker that had been lost',
+  'a consumer read remote records',
+  'a remote read listed an aborted transaction',
+  'a lookup by time ended in the remote log',
+] as const;
+
 /** The mark that records that a kind of fault was injected. */
 type FaultMark = `storm: ${FaultAction['do']}`;
 
@@ -151,6 +181,7 @@ export const RARE_STATES = {
     'a schema was imported',
     'a concurrent version was rejected',
   ],
+  'tiered-storage': [...FAULT_MARKS, ...MACHINE_FAULT_MARKS, ...OF_TIERING],
   balancing: [...FAULT_MARKS, ...OF_BALANCING],
   machines: [
     'a machine was killed with the active controller',

@@ -56,7 +56,11 @@ export class BalancingRules {
   }
 
   #checkPartition(
-    { topicId, partitionId, leader }: Extract<MetadataRecord, { readonly partitionId: number }>,
+    {
+      topicId,
+      partitionId,
+      leader,
+    }: Extract<MetadataRecord, { readonly type: 'PartitionRecord' | 'PartitionChangeRecord' }>,
     before: MetadataImage,
     after: MetadataImage,
   ): void {

@@ -1,20 +1,34 @@
-import { offset, topicPartitionName, type TopicPartition } from '@milena/model';
+import { NO_EPOCH, offset, topicPartitionName, type TopicPartition } from '@milena/model';
 import type { BrokerNode } from '../nodes/broker-node';
 import type { BatchMark } from '../read-log';
 import type { World } from '../world';
 import { comparableParts } from './compacted-logs';
 import { checkLogMatching } from './log-matching';
 
-/** Checks log matching (P4) and the leader epoch caches (P6) on the files of running brokers. */
+/**
+ * Checks log matching (P4) and the leader epoch caches (P6) on the files of running brokers. A cache need not have the
+ * epoch of a batch that `mayBeDeleted`: a crash can take the log start offset back, but not the cache.
+ */
 export function checkReplicasMatch(
   world: World,
   brokers: readonly BrokerNode[],
   partitions: readonly TopicPartition[],
+  mayBeDeleted: (partition: TopicPartition, batch: BatchMark) => boolean = () => false,
 ): void {
   for (const partition of partitions) {
     const replicas = replicasOf(brokers, partition);
     checkLogMatching(world, replicas);
-    for (const broker of brokers) checkEpochs(world, broker, partition, replicas.get(broker.host) ?? []);
+    for (const broker of brokers) {
+      const batches = replicas.get(broker.host) ?? [];
+      const log = broker.replica(partition);
+      const isKnown = (batch: BatchMark): boolean => log?.epochAt(offset(batch.baseOffset)) !== NO_EPOCH;
+      checkEpochs(
+        world,
+        broker,
+        partition,
+        batches.filter((batch) => isKnown(batch) || !mayBeDeleted(partition, batch)),
+      );
+    }
   }
 }
 

@@ -1,4 +1,4 @@
-import { alterPartitionRpc } from '@milena/cluster-protocol';
+import { alterPartitionRpc, commitRemoteLogsRpc } from '@milena/cluster-protocol';
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { MetadataImage } from '@milena/metadata';
 import { sleep, type ChannelFailure, type UnaryOutcome } from '@milena/platform';
@@ -11,11 +11,13 @@ import { pickOne } from './pick-one';
 /** Maximum delay of a request: longer than a broker takes to restart, register and be unfenced. */
 const LATE_MS_MAX = 4_000;
 const LITTLE_LATE_MS_MAX = 300;
-const LOST: ChannelFailure = { reason: 'reset', message: 'the AlterPartition request or its response was lost' };
+const LOST: ChannelFailure = { reason: 'reset', message: 'the request or its response was lost' };
 const FATES = ['lost', 'response lost', 'late', 'late', 'given up and late'] as const;
+const METHODS: readonly string[] = [alterPartitionRpc.method, commitRemoteLogsRpc.method];
 
-/** An AlterPartition request as the leader sent it. */
+/** A request as the leader sent it. */
 interface Sent {
+  readonly method: string;
   readonly bytes: Uint8Array;
   readonly timeoutMs: number;
   readonly sentMs: number;
@@ -36,7 +38,8 @@ export interface AlterPartitionFaultsOptions {
 
 /**
  * Drops AlterPartition requests or their responses, or delays requests by seconds: until the proposed follower has
- * restarted, another broker leads, or the sender has timed out or crashed.
+ * restarted, another broker leads, or the sender has timed out or crashed. The commits of remote logs, which a leader
+ * proposes in the same way, get the same faults.
  */
 export class AlterPartitionFaults {
   readonly #random: SeededRandom;
@@ -54,8 +57,8 @@ export class AlterPartitionFaults {
   /** Wraps the controller channel of one broker incarnation with these faults. */
   through(channel: ActiveControllerChannel, isAlive: () => boolean): ActiveControllerChannel {
     const unary: ActiveControllerChannel['unary'] = (method, bytes, timeoutMs, trace) => {
-      if (method !== alterPartitionRpc.method) return channel.unary(method, bytes, timeoutMs, trace);
-      const sent = { bytes: Uint8Array.from(bytes), timeoutMs, sentMs: this.options.world.time.nowMs() };
+      if (!METHODS.includes(method)) return channel.unary(method, bytes, timeoutMs, trace);
+      const sent = { method, bytes: Uint8Array.from(bytes), timeoutMs, sentMs: this.options.world.time.nowMs() };
       if (this.#isHealed || !this.#random.chance(this.options.rate)) return this.#deliver(sent, channel);
       // Never resolve in a process that has crashed.
       return this.#stray(sent, channel).then((outcome) => (isAlive() ? outcome : new Promise(() => undefined)));
@@ -78,14 +81,16 @@ export class AlterPartitionFaults {
     const { world, network } = this.options;
     await this.#pause(this.#random.below(this.#random.chance(0.5) ? LITTLE_LATE_MS_MAX : LATE_MS_MAX));
     const outcome = await this.#deliver(sent, network);
-    if (outcome.ok)
+    if (outcome.ok && sent.method === commitRemoteLogsRpc.method) world.mark('the commit of a remote log arrived late');
+    else if (outcome.ok)
       world.mark(isAccepted(outcome.value) ? 'a late proposal was accepted' : 'a late proposal was rejected');
     return outcome;
   }
 
-  async #deliver({ bytes, timeoutMs, sentMs }: Sent, channel: ActiveControllerChannel): Promise<UnaryOutcome> {
+  async #deliver({ method, bytes, timeoutMs, sentMs }: Sent, channel: ActiveControllerChannel): Promise<UnaryOutcome> {
     const before = this.options.image();
-    const outcome = await channel.unary(alterPartitionRpc.method, bytes, timeoutMs);
+    const outcome = await channel.unary(method, bytes, timeoutMs);
+    if (method !== alterPartitionRpc.method) return outcome;
     const response = outcome.ok ? alterPartitionRpc.decodeResponse(outcome.value) : outcome;
     const request = alterPartitionRpc.decodeRequest(bytes);
     if (response.ok) this.options.verdicts.check({ request, response: response.value, sentMs, before });

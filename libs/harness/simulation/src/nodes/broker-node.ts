@@ -3,7 +3,7 @@ import { createActiveControllerChannel } from '@milena/controller-client';
 import { DEFAULT_LOG_CONFIG, openLogDirectory, type LogDirectory, type PartitionLog } from '@milena/log-store';
 import type { MetadataImage } from '@milena/metadata';
 import { topicPartitionName, type Endpoint, type TopicPartition, type Uuid } from '@milena/model';
-import { DiskError, type Platform, type ServiceHost } from '@milena/platform';
+import { DiskError, type ObjectStore, type Platform, type ServiceHost } from '@milena/platform';
 import { formatStorage, type MetadataLog } from '@milena/raft-driver';
 import type { WatchedBroker } from '../checkers/acknowledged-records';
 import { serveKafkaClients } from '../clients/serve-kafka-clients';
@@ -60,6 +60,14 @@ const BROKER_KEYS = {
   'share.coordinator.snapshot.update.records.per.snapshot': '10',
 } as const;
 
+/** Remote segments and manifests are tiny, and yet have several chunks and pages. */
+const BROKER_LIMITS = {
+  ...DEFAULT_BROKER_LIMITS,
+  remoteChunkBytes: 300,
+  remoteSegmentsPerPage: 3,
+  remoteSweepIntervalMsMax: 3_000,
+};
+
 /** No client authenticates in the simulation, so the SCRAM keys need no real derivation. */
 const API_PORTS: ApiPorts = {
   deriveScramKeys: (_mechanism, saltedPassword) => ({ storedKey: saltedPassword, serverKey: saltedPassword }),
@@ -90,6 +98,8 @@ export interface BrokerNodeOptions {
   readonly program?: () => BrokerProgram;
   readonly syncLatencyMs: { readonly min: number; readonly max: number };
   readonly readLatencyMs?: { readonly min: number; readonly max: number } | undefined;
+  /** Returns the object store of one incarnation. Default: the broker has no tiered storage. */
+  readonly openRemoteStore?: ((host: string, incarnation: ProcessIncarnation) => ObjectStore) | undefined;
   /** A bug to plant in one of the broker's ports. */
   readonly port?: PortBug | undefined;
   /** Injects faults into the broker's AlterPartition requests. */
@@ -113,6 +123,8 @@ export class BrokerNode implements WatchedBroker {
   /** The log directories of the current incarnation, after log recovery. */
   #logs: readonly LogDirectory[] = [];
   #broker: BrokerServer | undefined;
+  #replacedDisks = 0;
+  #isFormatting = false;
   #isServing = false;
   #isStopping = false;
   /** Handles a fatal error of the current incarnation. */
@@ -154,8 +166,9 @@ export class BrokerNode implements WatchedBroker {
 
   async format(): Promise<void> {
     const { world, clusterId, nodeId } = this.options;
+    const disk = this.#replacedDisks === 0 ? `${nodeId}` : `${nodeId} disk ${this.#replacedDisks}`;
     const formatted = await formatStorage({
-      platform: { disk: this.machine.disk, clock: world.time.clock, random: world.random.fork(`format ${nodeId}`) },
+      platform: { disk: this.machine.disk, clock: world.time.clock, random: world.random.fork(`format ${disk}`) },
       logDirs: this.#logDirs,
       metadataLogDir: DATA_DIRECTORY,
       clusterId,
@@ -163,6 +176,18 @@ export class BrokerNode implements WatchedBroker {
       voters: { kind: 'none' },
     });
     this.#directoryIds = formatted.map(({ properties }) => properties.directoryId);
+  }
+
+  /** Replaces the disk with an empty one, whose log directories have new ids, and restarts. */
+  replaceDisk(): Promise<void> {
+    return this.machine.repair(async () => {
+      this.machine.disk.wipe();
+      this.machine.disk.clearFaults();
+      this.#replacedDisks += 1;
+      this.#isFormatting = true;
+      await this.format();
+      this.#isFormatting = false;
+    });
   }
 
   /**
@@ -197,6 +222,7 @@ export class BrokerNode implements WatchedBroker {
 
   /** Fails the next write to the broker's second log directory. */
   failSpareDirectory(): void {
+    if (this.#isFormatting) return;
     this.machine.disk.fail({ operation: 'pwrite', pathIncludes: `${SPARE_DIRECTORY}/`, code: 'EIO', times: 1 });
   }
 
@@ -319,6 +345,7 @@ export class BrokerNode implements WatchedBroker {
       serviceHost: this.#peerServices(incarnation, peers),
       ...directories,
       stateDir: DATA_DIRECTORY,
+      remoteStore: this.options.openRemoteStore?.(this.host, incarnation),
       requestHandler: (context) => {
         const { port } = this.options;
         const groups = plantInGroups(context.groups, port);
@@ -405,7 +432,7 @@ export class BrokerNode implements WatchedBroker {
         ...(machineId && { 'broker.machine.id': machineId }),
         'node.id': `${nodeId}`,
       }),
-      limits: DEFAULT_BROKER_LIMITS,
+      limits: BROKER_LIMITS,
     };
   }
 }

@@ -7,7 +7,7 @@ import { AlterPartitionFaults } from '../faults/alter-partition-faults';
 import type { Plant } from '../planted-bugs';
 import { channelFromOutside } from '../workload/channel-from-outside';
 import type { World } from '../world';
-import { BrokerNode } from './broker-node';
+import { BrokerNode, type BrokerNodeOptions } from './broker-node';
 import { ControllerNode } from './controller-node';
 import { followQuorum } from './followed-metadata';
 
@@ -31,6 +31,7 @@ export interface ClusterNodesOptions {
   readonly brokerKeys?: Readonly<Record<string, string>>;
   /** Bounds of the latency of a broker's asynchronous reads, in milliseconds. Default: none. */
   readonly readLatencyMs?: { readonly min: number; readonly max: number };
+  readonly openRemoteStore?: BrokerNodeOptions['openRemoteStore'];
   /** Called at the last moment to check replicas that a broker may lose; it may just have acknowledged records. */
   readonly beforeBrokerChange: (broker: BrokerNode) => void;
 }
@@ -100,6 +101,7 @@ function createBrokers(
         ...shared,
         ...program,
         readLatencyMs,
+        openRemoteStore: options.openRemoteStore,
         port,
         rack,
         machineId: options.machineIds?.[index],

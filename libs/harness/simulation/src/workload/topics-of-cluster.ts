@@ -5,10 +5,12 @@ import type { SeededRandom } from '@milena/platform/testing';
 import type { World } from '../world';
 import { channelFromOutside } from './channel-from-outside';
 
-/** A topic to create, with replication factor 3 and replicas placed by the controller. */
+/** A topic to create, with replicas placed by the controller. */
 export interface TopicOfCluster {
   readonly name: string;
   readonly partitions: number;
+  /** 3 by default. */
+  readonly replicationFactor?: number;
   readonly configs: Readonly<Record<string, string>>;
 }
 
@@ -29,8 +31,8 @@ export async function createTopics(
   const request = createTopicsRpc.encodeRequest({
     principal: 'User:simulation',
     topics: topics.map(({ configs, ...topic }) => ({
-      ...topic,
       replicationFactor: 3,
+      ...topic,
       assignments: [],
       configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
     })),

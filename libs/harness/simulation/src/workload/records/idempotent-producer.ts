@@ -33,17 +33,29 @@ const RETRIED: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'KAFKA_STORAGE_ERROR',
 ]);
 
+const SEQUENCE_ERRORS: ReadonlySet<ErrorName> = new Set<ErrorName>([
+  'OUT_OF_ORDER_SEQUENCE_NUMBER',
+  'UNKNOWN_PRODUCER_ID',
+]);
+
 /** Options of `IdempotentProducer`. */
 export interface IdempotentProducerOptions {
   readonly world: World;
   readonly client: KafkaClient;
   readonly name: string;
   readonly partitions: readonly TopicPartition[];
-  readonly history: ProducedHistory;
+  readonly history: Pick<ProducedHistory, 'acked'>;
   /** Longest pause between two batches of a partition. */
   readonly pauseMsMax: number;
   /** Maximum records per batch; 3 by default. */
   readonly batchRecordsMax?: number;
+  /**
+   * Whether the log may lose the producer's batches, to retention or an unclean election. The producer then responds to a
+   * sequence error as Kafka's does: it drops the batches in flight and bumps its epoch. By default that error violates T1.
+   */
+  readonly mayBeForgotten?: boolean;
+  /** Fraction of the sends, 0 to 1, that repeat the last acknowledged batch, like a very late retry. 0 by default. */
+  readonly repeatRate?: number;
 }
 
 /** The batches that are sent to a partition at one time. */
@@ -53,6 +65,8 @@ interface ProduceAction {
   readonly records: number;
   /** Number of batches, sent without waiting for responses; 1 by default. */
   readonly batches?: number;
+  /** The last batch is sent again instead. */
+  readonly repeats?: boolean;
 }
 
 interface Batch {
@@ -74,6 +88,9 @@ export class IdempotentProducer {
   readonly #random: SeededRandom;
   /** The next sequence number of each partition, indexed like `partitions`. */
   readonly #next: number[];
+  /** By partition index, like `#next`: the number of epoch bumps, and the last batch. */
+  readonly #bumps: number[] = [];
+  readonly #last: (Batch | undefined)[] = [];
   /** The action stream of each partition, indexed like `partitions`. */
   readonly #streams: readonly ChoiceStream<ProduceAction>[];
 
@@ -113,7 +130,7 @@ export class IdempotentProducer {
   }
 
   async #produceTo(index: number, stream: ChoiceStream<ProduceAction>, identity: Identity): Promise<void> {
-    const { world, name, pauseMsMax, batchRecordsMax = BATCH_RECORDS_MAX } = this.options;
+    const { world, name, pauseMsMax, batchRecordsMax = BATCH_RECORDS_MAX, repeatRate } = this.options;
     const random = world.random.fork(`batches of ${name} for ${index}`);
     for (;;) {
       const action = await stream.next(
@@ -122,6 +139,7 @@ export class IdempotentProducer {
           do: 'produce',
           records: 1 + random.below(batchRecordsMax),
           batches: random.chance(0.5) ? 1 : 1 + random.below(BATCHES_MAX),
+          ...(repeatRate !== undefined && { repeats: random.chance(repeatRate) }),
         }),
       );
       await this.#produceOnce(index, action ?? { do: 'produce', records: 1 }, identity);
@@ -130,12 +148,20 @@ export class IdempotentProducer {
   }
 
   /** Sends batches until all of them are acknowledged. */
-  async #produceOnce(index: number, { records, batches = 1 }: ProduceAction, identity: Identity): Promise<void> {
+  async #produceOnce(
+    index: number,
+    { records, batches = 1, repeats }: ProduceAction,
+    identity: Identity,
+  ): Promise<void> {
     const topicPartition = this.options.partitions[index];
     if (topicPartition === undefined) return;
     // Send the first batch alone: a broker accepts any first sequence from a new producer, even after a rejected batch.
     const count = this.#next[index] === 0 ? 1 : batches;
-    let left: readonly Batch[] = Array.from({ length: count }, () => this.#nextBatch(index, records, identity));
+    const repeated = repeats === true ? this.#last[index] : undefined;
+    let left: readonly Batch[] = repeated
+      ? [repeated]
+      : Array.from({ length: count }, () => this.#nextBatch(index, records, identity));
+    this.#last[index] = left.at(-1);
     for (;;) {
       left = await this.#sendAll(topicPartition, left);
       if (left.length === 0) return;
@@ -157,6 +183,8 @@ export class IdempotentProducer {
       const isBehindGap = unacknowledged.length > 0 && response?.error === 'OUT_OF_ORDER_SEQUENCE_NUMBER';
       if (response?.error === 'NONE') history.acked(topicPartition, response.baseOffset, values, name);
       else if (response === undefined || isBehindGap || RETRIED.has(response.error)) unacknowledged.push(batch);
+      else if (this.options.mayBeForgotten === true && SEQUENCE_ERRORS.has(response.error))
+        return this.#bumpEpoch(topicPartition);
       else {
         const { topic, partition } = topicPartition;
         world.report('T1 idempotent produce', `${topic}-${partition}: ${values.join()} failed with ${response.error}`);
@@ -165,7 +193,17 @@ export class IdempotentProducer {
     return unacknowledged;
   }
 
-  #nextBatch(index: number, count: number, identity: Identity): Batch {
+  /** Starts the sequence numbers of a partition over. Returns the batches to retry: none. */
+  #bumpEpoch(topicPartition: TopicPartition): readonly Batch[] {
+    const index = this.options.partitions.indexOf(topicPartition);
+    this.#bumps[index] = (this.#bumps[index] ?? 0) + 1;
+    this.#next[index] = 0;
+    this.#last[index] = undefined;
+    return [];
+  }
+
+  #nextBatch(index: number, count: number, { id, epoch }: Identity): Batch {
+    const identity = { id, epoch: epoch + (this.#bumps[index] ?? 0) };
     const baseSequence = this.#next[index] ?? 0;
     this.#next[index] = baseSequence + count;
     const values = Array.from({ length: count }, (_, at) => `${this.options.name}:${baseSequence + at}`);

@@ -1,7 +1,7 @@
 import type { TopicPartition } from '@milena/model';
 import { batchesOf, decodeRecords, readTransactionMarker } from '@milena/record-batch';
 import type { KafkaClient } from '../../clients/kafka-client';
-import { fetchPartition } from '../records/fetch-partition';
+import { fetchPartition, type FetchedPartition } from '../records/fetch-partition';
 
 /** A batch of a Fetch response, whether its transaction committed or not. */
 export interface FetchedBatch {
@@ -25,17 +25,18 @@ export interface FetchedTransactions {
   readonly highWatermark: number;
 }
 
-/**
- * Fetches with `read_committed` as a client does, dropping the records of an aborted transaction from its first offset
- * to its marker. Resolves to undefined on failure.
- */
+/** Fetches with `read_committed`. Resolves to undefined on failure. */
 export async function fetchCommitted(
   client: KafkaClient,
   partition: TopicPartition,
   fetchOffset: number,
 ): Promise<FetchedTransactions | undefined> {
   const found = await fetchPartition(client, partition, { fetchOffset, isolation: 'committed' });
-  if (found === undefined) return undefined;
+  return found && committedRecordsOf(found, fetchOffset);
+}
+
+/** Reads a response as a client does, dropping the records of an aborted transaction from its first offset to its marker. */
+export function committedRecordsOf(found: FetchedPartition, fetchOffset: number): FetchedTransactions {
   const { lastStableOffset, highWatermark, currentLeaderEpoch: leaderEpoch } = found;
   const upcoming = [...(found.abortedTransactions ?? [])].sort((left, right) => left.firstOffset - right.firstOffset);
   const aborted = new Set<number>();

@@ -1,0 +1,125 @@
+import type { PartitionLog } from '@milena/log-store';
+import { offset, type Uuid } from '@milena/model';
+import { batchesOf } from '@milena/record-batch';
+import type { BrokerNode } from '../../nodes/broker-node';
+import { contentOf } from '../../read-log';
+import type { World } from '../../world';
+import { TIERING, type FoundBatch, type PartitionHistory } from './partition-history';
+import { batchText, type WrittenBatch } from './written-batch';
+
+/** Options of `TieredReplicas`. */
+export interface TieredReplicasOptions {
+  readonly world: World;
+  readonly brokers: readonly BrokerNode[];
+  /** Returns the history of a partition; undefined if its topic is not tiered or has been deleted. */
+  historyOf(topicId: Uuid, partition: number): PartitionHistory | undefined;
+}
+
+/** A replica's log at the last check. */
+interface SeenLog {
+  logStart: number;
+  localStart: number;
+  end: number;
+  truncations: number;
+  highWatermark: number;
+  /** The leader epoch if the broker leads the partition, else -1. */
+  epoch: number;
+  last: WrittenBatch | undefined;
+}
+
+/**
+ * Records what the brokers append to tiered partitions, from their files, and checks what they delete (TS3, TS4). A
+ * broker is inspected after each event in which it sent a message, because nothing else can depend on its state.
+ */
+export class TieredReplicas {
+  readonly #seen = new WeakMap<PartitionLog, SeenLog>();
+  readonly #active = new Set<string>();
+
+  constructor(private readonly options: TieredReplicasOptions) {
+    options.world.onSend((host) => this.#active.add(host));
+  }
+
+  /** Call it after each event. */
+  check(): void {
+    if (this.#active.size === 0) return;
+    for (const broker of this.options.brokers) if (this.#active.has(broker.host)) this.checkNow(broker);
+    this.#active.clear();
+  }
+
+  /** Inspects one broker, also in the middle of an event. */
+  checkNow(broker: BrokerNode): void {
+    for (const log of broker.replicas()) {
+      const { topicId, topicPartition } = log;
+      const history = topicId && this.options.historyOf(topicId, topicPartition.partition);
+      if (!history || log.failure !== undefined) continue;
+      const seen = this.#seen.get(log) ?? this.#track(log);
+      const state = broker.image()?.partition(topicId, topicPartition.partition);
+      const epoch = state?.leader === broker.nodeId ? state.leaderEpoch : -1;
+      const highWatermark = epoch < 0 ? 0 : (broker.highWatermark(topicPartition) ?? 0);
+      const { logEndOffset: end, logStartOffset: logStart, truncations } = log;
+      const isChanged = end !== seen.end || truncations !== seen.truncations;
+      if (isChanged) seen.last = this.#readNewBatches(broker, log, history);
+      if (epoch >= 0 && seen.last && (isChanged || epoch !== seen.epoch || highWatermark !== seen.highWatermark)) {
+        history.led(epoch, seen.last, { highWatermark, logStart });
+      }
+      if (logStart !== seen.logStart || log.localLogStartOffset !== seen.localStart) {
+        this.#checkStarts(broker, log, history);
+        this.#markRestart(log, seen, epoch >= 0);
+      }
+      Object.assign(seen, { logStart, localStart: log.localLogStartOffset, end, truncations, highWatermark, epoch });
+    }
+  }
+
+  #track(log: PartitionLog): SeenLog {
+    const seen = { logStart: 0, localStart: 0, end: -1, truncations: 0, highWatermark: 0, epoch: -1, last: undefined };
+    this.#seen.set(log, seen);
+    return seen;
+  }
+
+  /** Adds the batches at the end of a log that the history lacks, and returns the last batch of the log. */
+  #readNewBatches(broker: BrokerNode, log: PartitionLog, history: PartitionHistory): WrittenBatch | undefined {
+    const { logEndOffset: end, localLogStartOffset: localStart } = log;
+    if (end === localStart) return history.remoteBatchBefore(end);
+    // The usual case on a follower. P4 compares its files with the leader's.
+    let last = history.find(end, log.epochAt(offset(end - 1)));
+    if (last !== undefined) return last;
+    const unknown: FoundBatch[] = [];
+    for (const found of newestFirst(broker, log)) {
+      last = history.find(found.header.nextOffset, found.header.partitionLeaderEpoch);
+      if (last?.bytes.equals(found.bytes) === false) {
+        history.report('P4 log matching', `${broker.host} has other bytes in ${batchText(found)}`);
+      }
+      if (last !== undefined) break;
+      unknown.unshift(found);
+    }
+    last ??= history.remoteBatchBefore(unknown[0]?.header.baseOffset ?? end);
+    for (const found of unknown) last = history.appended(found, last, log.logStartOffset);
+    return last;
+  }
+
+  #checkStarts({ host }: BrokerNode, log: PartitionLog, history: PartitionHistory): void {
+    const { logStartOffset: logStart, localLogStartOffset: localStart } = log;
+    if (!history.isPossibleLogStart(logStart)) {
+      history.report(TIERING.retention, `${host} has log start offset ${logStart}, past records that must be retained`);
+    } else if (localStart > history.remoteEnd && !history.isPossibleLogStart(localStart)) {
+      const text = `the local log of ${host} starts at ${localStart}, but the remote log ends at ${history.remoteEnd}`;
+      history.report(TIERING.localCopy, text);
+    }
+  }
+
+  #markRestart(log: PartitionLog, seen: SeenLog, isLeader: boolean): void {
+    const { world } = this.options;
+    if (log.localLogStartOffset <= log.logStartOffset || seen.end < 0) return;
+    if (log.truncations === seen.truncations && log.localLogStartOffset <= seen.end) {
+      world.mark('local retention deleted a segment');
+    } else if (!isLeader) world.mark('a follower restarted its log in the remote log');
+    else if (seen.end === 0) world.mark('an empty leader restarted at the remote end');
+    else if (seen.end < log.localLogStartOffset) world.mark('a leader that was behind restarted at the remote end');
+    else world.mark('a leader that had diverged restarted at the remote end');
+  }
+}
+
+function* newestFirst({ machine: { disk } }: BrokerNode, { dir }: PartitionLog): Generator<FoundBatch> {
+  const segments = disk.list(dir).filter((name) => name.endsWith('.log'));
+  for (const name of segments.toReversed()) yield* [...batchesOf(contentOf(disk, `${dir}/${name}`))].reverse();
+}

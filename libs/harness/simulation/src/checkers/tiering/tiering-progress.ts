@@ -1,0 +1,79 @@
+import type { MetadataImage } from '@milena/metadata';
+import { topicPartitionName } from '@milena/model';
+import { configured } from '../../configured';
+import type { BrokerNode } from '../../nodes/broker-node';
+import { contentOf } from '../../read-log';
+import { isEnabled, type TieredPartition, type TieringCheckers } from './tiering-checkers';
+import { chainFrom, outcomesOf } from './written-batch';
+
+/** The cluster whose progress after healing is checked. */
+export interface TieredCluster {
+  readonly checkers: TieringCheckers;
+  readonly brokers: readonly BrokerNode[];
+  readonly image: MetadataImage;
+  /** Whether a wall clock has jumped, after which timestamps may lie in the future for minutes. */
+  readonly hasWrongClocks: boolean;
+}
+
+/** Describes a transaction that is open although the remote log has its outcome (TS7); undefined if there is none. */
+export function findLostMarker({ checkers, image }: TieredCluster): string | undefined {
+  for (const { topicId, partition, remote } of checkers.partitions) {
+    const { history } = remote;
+    const chain = chainFrom(
+      history.chainOf(image.partition(topicId, partition)?.leaderEpoch ?? -1),
+      history.remoteStart,
+    );
+    const open = [...outcomesOf(chain)].find(([batch, outcome]) => outcome === undefined && batch.remoteOutcome);
+    if (open !== undefined) return `TS7: ${history.name} lacks the marker for offset ${open[0].header.baseOffset}`;
+  }
+  return undefined;
+}
+
+/** Describes work that an idle cluster has not done (TS8); undefined if uploads, retention and deletions are complete. */
+export function findBacklog(cluster: TieredCluster): string | undefined {
+  for (const partition of cluster.checkers.partitions) {
+    const backlog = remoteBacklog(cluster, partition) ?? localBacklog(cluster, partition);
+    if (backlog !== undefined) return `TS8: ${topicPartitionName(partition)} ${backlog}`;
+  }
+  const [key, ...more] = cluster.checkers.unreferencedKeys();
+  if (key !== undefined) return `TS8: ${key} and ${more.length} more unreferenced objects were not deleted`;
+  return cluster.image.remoteTombstones.size > 0 ? 'TS8: the tombstone of a deleted topic was not removed' : undefined;
+}
+
+function remoteBacklog({ brokers, image, hasWrongClocks }: TieredCluster, tiered: TieredPartition): string | undefined {
+  const { topicId, topic, partition, remote } = tiered;
+  const { segments, history } = remote;
+  const leader = image.partition(topicId, partition)?.leader;
+  const log = brokers.find(({ nodeId }) => nodeId === leader)?.replica(tiered);
+  if (log === undefined) return 'has no leader';
+  if (!isEnabled(image, topic)) return segments.length > 0 ? 'has retained its remote log' : undefined;
+  const isCopying = configured(image, topic, 'remote.log.copy.disable') !== 'true';
+  if (isCopying && Math.max(history.remoteEnd, log.logStartOffset) < log.logEndOffset) {
+    return `is uploaded up to ${history.remoteEnd} of ${log.logEndOffset}`;
+  }
+  const [first, ...later] = segments;
+  if (first === undefined) return undefined;
+  const isTooOld = configured(image, topic, 'retention.ms') !== undefined && !hasWrongClocks;
+  const bytesMax = Number(configured(image, topic, 'retention.bytes') ?? Infinity);
+  const isTooLarge = later.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) > bytesMax;
+  const isExpired = isTooOld || isTooLarge || first.endOffset <= log.logStartOffset;
+  return isExpired ? `has retained the expired remote segment at ${first.baseOffset}` : undefined;
+}
+
+function localBacklog({ brokers, image, hasWrongClocks }: TieredCluster, tiered: TieredPartition): string | undefined {
+  const limit = (key: string): number => Number(configured(image, tiered.topic, key) ?? -2);
+  const isTooOld = limit('local.retention.ms') >= 0 && !hasWrongClocks;
+  const bytesMax = limit('local.retention.bytes') >= 0 ? limit('local.retention.bytes') : Infinity;
+  for (const broker of brokers) {
+    const log = broker.replica(tiered);
+    if (log === undefined || log.topicId !== tiered.topicId || log.segmentCount < 2) continue;
+    const { disk } = broker.machine;
+    const later = disk
+      .list(log.dir)
+      .filter((name) => name.endsWith('.log'))
+      .slice(1);
+    const laterBytes = later.reduce((sum, name) => sum + contentOf(disk, `${log.dir}/${name}`).length, 0);
+    if (isTooOld || laterBytes > bytesMax) return `has ${log.segmentCount} segments on ${broker.host}`;
+  }
+  return undefined;
+}
