@@ -109,8 +109,11 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
   rollIfQuiet(): void {
     const { replica } = this;
     const { log, settings, options } = replica;
-    const sinceMs = log.tiering.activeSinceMs(this.uploadOffset) ?? Infinity;
-    if (options.clock.wallMs() - sinceMs < (settings.tiering?.uploadIntervalMs ?? Infinity)) return;
+    const sinceMs = log.tiering.activeSinceMs(this.uploadOffset);
+    const intervalMs = settings.tiering?.uploadIntervalMs;
+    if (sinceMs === undefined || intervalMs === undefined) return;
+    // A wall clock that was set back must not delay the upload until it has caught up.
+    if (Math.abs(options.clock.wallMs() - sinceMs) < intervalMs) return;
     if (this.uploadBlocker === 'active-segment' && replica.onLog(() => success(log.roll())).ok) replica.tieringIsDue();
   }
 
