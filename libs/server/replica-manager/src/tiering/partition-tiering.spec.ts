@@ -191,6 +191,19 @@ describe('retention of a tiered partition', () => {
     ]);
   });
 
+  it('retains what an empty leader wrote while tiering was disabled, when it is enabled again', async () => {
+    const brokers = await withUpload();
+    await brokers.configure('remote.storage.enable', 'false');
+    await brokers.commitEmpty(3);
+    brokers.kill(1);
+    await brokers.loseDisk(2);
+    await brokers.elect(2);
+    await brokers.write('e');
+    await brokers.configure('remote.storage.enable', 'true');
+    await brokers.time.advance(1_000);
+    expect(brokers.offsets(2)).toEqual([3, 3, 4]);
+  });
+
   it('ends at the local start on every replica when tiering is disabled and the remote log is deleted', async () => {
     const brokers = await withUpload(NO_LOCAL_RETENTION);
     await brokers.configure('remote.storage.enable', 'false');

@@ -51,8 +51,12 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
 
   /** The committed remote log. Undefined before the first commit, and once tiering is off and the remote log is empty. */
   get remoteLog(): RemoteLogState | undefined {
-    const { committed } = this;
-    const isOver = this.replica.settings.tiering === undefined && committed?.startOffset === committed?.endOffset;
+    const { committed, replica } = this;
+    if (committed === undefined || replica.settings.tiering !== undefined) return committed;
+    // An unclean leader must still skip the offsets below the committed start: enabling tiering again deletes them.
+    const isBehind =
+      replica.leader.leaderId === replica.options.nodeId && replica.log.logEndOffset < committed.endOffset;
+    const isOver = committed.startOffset === committed.endOffset && !isBehind && replica.role.kind !== 'restarting';
     return isOver ? undefined : committed;
   }
 
