@@ -58,8 +58,9 @@ export class PartitionHistory {
   }
 
   /** Returns the predecessor of a local log that starts at `offset`. */
-  remoteBatchBefore(offset: number): WrittenBatch | undefined {
-    return this.#remoteBatches.get(offset);
+  batchBefore(offset: number): WrittenBatch | undefined {
+    const required = batchAt(this.required, offset - 1);
+    return required?.header.nextOffset === offset ? required : this.#remoteBatches.get(offset);
   }
 
   /** Returns the chain that the leader of `epoch` must serve. The remote log wins against the leader's own log. */

@@ -79,7 +79,7 @@ export class TieredReplicas {
   /** Adds the batches at the end of a log that the history lacks, and returns the last batch of the log. */
   #readNewBatches(broker: BrokerNode, log: PartitionLog, history: PartitionHistory): WrittenBatch | undefined {
     const { logEndOffset: end, localLogStartOffset: localStart } = log;
-    if (end === localStart) return history.remoteBatchBefore(end);
+    if (end === localStart) return history.batchBefore(end);
     // The usual case on a follower. P4 compares its files with the leader's.
     let last = history.find(end, log.epochAt(offset(end - 1)));
     if (last !== undefined) return last;
@@ -92,7 +92,7 @@ export class TieredReplicas {
       if (last !== undefined) break;
       unknown.unshift(found);
     }
-    last ??= history.remoteBatchBefore(unknown[0]?.header.baseOffset ?? end);
+    last ??= history.batchBefore(unknown[0]?.header.baseOffset ?? end);
     for (const found of unknown) last = history.appended(found, last, log.logStartOffset);
     return last;
   }
