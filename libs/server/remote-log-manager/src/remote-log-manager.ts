@@ -51,7 +51,6 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
   readonly #context: BrokerContext;
   readonly #leaders: RemoteLogLeaders;
   readonly #deletedTopics: DeletedTopics;
-  readonly #throttle: UploadThrottle;
   readonly #restarts = new TaskQueue<() => Promise<void>>(
     (run) => run(),
     () => RESTARTS_MAX,
@@ -76,7 +75,6 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
     });
     this.store = store;
     this.ownership = ownership;
-    this.#throttle = new UploadThrottle(platform, server);
     this.#deletedTopics = new DeletedTopics({ ...shared, nodeId, ownership, delayMs });
     this.#context = {
       platform,
@@ -87,7 +85,7 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
       ownership,
       controller,
       deleter: new ObjectDeleter({ clock: platform.clock, store, ownership, delayMs, signal }),
-      pacer: this.#throttle,
+      throttle: new UploadThrottle(platform, server),
       traffic: new RemoteTraffic(platform.meter),
       warnings: {
         upload: warning(platform, 'failed to upload log segment; retrying'),
@@ -133,7 +131,7 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
     this.#abort.abort();
     this.#timer?.cancel();
     this.#leaders.close();
-    this.#throttle.close();
+    this.#context.throttle.close();
   }
 
   get mayDeleteLocalSegments(): boolean {

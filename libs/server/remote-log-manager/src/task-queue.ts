@@ -11,6 +11,10 @@ export class TaskQueue<Item> {
     private readonly runningMax: () => number,
   ) {}
 
+  get hasWaiting(): boolean {
+    return this.#waiting.size > 0;
+  }
+
   /** Adds an item unless it is waiting already. Its task never begins synchronously. */
   add(item: Item): void {
     this.#waiting.add(item);

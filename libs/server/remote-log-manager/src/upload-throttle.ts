@@ -3,8 +3,24 @@ import type { Platform } from '@milena/platform';
 import type { UploadPacer } from '@milena/remote-log';
 import { Throttler } from '@milena/replica-manager';
 
-/** Paces all uploads of a broker: they yield to the event loop after each piece, for as long as the rate limit requires. */
-export class UploadThrottle implements UploadPacer {
+/** Spreading never makes an upload slower than this, so that a small segment is uploaded at once. */
+const SPREAD_BYTES_PER_MS_MIN = 4 * 1024;
+
+/** What decides how fast one upload should be. */
+export interface UploadDemand {
+  /** The size of the partition's closed segments that are not uploaded yet. */
+  readonly backlogBytes: number;
+  /** Whether other work waits for this upload to end. */
+  readonly isBlocking: () => boolean;
+}
+
+/**
+ * Paces the uploads of a broker. A segment that is sent at full speed takes the CPU and the network from producers for
+ * that time. So an upload runs at the rate at which the partition's backlog takes half the task interval, the time that
+ * a segment waits on average in Kafka. A larger backlog thus raises the rate by itself. The configured rate limit applies
+ * on top, to all uploads together.
+ */
+export class UploadThrottle {
   readonly #throttler: Throttler;
 
   constructor(
@@ -22,13 +38,20 @@ export class UploadThrottle implements UploadPacer {
     return this.#rate < Number.MAX_SAFE_INTEGER;
   }
 
-  /** Each upload sends a piece at least every second, even if all of them run. */
-  pieceBytesMax(): number {
-    return Math.ceil(this.#rate / this.server().number('remote.log.manager.copier.thread.pool.size'));
-  }
-
-  pause(bytes: number): Promise<boolean> {
-    return this.#throttler.pause(bytes);
+  /** Returns the pacer of one upload. It yields to the event loop before each piece that is sent. */
+  pacer({ backlogBytes, isBlocking }: UploadDemand): UploadPacer {
+    const spreadMs = this.server().number('remote.log.manager.task.interval.ms') / 2;
+    // Every byte is transferred twice.
+    const bytesPerMs = Math.max(SPREAD_BYTES_PER_MS_MIN, (2 * backlogBytes) / spreadMs);
+    return {
+      // Each upload sends a piece at least every second, even if all of them run.
+      pieceBytesMax: () => Math.ceil(this.#rate / this.server().number('remote.log.manager.copier.thread.pool.size')),
+      pause: async (bytes, direction) => {
+        const restMs = isBlocking() ? 0 : Math.floor(bytes / bytesPerMs);
+        if (restMs > 0 && !(await this.#throttler.sleep(restMs))) return false;
+        return direction === 'read-back' || this.#throttler.pause(bytes);
+      },
+    };
   }
 
   close(): void {

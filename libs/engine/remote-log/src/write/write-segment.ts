@@ -18,8 +18,8 @@ const CHUNKS_PER_READ = 4;
 export interface UploadPacer {
   /** The most bytes to send after one pause. It keeps the pauses of a low rate shorter than the store's timeout. */
   pieceBytesMax(): number;
-  /** Resolves to true when `bytes` may be sent, or to false if the upload must end. */
-  pause(bytes: number): Promise<boolean>;
+  /** Resolves to true when `bytes` may be sent or read back, or to false if the upload must end. */
+  pause(bytes: number, direction: 'send' | 'read-back'): Promise<boolean>;
 }
 
 /** A segment to upload. */
@@ -44,7 +44,7 @@ export async function writeSegment(access: RemoteAccess, upload: SegmentUpload):
   if (!written.ok) return body.sourceError === undefined ? written : { ok: false, sourceError: body.sourceError };
   const chunks = body.table.finish();
   invariant(chunks.at(-1)?.endOffset === source.endOffset, 'an upload must end with its last batch', { key });
-  const verified = await verifyChunks(access, key, chunks);
+  const verified = await verifyChunks(access, { key, chunks, pacer: upload.pacer });
   if (!verified.ok) return verified;
   const bytes = encodeIndex(partition, name, { ...source, chunks });
   const indexed = await putVerified(access, { name, kind: 'index', bytes });
@@ -91,19 +91,20 @@ class SegmentBody implements ObjectBody {
     }
     const piece = this.#unsent.subarray(0, this.#pacer.pieceBytesMax());
     this.#unsent = this.#unsent.subarray(piece.length);
-    return (await this.#pacer.pause(piece.length)) ? piece : undefined;
+    return (await this.#pacer.pause(piece.length, 'send')) ? piece : undefined;
   }
 }
 
 async function verifyChunks(
   { store, signal }: RemoteAccess,
-  key: string,
-  chunks: readonly Chunk[],
+  { key, chunks, pacer }: { readonly key: string; readonly chunks: readonly Chunk[]; readonly pacer: UploadPacer },
 ): Promise<RemoteResult<void>> {
   let position = 0;
   for (let first = 0; first < chunks.length; first += CHUNKS_PER_READ) {
     const run = chunks.slice(first, first + CHUNKS_PER_READ);
     const length = run.reduce((sum, chunk) => sum + chunk.length, 0);
+    if (!(await pacer.pause(length, 'read-back')))
+      return { ok: false, error: { kind: 'aborted', message: `The upload of ${key} was cancelled.` } };
     const stored = await store.getRange(key, { position, length }, signal);
     if (!stored.ok) return stored;
     for (const chunk of run) {

@@ -58,7 +58,7 @@ const MANAGER_KEYS = {
     default: '30000',
     min: 1,
     unit: 'milliseconds',
-    doc: 'Interval in milliseconds at which the leader of a tiered partition looks for segments to upload and for remote segments that have expired.',
+    doc: 'Interval in milliseconds at which the broker looks for quiet partitions and expired remote segments, deletes objects, and checks the owner of the object store. It is also the longest backoff after a failure. An upload begins when its segment closes, and is spread over at most half of this time.',
   },
   'remote.log.manager.copier.thread.pool.size': {
     ...DYNAMIC,

@@ -153,6 +153,25 @@ describe('the leader of a tiered partition', () => {
     expect(tiered.remoteLog?.endOffset).toBe(1);
   });
 
+  it('spreads a large upload over time, unless a commit waits for it', async () => {
+    const config = { 'remote.log.manager.task.interval.ms': '30000' };
+    const tiered = await new TieredFixture({ config }).startWithTopic([1]);
+    const uploadMs = async (meanwhile: () => void): Promise<number> => {
+      const end = (tiered.remoteLog?.endOffset ?? 0) + 2;
+      await tiered.produced(1, ['x'.repeat(1_000_000)]);
+      await tiered.writeSegments('x'.repeat(1_000_000));
+      tiered.manager(1).onDue(replicaOn(tiered, 1));
+      const startMs = tiered.time.nowMs();
+      await tiered.time.advance(50);
+      meanwhile();
+      await tiered.time.runUntil(() => tiered.remoteLog?.endOffset === end);
+      return tiered.time.nowMs() - startMs;
+    };
+    // Two megabytes are sent and read back at 4 MiB per second.
+    expect(Math.round((await uploadMs(() => {})) / 100)).toBe(10);
+    expect(await uploadMs(() => tiered.deleteRecords(1, 1))).toBeLessThan(300);
+  });
+
   it('records one trace per upload', async () => {
     const tracer = createRecordingTracer();
     const tiered = await new TieredFixture({ tracerOf: () => tracer }).startWithTopic([1]);

@@ -1,12 +1,13 @@
 import type { BrokerLimits } from '@milena/broker-lifecycle';
 import type { RemoteLogClient } from '@milena/controller-client';
 import type { Platform, RateLimitedWarning } from '@milena/platform';
-import type { RemoteAccess, UploadPacer } from '@milena/remote-log';
+import type { RemoteAccess } from '@milena/remote-log';
 import type { Partition } from '@milena/replica-manager';
 import type { ObjectDeleter } from '../garbage/object-deleter';
 import type { RemoteTraffic } from '../metrics/remote-traffic';
 import type { ObservedStore } from '../store/observed-store';
 import type { StoreOwnership } from '../store/store-ownership';
+import type { UploadThrottle } from '../upload-throttle';
 
 /** What the leaders of all tiered partitions of a broker share. */
 export interface BrokerContext {
@@ -20,7 +21,7 @@ export interface BrokerContext {
   readonly ownership: StoreOwnership;
   readonly controller: Pick<RemoteLogClient, 'commit'>;
   readonly deleter: ObjectDeleter;
-  readonly pacer: UploadPacer & { readonly isRateLimited: boolean };
+  readonly throttle: UploadThrottle;
   readonly traffic: RemoteTraffic;
   readonly warnings: Readonly<Record<'upload' | 'cleanup' | 'commit', RateLimitedWarning>>;
 }

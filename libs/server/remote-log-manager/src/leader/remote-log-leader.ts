@@ -50,8 +50,9 @@ export class RemoteLogLeader {
     this.#committer = new Committer(context);
     this.#manifests = new ManifestCache(access);
     this.#garbage = new GarbageCollector(context);
+    const isBlocking = (): boolean => this.#running.commit || queues.uploads.hasWaiting;
     const parts = { committer: this.#committer, manifests: this.#manifests, garbage: this.#garbage };
-    this.#writer = new RemoteLogWriter(context, parts);
+    this.#writer = new RemoteLogWriter(context, { ...parts, isBlocking });
     this.#uploads = new Attempts(context, 'upload');
     this.#cleanups = new Attempts(context, 'cleanup');
   }
@@ -115,7 +116,7 @@ export class RemoteLogLeader {
     const { tiering, log, topicPartition } = this.partition;
     const { uploadBlocker: blocker, committed: state, backlog } = tiering;
     if (blocker === 'not-leader') return undefined;
-    const { ownership, store, pacer } = this.#context;
+    const { ownership, store, throttle } = this.#context;
     const { attempts: commits } = this.#committer;
     const reason = localRetentionReason({
       blocker,
@@ -123,7 +124,7 @@ export class RemoteLogLeader {
       storeFailure: store.failure?.state,
       lastFailure: commits.reason ?? this.#uploads.reason,
       isUploading: this.#running.upload,
-      isRateLimited: pacer.isRateLimited,
+      isRateLimited: throttle.isRateLimited,
       hasUploadedSegment: log.localLogStartOffset < (state?.endOffset ?? 0),
     });
     const uploadError = blocker === undefined ? this.#uploads.lastError : undefined;

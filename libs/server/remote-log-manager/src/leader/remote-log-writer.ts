@@ -14,6 +14,8 @@ interface Parts {
   readonly committer: Committer;
   readonly manifests: ManifestCache;
   readonly garbage: GarbageCollector;
+  /** Whether a commit or another partition's upload waits for the upload in progress. */
+  readonly isBlocking: () => boolean;
 }
 
 /** The commits of a leader that write objects. Each method must run in a turn of the committer. */
@@ -72,11 +74,13 @@ export class RemoteLogWriter {
   }
 
   async #upload(state: RemoteLogState, source: UploadSource, span: Span): Promise<AttemptFailure | undefined> {
-    const { access, limits, pacer, platform, partition } = this.context;
+    const { access, limits, throttle, platform, partition } = this.context;
     // If the manifest cannot be read, the upload cannot be committed.
     const previous = await this.parts.manifests.load(state);
     if (!previous.ok) return remoteFailure(previous.error);
     const name = this.#nameAfter(state);
+    const { isBlocking } = this.parts;
+    const pacer = throttle.pacer({ backlogBytes: partition.tiering.backlog.closedBytes, isBlocking });
     const written = await writeSegment(access, { name, source, chunkBytes: limits.remoteChunkBytes, pacer });
     if (!written.ok) {
       this.parts.garbage.suspectGarbage();
