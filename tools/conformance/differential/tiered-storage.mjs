@@ -81,7 +81,8 @@ async function checkTieringAgain(address) {
 }
 
 export async function run(note) {
-  const [store, kafkaStore] = [startDirectoryStore(), startDirectoryStore()];
+  const store = startDirectoryStore();
+  const kafkaStore = startDirectoryStore();
   const [kafka, milena] = await Promise.allSettled([
     startKafka(kafkaStore.directory),
     startCombinedNodes({ count: 1, set: { ...TIERING, 'remote.log.storage.url': store.url() } }),

@@ -18,7 +18,8 @@ export function tieredRetentionError(config: TopicConfig): string | undefined {
 }
 
 function localLimitError(config: TopicConfig, unit: Unit): string | undefined {
-  const [total, local] = [config.number(`retention.${unit}`), config.number(`local.retention.${unit}`)];
+  const total = config.number(`retention.${unit}`);
+  const local = config.number(`local.retention.${unit}`);
   if (total < 0 || local === AS_TOTAL || (local >= 0 && local <= total)) return undefined;
   const totalText = config.text(`retention.${unit}`);
   const reason =

@@ -43,7 +43,7 @@ describe('commitRemoteLogs', () => {
     { manifest: 'm'.repeat(201) },
     { sizeBytes: 0 },
     { segmentCount: -1 },
-  ])('rejects a state with %j', (fields) => {
+  ])('rejects the malformed state %#', (fields) => {
     const commits = [commitOf(0, remoteState(1, 0, 0)), commitOf(0, { ...remoteState(2, 0, 10), ...fields }, 0)];
     expect(send(tieredCluster(), commits)).toEqual(['ok', 'INVALID_REQUEST']);
   });

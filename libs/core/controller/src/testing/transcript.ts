@@ -65,18 +65,13 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
   const options = new Map(words.map((word) => word.split('=') as [string, string | undefined]));
   const text = (key: string) => (options.get(key) === undefined ? {} : { [key]: options.get(key) });
   const number = (key: string) => (options.get(key) === undefined ? {} : { [key]: Number(options.get(key)) });
+  const flags = { clean: options.has('clean'), tiered: options.has('tiered') };
   const id = Number(target);
   switch (command) {
     case 'cluster':
       return [];
     case 'broker':
-      scenario.start(id, {
-        ...text('dir'),
-        ...text('rack'),
-        ...text('machine'),
-        clean: options.has('clean'),
-        tiered: options.has('tiered'),
-      });
+      scenario.start(id, { ...text('dir'), ...text('rack'), ...text('machine'), ...flags });
       return formatRecords(scenario);
     case 'register':
       if (options.has('expired')) scenario.sessions.end(id);
@@ -87,7 +82,7 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
             ...text('machine'),
             ...text('incarnation'),
             ...text('cluster'),
-            clean: options.has('clean'),
+            ...flags,
             ...(options.has('former') ? { formerEpoch: Number(options.get('former')) } : {}),
           }),
         ),
@@ -127,14 +122,16 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
     case 'alter':
       return alter(scenario, target, options);
     case 'elect':
-      return elect(scenario, target, words)
-        .flatMap(({ name, result }) =>
-          result.ok ? [`${name} elected`] : outcome(result).map((line) => `${name} ${line}`),
-        )
-        .concat(formatRecords(scenario));
+      return electLeaders(scenario, target, words);
     default:
       return changed(scenario, commandNamed(command)(scenario, target, words));
   }
+}
+
+function electLeaders(scenario: Scenario, type: string, names: readonly string[]): string[] {
+  return elect(scenario, type, names)
+    .flatMap(({ name, result }) => (result.ok ? [`${name} elected`] : outcome(result).map((line) => `${name} ${line}`)))
+    .concat(formatRecords(scenario));
 }
 
 function createPartitions(scenario: Scenario, target: string, words: readonly string[]): string[] {

@@ -81,8 +81,17 @@ describe('planUndo', () => {
   it('blocks a tiered topic until its tiering is disabled and its remote log is empty', () => {
     const feature: MetadataRecord = { type: 'FeatureLevelRecord', name: 'remote.storage.version', featureLevel: 1 };
     const remoteLog = (end: number): MetadataRecord => ({
-      ...{ type: 'RemoteLogRecord', topicId: FIRST, partitionId: 0, version: 2, manifest: 'm', maxTimestamp: 0 },
-      ...{ startOffset: offset(5), endOffset: offset(end), lastEpoch: 0, sizeBytes: 1, segmentCount: 1 },
+      type: 'RemoteLogRecord',
+      topicId: FIRST,
+      partitionId: 0,
+      version: 2,
+      manifest: 'm',
+      maxTimestamp: 0,
+      startOffset: offset(5),
+      endOffset: offset(end),
+      lastEpoch: 0,
+      sizeBytes: 1,
+      segmentCount: 1,
     });
     const undoWith = (...records: MetadataRecord[]) => undo(topic(), [feature, ...topic(), ...records]);
     const blocked = [expect.stringContaining("topic 'orders' is tiered")];

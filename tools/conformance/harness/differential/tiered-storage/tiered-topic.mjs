@@ -8,7 +8,8 @@ import { fetching, newTopic, offsetOf, store } from '../kafka-protocol/topics.mj
 export const SPECIAL = { latest: -1, earliest: -2, max: -3, local: -4, tiered: -5, pending: -6 };
 export const TIERED = { 'remote.storage.enable': 'true', 'segment.bytes': '1048576' };
 const TOPIC = 2;
-const [SET, DELETE] = [0, 1];
+const SET = 0;
+const DELETE = 1;
 const settledWithinMs = 90_000;
 
 /** A time `seconds` after the first record, which is the same for both brokers. */
