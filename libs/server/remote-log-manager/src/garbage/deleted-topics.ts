@@ -8,6 +8,9 @@ import type { LastError } from '../remote-log-status';
 import type { StoreOwnership } from '../store/store-ownership';
 import { deleteObjects } from './delete-objects';
 
+/** A round ends after this many failures: one topic must not block the others, nor may thousands flood a failing store. */
+const FAILURES_MAX = 3;
+
 export interface DeletedTopicsOptions {
   readonly platform: Pick<Platform, 'clock' | 'random' | 'logger'>;
   readonly nodeId: number;
@@ -56,9 +59,13 @@ export class DeletedTopics {
     if (tombstones.size > 0 && !ownership.mayWrite) return;
     this.#isRunning = true;
     let failed: { readonly topic: string; readonly error: string } | undefined;
+    let failures = 0;
     for (const [topicId, topic] of tombstones) {
-      const error = ownership.mayWrite ? await this.#advance(topicId, topic) : undefined;
-      if (error !== undefined) failed = { topic, error };
+      if (!ownership.mayWrite || failures === FAILURES_MAX) break;
+      const error = await this.#advance(topicId, topic);
+      if (error === undefined) continue;
+      failed = { topic, error };
+      failures += 1;
     }
     this.#isRunning = false;
     if (failed === undefined || this.options.signal.aborted) return this.#failures.succeeded();
