@@ -29,7 +29,7 @@ export interface UploadBacklog {
 }
 
 /** A closed segment that waits for its upload. */
-export interface ClosedSegment {
+interface ClosedSegment {
   readonly endOffset: Offset;
   /** The time from which retention counts, in milliseconds since 1970. */
   readonly retentionTimestamp: number;
