@@ -18,7 +18,8 @@ export const covers = [
   'tools/conformance/harness/package/',
 ];
 
-const unpackedBytesMax = 6e6;
+/** About 0.3 MB of this is tiered storage and backup, which the package cannot enable but which the broker imports. */
+const unpackedBytesMax = 6.3e6;
 const examples = join(root, 'docs', 'examples');
 
 async function runTests(node, file, options, note) {

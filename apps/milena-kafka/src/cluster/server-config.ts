@@ -74,5 +74,7 @@ export function serverConfig(options: KafkaOptions, nodeId: number): ServerConfi
   const provided = resolveConfigVariables(entries, variables);
   const resolved = provided.ok ? resolveServerConfig(provided.entries) : provided;
   if (!resolved.ok) throw new Error(resolved.problems.map(problemText).join('\n'));
+  if (resolved.config.boolean('remote.log.storage.system.enable'))
+    throw new Error('config: remote.log.storage.system.enable must be false; milena-kafka has no tiered storage');
   return resolved.config;
 }

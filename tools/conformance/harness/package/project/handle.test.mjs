@@ -279,6 +279,9 @@ describe('a Kafka with SASL', () => {
     assert.rejects(startKafka({ config: { 'sasl.enabled.mechanisms': 'OAUTHBEARER' } }), /expected.issuer/));
 });
 
+test('rejects tiered storage, which would otherwise never upload', () =>
+  assert.rejects(startKafka({ config: { 'remote.log.storage.system.enable': true } }), /has no tiered storage/));
+
 describe('a consumer that a later hook disconnects', () => {
   const kafka = useKafka({ topics: { orders: { messages: [{ value: 'first' }] } } });
   const ends = [];
