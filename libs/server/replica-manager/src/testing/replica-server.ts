@@ -5,6 +5,7 @@ import { MetadataFollower } from '@milena/metadata-follower';
 import { randomUuid, type Offset, type Steps } from '@milena/model';
 import { snapshotTriggers } from '@milena/raft-driver';
 import { BrokerReplicas } from '../broker-replicas';
+import type { RemoteReads } from '../fetch/remote-reads';
 import { cleanShutdownEpochOf } from '../log-dirs/clean-shutdown-epoch';
 import type { Partition } from '../partition/partition';
 import { observers, type PartitionObserver } from '../partition/partition-observer';
@@ -22,6 +23,7 @@ export interface HostedLib {
   readonly observer?: PartitionObserver;
   readonly subjectIds?: SubjectIds;
   readonly remoteLogs?: RemoteLogs<Partition> | undefined;
+  readonly remoteReads?: RemoteReads | undefined;
   start?(): void;
   apply?(delta: MetadataDelta, image: MetadataImage): void;
   readFailed?(partition: Partition, at: Offset): void;
@@ -71,7 +73,7 @@ export class ReplicaServer {
       reportsDirectories: true,
       observer: this.#hosted.observer ?? observers([]),
       remoteLogs: this.#hosted.remoteLogs,
-      remoteReads: undefined,
+      remoteReads: this.#hosted.remoteReads,
       onCorruption: (partition, at) => this.#hosted.readFailed?.(partition, at),
       verifyWithCoordinator: () => Promise.reject(new Error('a ReplicaServer has no transaction coordinator')),
       subjectIds: this.#hosted.subjectIds ?? NO_REGISTRY,

@@ -1,5 +1,6 @@
 import { REMOTE_STORAGE_FEATURE } from '@milena/metadata';
 import { failure, invariant, offset, success, type RemoteLogState } from '@milena/model';
+import type { RemoteReads } from '../fetch/remote-reads';
 import type { Partition } from '../partition/partition';
 import type { RemoteLogs, RestartPoint } from '../tiering/remote-logs';
 import { ClusterFixture, TOPIC, type ClusterFixtureOptions } from './cluster-fixture';
@@ -14,6 +15,8 @@ class ScriptedRemoteLogs implements RemoteLogs<Partition> {
   readonly points = new Map<number, RestartPoint>();
   readonly brokersWithoutTiering = new Set<number>();
   mayDeleteLocalSegments = true;
+  /** How the brokers that start from now on read remote records. */
+  reads: RemoteReads | undefined;
   isDown = false;
   dueCount = 0;
 
@@ -35,10 +38,14 @@ export class TieredFixture extends ClusterFixture<ReplicaServer> {
   ) {
     const config = { 'remote.log.storage.system.enable': 'true', ...options?.config };
     const remoteLogsOf = (id: number) => (store.brokersWithoutTiering.has(id) ? undefined : store);
-    super((server) => new ReplicaServer(server, () => ({ remoteLogs: remoteLogsOf(server.config.nodeId) })), {
-      ...options,
-      config,
-    });
+    super(
+      (server) =>
+        new ReplicaServer(server, () => ({ remoteLogs: remoteLogsOf(server.config.nodeId), remoteReads: store.reads })),
+      {
+        ...options,
+        config,
+      },
+    );
   }
 
   get remoteLog(): RemoteLogState | undefined {
