@@ -51,7 +51,8 @@ async function round(cluster, topic) {
   await produce(cluster, topic, { count: RECORDS_PER_SECOND * BACKLOG_SECONDS, settings: [] });
   const cpuSeconds = () =>
     cluster.ids('broker').reduce((sum, id) => sum + processSeconds(cluster.pid('broker', id)), 0);
-  const [uploadedBefore, cpuBefore] = [await uploadedBytes(cluster), cpuSeconds()];
+  const uploadedBefore = await uploadedBytes(cluster);
+  const cpuBefore = cpuSeconds();
   const count = RECORDS_PER_SECOND * ROUND_SECONDS;
   const { p50, p99 } = await produce(cluster, topic, { count, settings: [`rate=${RECORDS_PER_SECOND}`] });
   const cpu = (cpuSeconds() - cpuBefore) / ((count * RECORD_BYTES) / 1e9);

@@ -138,6 +138,9 @@ export class BrokerNode {
     const rack = server.string('broker.rack');
     return new BrokerServer({
       ...base,
+      remoteStore: undefined,
+      restoreStore: undefined,
+      backupCipher: undefined,
       platform,
       controllerChannel: channel(),
       lifecycleChannel: channel(),

@@ -56,7 +56,8 @@ export async function readChunks(
   name: string,
   chunks: readonly Chunk[],
 ): Promise<RemoteResult<{ readonly chunks: readonly Chunk[]; readonly bytes: Buffer }>> {
-  const [first, last] = [chunks[0], chunks.at(-1)];
+  const [first] = chunks;
+  const last = chunks.at(-1);
   invariant(first !== undefined && last !== undefined, 'there is a chunk to download', { name });
   const key = objectKey(partition, name, 'log');
   const range = { position: first.position, length: last.position + last.length - first.position };

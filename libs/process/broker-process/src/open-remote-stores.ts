@@ -4,7 +4,7 @@ import { openObjectStore } from '@milena/object-store';
 import type { ObjectStore } from '@milena/platform';
 import { createSecretCipher } from '@milena/platform-node';
 
-/** The object stores of a broker, and the cipher of its backups. All are unset if tiered storage is disabled. */
+/** The object stores of a broker, and the cipher of its backups. All are undefined if tiered storage is disabled. */
 export type RemoteStores = Pick<BrokerServerOptions, 'remoteStore' | 'restoreStore' | 'backupCipher'>;
 
 type UrlKey = 'remote.log.storage.url' | 'remote.log.restore.url';
@@ -31,7 +31,8 @@ function openStore(server: NodeConfig['server'], key: UrlKey): ObjectStore | und
 
 /** Opens the configured object stores, without accessing them. Throws an error that names the config if one is invalid. */
 export function openRemoteStores({ server }: Pick<NodeConfig, 'server'>): RemoteStores {
-  if (!server.boolean('remote.log.storage.system.enable')) return {};
+  if (!server.boolean('remote.log.storage.system.enable'))
+    return { remoteStore: undefined, restoreStore: undefined, backupCipher: undefined };
   const remoteStore = openStore(server, 'remote.log.storage.url');
   const restoreStore = openStore(server, 'remote.log.restore.url');
   if (remoteStore === undefined)
@@ -39,7 +40,7 @@ export function openRemoteStores({ server }: Pick<NodeConfig, 'server'>): Remote
   const secret = server.string('remote.log.backup.encryption.key');
   if (secret === '') throw new Error('remote.log.backup.encryption.key must not be empty');
   const backupCipher = secret === undefined ? undefined : createSecretCipher(secret);
-  if (restoreStore === undefined) return { remoteStore, backupCipher };
+  if (restoreStore === undefined) return { remoteStore, restoreStore, backupCipher };
   if (restoreStore.url === remoteStore.url) return { remoteStore, restoreStore: remoteStore, backupCipher };
   const both = `remote.log.restore.url=${restoreStore.url} and remote.log.storage.url=${remoteStore.url}`;
   if (restoreStore.url.split(':')[0] !== remoteStore.url.split(':')[0]) {

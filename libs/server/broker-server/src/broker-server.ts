@@ -72,12 +72,12 @@ export interface BrokerServerOptions {
    */
   readonly stateDir: string;
   readonly abandonedReplicas?: AbandonedReplicas | undefined;
-  /** The store at `remote.log.storage.url`. Unset unless `remote.log.storage.system.enable` is true. */
-  readonly remoteStore?: ObjectStore | undefined;
+  /** The store at `remote.log.storage.url`. Undefined unless `remote.log.storage.system.enable` is true. */
+  readonly remoteStore: ObjectStore | undefined;
   /** The store at `remote.log.restore.url`, if that key is set. */
-  readonly restoreStore?: ObjectStore | undefined;
+  readonly restoreStore: ObjectStore | undefined;
   /** The cipher of `remote.log.backup.encryption.key`, if that key is set. */
-  readonly backupCipher?: Cipher | undefined;
+  readonly backupCipher: Cipher | undefined;
   /** Called with the effective configuration whenever a per-broker or cluster-wide dynamic broker config changes. */
   readonly onConfigured: (server: EffectiveServerConfig) => void;
   /** Creates the Kafka API handler: `createApiHandler`, or a fake in specs. */
@@ -128,6 +128,7 @@ export class BrokerServer {
     const principal = `User:broker-${nodeId}`;
     const brokerEpoch = (): number => this.#lifecycle.brokerEpoch;
     const image = (): MetadataImage => this.#follower.image;
+    const server = (): EffectiveServerConfig => this.#effectiveConfig;
     this.#effectiveConfig = withoutDynamicConfigs(config.server);
     this.#incarnationId = randomUuid((count) => platform.random.bytes(count));
     this.#follower = this.#createFollower();
@@ -136,22 +137,15 @@ export class BrokerServer {
     const waitForMetadata: BrokerContext['waitForMetadata'] = (offset, timeoutMs) =>
       this.#follower.waitFor(this.#ownOffset(offset), timeoutMs);
     const producerIds = new ProducerIdManager({ nodeId, principal, brokerEpoch, controllerChannel });
-    const coordinated = {
-      ...options,
-      image,
-      waitForMetadata,
-      logDirectoryPath: options.stateDir,
-      replicas: () => this.#replicas,
-    };
+    const replicas = (): BrokerReplicas => this.#replicas;
+    const coordinated = { ...options, image, waitForMetadata, logDirectoryPath: options.stateDir, replicas };
     this.#groups = new GroupCoordinators(coordinated);
     this.#transactions = new TransactionCoordinators({ ...coordinated, groups: this.#groups, producerIds });
     this.#shares = createBrokerShares({ ...coordinated, groups: this.#groups });
     this.#subjectIds = this.#createSubjectIds();
     this.remoteLogs = this.#createRemoteLogs(principal);
     const coordinators = [this.#groups, this.#transactions, this.#shares];
-    const remoteReads =
-      this.remoteLogs &&
-      createRemoteReads({ platform, store: this.remoteLogs.store, image, server: () => this.#effectiveConfig });
+    const remoteReads = this.remoteLogs && createRemoteReads({ platform, store: this.remoteLogs.store, image, server });
     this.remoteReader = remoteReads?.reader;
     this.#replicas = new BrokerReplicas({
       ...options,

@@ -1,4 +1,3 @@
-import { crc32c } from '@milena/bytes';
 import type { UploadSource } from '@milena/log-store';
 import { invariant, type Failure, type Result } from '@milena/model';
 import type { ObjectBody } from '@milena/platform';
@@ -6,8 +5,8 @@ import { checksumOf } from '../format/envelope';
 import type { RemoteSegment } from '../format/manifest';
 import { objectKey } from '../format/object-keys';
 import { encodeIndex, type Chunk } from '../format/segment-index';
-import type { RemoteAccess } from '../read-objects';
-import { corruptObject, type RemoteResult } from '../remote-result';
+import { readChunks, type RemoteAccess } from '../read-objects';
+import type { RemoteResult } from '../remote-result';
 import { ChunkTable } from './chunk-table';
 import { putVerified } from './put-verified';
 
@@ -44,7 +43,7 @@ export async function writeSegment(access: RemoteAccess, upload: SegmentUpload):
   if (!written.ok) return body.sourceError === undefined ? written : { ok: false, sourceError: body.sourceError };
   const chunks = body.table.finish();
   invariant(chunks.at(-1)?.endOffset === source.endOffset, 'an upload must end with its last batch', { key });
-  const verified = await verifyChunks(access, { key, chunks, pacer: upload.pacer });
+  const verified = await verifyChunks(access, upload, chunks);
   if (!verified.ok) return verified;
   const bytes = encodeIndex(partition, name, { ...source, chunks });
   const indexed = await putVerified(access, { name, kind: 'index', bytes });
@@ -96,23 +95,19 @@ class SegmentBody implements ObjectBody {
 }
 
 async function verifyChunks(
-  { store, signal }: RemoteAccess,
-  { key, chunks, pacer }: { readonly key: string; readonly chunks: readonly Chunk[]; readonly pacer: UploadPacer },
+  access: RemoteAccess,
+  { name, pacer }: SegmentUpload,
+  chunks: readonly Chunk[],
 ): Promise<RemoteResult<void>> {
-  let position = 0;
-  for (let first = 0; first < chunks.length; first += CHUNKS_PER_READ) {
-    const run = chunks.slice(first, first + CHUNKS_PER_READ);
-    const length = run.reduce((sum, chunk) => sum + chunk.length, 0);
-    if (!(await pacer.pause(length, 'read-back')))
-      return { ok: false, error: { kind: 'aborted', message: `The upload of ${key} was cancelled.` } };
-    const stored = await store.getRange(key, { position, length }, signal);
-    if (!stored.ok) return stored;
-    for (const chunk of run) {
-      const bytes = stored.value.subarray(chunk.position - position, chunk.position - position + chunk.length);
-      if (bytes.length !== chunk.length || crc32c(bytes) !== chunk.crc)
-        return corruptObject(key, 'it differs from what was just written');
-    }
-    position += length;
+  // A read returns the chunks before a corrupt one, so the next read begins with that one and fails.
+  for (let verified = 0; verified < chunks.length;) {
+    const run = chunks.slice(verified, verified + CHUNKS_PER_READ);
+    const bytes = run.reduce((sum, { length }) => sum + length, 0);
+    if (!(await pacer.pause(bytes, 'read-back')))
+      return { ok: false, error: { kind: 'aborted', message: `The upload of the segment ${name} was cancelled.` } };
+    const read = await readChunks(access, name, run);
+    if (!read.ok) return read;
+    verified += read.value.chunks.length;
   }
   return { ok: true, value: undefined };
 }

@@ -346,6 +346,8 @@ export class BrokerNode implements WatchedBroker {
       ...directories,
       stateDir: DATA_DIRECTORY,
       remoteStore: this.options.openRemoteStore?.(this.host, incarnation),
+      restoreStore: undefined,
+      backupCipher: undefined,
       requestHandler: (context) => {
         const { port } = this.options;
         const groups = plantInGroups(context.groups, port);

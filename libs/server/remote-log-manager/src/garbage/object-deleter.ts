@@ -5,7 +5,7 @@ import { deleteObjects } from './delete-objects';
 /** Bounds the memory of the queue. Garbage beyond it is found again by a later sweep. */
 const QUEUED_KEYS_MAX = 200_000;
 
-/** Objects that no commit can refer to any more. They remain garbage whoever leads their partition. */
+/** Objects that no commit can refer to any more. They remain garbage after a change of leader. */
 export interface Garbage {
   readonly keys: readonly string[];
   /** Called once. After an error, some of the objects may remain. */

@@ -160,6 +160,9 @@ export class ZookeeperModeFixture {
     const channel = () => createActiveControllerChannel({ ...common, metadataLog, bootstrap: quorum ?? [] });
     const broker = new BrokerServer({
       ...common,
+      remoteStore: undefined,
+      restoreStore: undefined,
+      backupCipher: undefined,
       config: {
         nodeId: id,
         clusterId,
