@@ -1,7 +1,7 @@
 import * as small from './kills-under-transactions.mjs';
 
 export const title =
-  'Java and librdkafka read 2 GB of transactions with 50 MB of local retention, after brokers and the store were killed';
+  'Java and librdkafka read 2 GB of transactions with 50 MB of local retention, after kills, and again after a restore';
 export const { needs, clusterKinds, covers } = small;
 export const tier = 'full';
 export const timeoutMs = 1_500_000;

@@ -1,8 +1,10 @@
+import { restoreAfterLoss } from '../harness/tiered-storage/restore-after-loss.mjs';
+import { BACKUP_KEY } from '../harness/tiered-storage/restore.mjs';
 import { startS3Store } from '../harness/tiered-storage/test-store.mjs';
 import { transactionsUnderKills } from '../harness/tiered-storage/transactions-under-kills.mjs';
 
 export const title =
-  'Java and librdkafka read every committed record of a tiered topic once, after brokers and the store were killed';
+  'Java and librdkafka read every committed record of a tiered topic once, after kills, and again after a restore';
 export const needs = ['kcat', 'python', 'kafkaTools', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
@@ -10,6 +12,7 @@ export const timeoutMs = 300_000;
 export const covers = [
   'libs/adapter/object-store/',
   'libs/engine/remote-log/',
+  'libs/server/cluster-backup/',
   'libs/server/remote-log-manager/',
   'tools/conformance/harness/tiered-storage/',
 ];
@@ -20,8 +23,11 @@ export async function run(note, { startCluster }, size = SMALL) {
   const store = await startS3Store({ isProxied: false });
   let cluster;
   try {
-    cluster = await startCluster(store.clusterOptions({ controllers: 1, set: ['broker.session.timeout.ms=3000'] }));
-    await transactionsUnderKills(note, { cluster, store, ...size });
+    const set = ['broker.session.timeout.ms=3000', BACKUP_KEY];
+    const options = store.clusterOptions({ controllers: 1, gateways: 1, registries: 1, set });
+    cluster = await startCluster(options);
+    const written = await transactionsUnderKills(note, { cluster, store, ...size });
+    await restoreAfterLoss(note, { startCluster, store, options, source: cluster, ...written });
   } finally {
     await cluster?.stop();
     await store.stop();
