@@ -45,6 +45,11 @@ const objectsBelow = ({ objectService }: BackupFixture, url: string) =>
 const lose = (cluster: BackupFixture, key: string | undefined) =>
   cluster.objectService.objects.delete(`${STORE_URL}/${key}`);
 
+/** Gives the store of `successor` the objects that `source` has written since. */
+function addLateWrites(source: BackupFixture, { objectService: { objects } }: BackupFixture): void {
+  for (const [url, bytes] of source.objectService.objects) if (!objects.has(url)) objects.set(url, bytes);
+}
+
 describe('a restore', () => {
   it('brings back the records up to the last upload without reading them, and producers continue', async () => {
     const source = await sourceCluster({}, async (cluster) => {
@@ -171,13 +176,44 @@ describe('a restore', () => {
     await source.writeSegments('late', 'later');
     await source.commit('billing', 2);
     await source.backUp(1);
-    for (const [url, bytes] of source.objectService.objects)
-      if (!second.objectService.objects.has(url)) second.objectService.objects.set(url, bytes);
+    addLateWrites(source, second);
     const third = await second.successor();
     expect(await third.restore(TAKE_OVER)).toMatchObject({ error: undefined, losses: [] });
     expect(await third.readable(1)).toEqual(['a', 'b', 'c', 'x']);
     expect(await third.committed('billing')).toMatchObject({ offset: 4 });
     expect(third.partition.leaderEpoch).toBe(2_000_000);
+  });
+
+  it("ignores a former owner's late manifest, although the cluster that took over has uploaded nothing", async () => {
+    const source = await sourceCluster();
+    const second = await source.successor();
+    await second.restore(TAKE_OVER);
+    await second.backUp(1);
+    await source.writeSegments('late');
+    await source.time.advance(1_200);
+    addLateWrites(source, second);
+    expect((await (await second.successor()).restore(TAKE_OVER)).topics[0]?.partitions[0]?.endOffset).toBe(3n);
+  });
+
+  it('continues the offsets of a partition that retention has emptied', async () => {
+    const source = await sourceCluster();
+    source.deleteRecords(1, 4);
+    await source.backUp(1);
+    const cluster = await source.successor();
+    expect(await cluster.restore(TAKE_OVER)).toMatchObject({ error: undefined, losses: [] });
+    expect(await cluster.produced(1, ['e'])).toMatchObject({ error: 'NONE', baseOffset: 4 });
+  });
+
+  it('copies a remote log whose manifest has pages', async () => {
+    const values = Array.from({ length: 135 }, (_, index) => `${index}`);
+    const source = await new BackupFixture().startWithTopic([1]);
+    await source.writeSegments(...values);
+    await source.time.runUntil(() => source.remoteLog?.endOffset === values.length, 300_000);
+    await source.backUp(1);
+    expect(source.topicKeys('page')).not.toEqual([]);
+    const cluster = await source.successor(AS_COPY);
+    await cluster.restore();
+    expect(await cluster.readable(1)).toEqual(values);
   });
 
   it('copies to another prefix, also if the source deletes objects meanwhile, and leaves the source unchanged', async () => {

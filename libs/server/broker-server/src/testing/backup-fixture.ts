@@ -30,14 +30,11 @@ export class BackupFixture extends TieredFixture {
     const next = new BackupFixture({ 'remote.log.restore.url': STORE_URL, ...config });
     for (const [url, bytes] of this.objectService.objects) next.objectService.objects.set(url, bytes);
     // A broker's id seeds its randomness, so a new cluster would otherwise draw the same storage id.
-    this.#successors += 1;
-    next.#successors = this.#successors * 10;
-    next.log.append([{ type: 'RemoteStorageRecord', storageId: testUuid(200 + (this.#successors % 50)) }]);
+    const storageId = testUuid(200 + (this.log.image.restore?.generation ?? 0));
+    next.log.append([{ type: 'RemoteStorageRecord', storageId }]);
     await next.start(1);
     return next;
   }
-
-  #successors = 0;
 
   backup(id = 1): ClusterBackup {
     const { backup } = this.broker(id).server;

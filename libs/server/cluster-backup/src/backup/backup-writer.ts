@@ -8,8 +8,8 @@ import { backupKey, listBackups, newestFirst, type BackupPart, type BackupVersio
 import { encodeBackupObject } from '../format/backup-object';
 import { storeFailure } from '../store-calls';
 import { BackupMetrics } from './backup-metrics';
+import { backupParts, partContent, partWriter, type PartContent } from './backup-parts';
 import { obsoleteBackups } from './obsolete-backups';
-import { partContent, partWriters, type PartContent, type PartWriter } from './part-writers';
 
 /** How often the writer looks for changes that do not wait for the interval, and repeats what has failed. */
 const CHECK_INTERVAL_MS = 5_000;
@@ -29,6 +29,7 @@ interface Upload {
 /** Uploads the parts of the backup that belong to this broker (decision 87). */
 export class BackupWriter {
   readonly #intervalMs: number;
+  readonly #schemasTopic: string;
   readonly #metrics: BackupMetrics;
   readonly #uploads = new Map<BackupPart, Upload>();
   /** The image that the replicas and coordinators have applied. */
@@ -43,12 +44,13 @@ export class BackupWriter {
 
   constructor(private readonly context: BackupContext) {
     this.#intervalMs = context.config.server.number('remote.log.backup.interval.ms');
+    this.#schemasTopic = context.config.server.string('schema.registry.topic');
     this.#metrics = new BackupMetrics(context.platform.meter, () => this.status);
     context.signal.addEventListener('abort', () => this.#timer?.cancel());
   }
 
   get status(): Omit<Plain<BackupStatus>, 'restoring'> {
-    const parts = this.#ownWriters().map(({ part }) => part);
+    const parts = this.#ownParts();
     const times = parts.map((part) => this.#uploads.get(part)?.wallMs ?? -1);
     return {
       uploadsMetadata: parts.includes('metadata'),
@@ -103,17 +105,15 @@ export class BackupWriter {
     return undefined;
   }
 
-  #writers(): readonly PartWriter[] {
-    return partWriters(this.#image, this.context.config.server.string('schema.registry.topic'));
-  }
-
-  #ownWriters(): readonly PartWriter[] {
-    return this.#writers().filter(({ brokerId }) => brokerId === this.context.config.nodeId);
+  #ownParts(): readonly BackupPart[] {
+    const isOwn = (part: BackupPart): boolean =>
+      partWriter(this.#image, part, this.#schemasTopic).brokerId === this.context.config.nodeId;
+    return backupParts(this.#image, this.#schemasTopic).filter(isOwn);
   }
 
   async #runRound(isForced: boolean): Promise<void> {
     const { platform, signal } = this.context;
-    const parts = this.#suspendedReason() === undefined ? this.#ownWriters().map(({ part }) => part) : [];
+    const parts = this.#suspendedReason() === undefined ? this.#ownParts() : [];
     for (const part of this.#uploads.keys()) if (!parts.includes(part)) this.#uploads.delete(part);
     let isOwner: Promise<boolean> | undefined;
     const checkOwner = (): Promise<boolean> => (isOwner ??= this.context.ownership.check());
@@ -140,8 +140,9 @@ export class BackupWriter {
     const { clock } = this.context.platform;
     const image = this.#image;
     // A former leader must not write under the position of a newer image.
-    const writer = this.#ownWriters().find((each) => each.part === part);
-    if (writer === undefined || this.#suspendedReason() !== undefined) return success(undefined);
+    const writer = partWriter(image, part, this.#schemasTopic);
+    if (writer.brokerId !== this.context.config.nodeId || this.#suspendedReason() !== undefined)
+      return success(undefined);
     const generation = image.restore?.generation ?? 0;
     const stamp = `${generation} ${part === 'metadata' ? this.#metadataChanges : writer.leaderEpoch}`;
     const now = { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
@@ -189,7 +190,7 @@ export class BackupWriter {
       const message = `${store.url}/${backupKey(newest)} has newer metadata than this broker, and a restore would use it. If the cluster was reset to an earlier state, delete the objects below ${store.url}/backup/ and restart the brokers.`;
       return failure('INVALID_UPDATE_VERSION', message);
     }
-    const own = { generation: written.generation, parts: this.#writers().map(({ part }) => part) };
+    const own = { generation: written.generation, parts: backupParts(this.#image, this.#schemasTopic) };
     const keys = obsoleteBackups(listing.value, own).slice(0, OBJECT_KEYS_MAX).map(backupKey);
     if (keys.length === 0 || !(await ownership.check())) return success(undefined);
     const deleted = await store.delete(keys, signal);

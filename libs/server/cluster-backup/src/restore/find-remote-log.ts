@@ -77,7 +77,7 @@ async function choose(
   const access = { store, partition, signal: caller.signal };
   const defects: { readonly origin: ParsedKey; readonly message: string }[] = [];
   let chosen: Candidate | undefined;
-  for (const origin of keys.filter(({ kind }) => kind === 'manifest').reverse()) {
+  for (const origin of keys.filter((key) => key.kind === 'manifest' && !isAbandoned(key, known)).reverse()) {
     const candidate = await withRetries(caller, () => readCandidate(access, origin, listing));
     if (!candidate.ok && !isLostObject(candidate.error)) return candidate;
     if (candidate.ok && candidate.value.missing.length === 0) {
@@ -109,6 +109,11 @@ async function choose(
     ok: true,
     value: { state: { ...chosen.state, version, startOffset }, leaderEpoch, segments, objects, losses },
   };
+}
+
+/** Whether the backup shows that a manifest was never committed, or belongs to a remote log that was emptied since. */
+function isAbandoned({ version, name }: ParsedKey, known: RemoteLogState | undefined): boolean {
+  return known !== undefined && version <= known.version && name > known.manifest;
 }
 
 async function readCandidate(

@@ -1,30 +1,34 @@
 import { OFFSETS_TOPIC, remoteStorageBroker, type MetadataImage } from '@milena/metadata';
-import { failure, NO_NODE, success, type Result } from '@milena/model';
+import { failure, NO_EPOCH, NO_NODE, success, type Result } from '@milena/model';
 import type { BackupContext } from '../backup-context';
 import type { BackupPart } from '../format/backup-keys';
 import { metadataEntries } from '../format/metadata-entries';
 import { offsetEntries } from '../format/offset-entries';
 import { SchemasPartition } from '../schemas-partition';
 
-/** The broker that uploads a part of the backup. */
-export interface PartWriter {
-  readonly part: BackupPart;
-  /** NO_NODE if the part's partition is offline. */
-  readonly brokerId: number;
-  /** The leader epoch of the part's partition; 0 for the metadata. */
-  readonly leaderEpoch: number;
+/** Returns the parts that a cluster's backup has. */
+export function backupParts(image: MetadataImage, schemasTopic: string): readonly BackupPart[] {
+  const length = image.topicByName(OFFSETS_TOPIC)?.partitionCount ?? 0;
+  const offsets = Array.from({ length }, (_, index) => `offsets/${index}` as const);
+  return image.topicByName(schemasTopic) === undefined ? ['metadata', ...offsets] : ['metadata', 'schemas', ...offsets];
 }
 
-/** Returns the parts of a cluster's backup, with their writers. */
-export function partWriters(image: MetadataImage, schemasTopic: string): readonly PartWriter[] {
-  const writers: PartWriter[] = [{ part: 'metadata', brokerId: remoteStorageBroker(image) ?? NO_NODE, leaderEpoch: 0 }];
-  const schemas = image.topicByName(schemasTopic)?.partition(0);
-  if (schemas !== undefined)
-    writers.push({ part: 'schemas', brokerId: schemas.leader, leaderEpoch: schemas.leaderEpoch });
-  let index = 0;
-  for (const { leader, leaderEpoch } of image.topicByName(OFFSETS_TOPIC)?.partitions() ?? [])
-    writers.push({ part: `offsets/${index++}`, brokerId: leader, leaderEpoch });
-  return writers;
+/** Returns the broker that uploads a part, or NO_NODE, and the leader epoch of the part's partition. */
+export function partWriter(
+  image: MetadataImage,
+  part: BackupPart,
+  schemasTopic: string,
+): { readonly brokerId: number; readonly leaderEpoch: number } {
+  if (part === 'metadata') return { brokerId: remoteStorageBroker(image) ?? NO_NODE, leaderEpoch: NO_EPOCH };
+  const partition =
+    part === 'schemas'
+      ? image.topicByName(schemasTopic)?.partition(0)
+      : image.topicByName(OFFSETS_TOPIC)?.partition(offsetsPartitionOf(part));
+  return { brokerId: partition?.leader ?? NO_NODE, leaderEpoch: partition?.leaderEpoch ?? NO_EPOCH };
+}
+
+function offsetsPartitionOf(part: `offsets/${number}`): number {
+  return Number(part.slice('offsets/'.length));
 }
 
 /** The content of a part at one moment. */
@@ -49,7 +53,7 @@ export async function partContent(
     const end = await partition.endOffset();
     return end.ok ? success({ position: end.value, entries: () => partition.read(end.value) }) : end;
   }
-  const index = Number(part.slice('offsets/'.length));
+  const index = offsetsPartitionOf(part);
   const committed = context.groups.committedGroups(index);
   if (committed === undefined)
     return failure('COORDINATOR_LOAD_IN_PROGRESS', `The groups of ${OFFSETS_TOPIC}-${index} are not loaded yet.`);
