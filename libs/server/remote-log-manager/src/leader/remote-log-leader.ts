@@ -1,9 +1,10 @@
-import { maxOffset, type Offset, type RemoteLogState } from '@milena/model';
+import { maxOffset, type RemoteLogState } from '@milena/model';
 import type { Timer } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import type { RemotePartitionStatus } from '../remote-log-status';
 import type { TaskQueue } from '../task-queue';
 import { Attempts, remoteFailure, type AttemptFailure } from './attempts';
+import { BacklogAge } from './backlog-age';
 import { Committer } from './committer';
 import { GarbageCollector } from './garbage-collector';
 import type { BrokerContext, LeaderContext } from './leader-context';
@@ -34,7 +35,7 @@ export class RemoteLogLeader {
   readonly #uploads: Attempts;
   readonly #cleanups: Attempts;
   readonly #running = { upload: false, cleanup: false, commit: false };
-  #waiting: { readonly uploadOffset: Offset; readonly sinceMs: number } | undefined;
+  readonly #backlogAge = new BacklogAge();
   #retry: Timer | undefined;
 
   constructor(
@@ -153,10 +154,8 @@ export class RemoteLogLeader {
 
   #noteWaiting(): number | undefined {
     const { uploadOffset, backlog } = this.partition.tiering;
-    if (backlog.closedSegments === 0) this.#waiting = undefined;
-    else if (this.#waiting?.uploadOffset !== uploadOffset)
-      this.#waiting = { uploadOffset, sinceMs: this.#context.platform.clock.wallMs() };
-    return this.#waiting?.sinceMs;
+    const log = { hasBacklog: backlog.closedSegments > 0, uploadOffset, endOffset: this.partition.log.logEndOffset };
+    return this.#backlogAge.observe(log, this.#context.platform.clock.wallMs());
   }
 
   get #mayUseStore(): boolean {

@@ -66,7 +66,7 @@ export function registerRemoteLogGauges(
   };
   meter.gauge(
     'milena_remote_upload_wait_seconds',
-    'Longest time for which a closed segment of a topic has been the next one to upload, unless its config delays it.',
+    'Longest time for which a closed segment of a topic has waited for its upload, unless its config delays it.',
     () => byTopic(waitSeconds, Math.max),
   );
   meter.gauge(
