@@ -59,7 +59,7 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   // In ZooKeeper mode the controller is a broker.
   ...rows(BROKER, 'DescribeReplicaLogs', ['gateway', 'controller', 'broker']),
   ...rows(BROKER, 'BatchGetGroupOffsets ListConfigs ListLogDirectories GetTopicSizes GetThroughput', ['gateway']),
-  ...rows(BROKER, 'ListStrayDirectories DeleteStrayDirectories', ['gateway']),
+  ...rows(BROKER, 'ListStrayDirectories DeleteStrayDirectories GetRemoteStorage DescribeRemoteLogs', ['gateway']),
   ...rows('broker.v1.BrokerBackupService', 'GetBackupStatus BackUp StartRestore ReadRestoreReport', ['gateway']),
   ...rows('broker.v1.BrokerBackupService', 'RestoreOffsets RestoreSchemas', ['broker']),
   ...rows('broker.v1.BrokerNodeService', 'CallNode', ['gateway']),

@@ -36,7 +36,7 @@ export { deleteTopics } from './apis/topics/delete-topics';
 export { describeCluster } from './apis/cluster/describe-cluster';
 export { describeConfigs } from './apis/configs/describe-configs';
 export { describeGroups } from './apis/groups/describe-groups';
-export { describeLogDirs } from './apis/cluster/describe-log-dirs';
+export { describeLogDirs, TIERING_PARTITIONS_MAX } from './apis/cluster/describe-log-dirs';
 export { describeQuorum } from './apis/cluster/describe-quorum';
 export { describeTopicPartitions } from './apis/topics/describe-topic-partitions';
 export { electLeaders } from './apis/topics/elect-leaders';

@@ -42,6 +42,8 @@ import { addOrVerifyPartitions, serveTransactions, TransactionCoordinators } fro
 import { serveBrokerAdmin } from './admin/broker-admin-service';
 import { serveBrokerBackup } from './admin/broker-backup-service';
 import { serveBrokerRecords } from './admin/broker-record-service';
+import { createTieringReports } from './admin/tiering/create-tiering-reports';
+import type { TieringReports } from './admin/tiering/tiering-reports';
 import { serveTransactionAdmin } from './admin/transaction-admin-service';
 import { createRemoteReads } from './remote-reads';
 import { RestartChecker } from './restart-checker';
@@ -114,6 +116,7 @@ export class BrokerServer {
   readonly #transactions: TransactionCoordinators;
   readonly #shares: HostedShares;
   readonly #subjectIds: SubjectIdCache;
+  readonly #tieringReports: TieringReports | undefined;
   readonly restartChecker: RestartChecker;
   #started: { readonly resolve: () => void; readonly reject: (error: Error) => void } | undefined;
   #hasFailed = false;
@@ -164,6 +167,7 @@ export class BrokerServer {
       onDirectoryFailed: (directory, error) => this.#directoryFailed(directory, toError(error)),
     });
     this.scrubber = new LogScrubber({ ...options, principal, image, brokerEpoch, replicas: this.#replicas });
+    this.#tieringReports = this.#createTieringReports();
     this.context = {
       nodeId,
       clusterId,
@@ -175,6 +179,7 @@ export class BrokerServer {
       logDirectories: this.#replicas.logDirectories,
       producerIds,
       lostBrokers: this.#lostBrokers,
+      tieringDescriber: () => this.#tieringReports?.describer(),
       groups: this.#groups,
       transactions: this.#transactions,
       shares: this.#shares,
@@ -309,6 +314,7 @@ export class BrokerServer {
       throughput: (request) => this.#replicas.throughput.read(request),
       strays: new BrokerStrays(this.#replicas.directories, this.options.platform.timers),
       scrubber: this.scrubber,
+      tiering: this.#tieringReports,
       isReady: () => this.ready,
       waitForMetadataEnd: (end, timeoutMs) => this.#follower.waitForEnd(this.#ownOffset(end), timeoutMs),
     });
@@ -361,6 +367,12 @@ export class BrokerServer {
     } = this.context;
     const broker = { platform, config, image, controllerChannel, waitForMetadata, connector, groups, replicas };
     return new ClusterBackup({ ...broker, store, source, cipher, ownership });
+  }
+
+  #createTieringReports(): TieringReports | undefined {
+    const { remoteLogs: status, remoteReader: reader } = this;
+    const { clock } = this.options.platform;
+    return status && reader && createTieringReports({ clock, status, reader, hosted: this.#replicas.hosted });
   }
 
   #createRestartChecker(): RestartChecker {

@@ -2,12 +2,15 @@ import type { BrokerConfig, RecentlyFencedBrokers, ProducerIds } from '@milena/b
 import type { ActiveControllerChannel, QuorumLeaderChannel } from '@milena/controller-client';
 import type { GroupCoordinators } from '@milena/group-coordinator';
 import type { MetadataImage } from '@milena/metadata';
-import type { Uuid } from '@milena/model';
+import type { TopicPartition, Uuid } from '@milena/model';
 import type { Platform } from '@milena/platform';
 import type { LogDirectories, ReplicaLogs, ReplicaManager } from '@milena/replica-manager';
 import type { BrokerShares } from '@milena/share-coordinator';
 import type { TransactionCoordinators } from '@milena/transaction-coordinator';
 import type { ClientThrottle } from './client-quotas/client-throttle';
+
+/** Gives the serialized `milena.admin.v1.PartitionTiering` of a tiered partition that this broker leads, else undefined. */
+export type TieringDescriber = (partition: TopicPartition) => Buffer | undefined;
 
 /** The components of a broker that its API handlers use. */
 export interface BrokerContext {
@@ -31,6 +34,8 @@ export interface BrokerContext {
   readonly controllerChannel: ActiveControllerChannel;
   /** Sends requests to the Raft leader of the metadata log. */
   readonly quorum: QuorumLeaderChannel;
+  /** Returns the describer for one request; undefined if the broker has no tiered storage. */
+  tieringDescriber(): TieringDescriber | undefined;
   /** The latest metadata image that this broker has applied. Call it for each request; do not cache the result. */
   image(): MetadataImage;
   /** Resolves to true once `image()` includes `offset` of the metadata log, or to false on timeout. */

@@ -1,5 +1,5 @@
 export type { ApiPorts } from './api-ports';
-export type { BrokerContext } from './broker-context';
+export type { BrokerContext, TieringDescriber } from './broker-context';
 export { ClientThrottle } from './client-quotas/client-throttle';
 export { createConnectionQuota } from './client-quotas/connection-quota';
 export { createApiHandler } from './create-api-handler';

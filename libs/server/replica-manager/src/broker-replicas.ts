@@ -194,7 +194,7 @@ export class BrokerReplicas implements ReplicaManager {
   }
 
   /** The partitions of which this broker has a replica. */
-  get hosted(): Pick<HostedPartitions, 'all' | 'byId'> {
+  get hosted(): Pick<HostedPartitions, 'all' | 'byId' | 'find'> {
     return this.#hosted;
   }
 

@@ -395,6 +395,7 @@ export function grpcRequests(cluster, methods) {
     admin('ClusterService/GetCluster', all, {}),
     admin('ClusterService/GetClusterHealth', all, {}),
     admin('ClusterService/GetRestartCheck', all, { nodeId: brokerId }),
+    admin('ClusterService/GetTieredStorage', all, {}),
     admin('ClusterService/GetThroughput', 'with history', { includeHistory: true }),
     admin('ClusterService/ListFeatures', page, { pageSize }),
     admin('ClusterService/GetFeature', 'name of 126 KiB', { name: `features/${long}` }, { code: INVALID_ARGUMENT }),

@@ -76,6 +76,16 @@ export const SERVICE_KEYS = {
     doc: 'Cluster health reports a node whose event loop was busy for more than this percentage of the last 30 seconds. 100 turns the finding off.',
     differs: 'Not a Kafka config.',
   },
+  'admin.health.upload.delay.ms': {
+    type: 'int',
+    default: '600000',
+    min: 0,
+    unit: 'milliseconds',
+    scope: 'gateway',
+    update: 'read-only',
+    doc: 'Time in milliseconds for which a closed segment of a tiered topic may wait for its upload before cluster health reports it.',
+    differs: 'Not a Kafka config.',
+  },
   'admin.read.only': {
     type: 'boolean',
     default: 'false',

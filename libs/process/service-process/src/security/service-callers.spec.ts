@@ -98,7 +98,7 @@ const CLAIMS: readonly Claim[] = [
     ['gateway'],
     {
       BrokerAdminService:
-        'BatchGetGroupOffsets ListConfigs ListLogDirectories GetTopicSizes GetThroughput ListStrayDirectories DeleteStrayDirectories',
+        'BatchGetGroupOffsets ListConfigs ListLogDirectories GetTopicSizes GetThroughput ListStrayDirectories DeleteStrayDirectories GetRemoteStorage DescribeRemoteLogs',
       BrokerNodeService: 'CallNode',
       NodeRelayService: 'CallNode',
     },

@@ -59,6 +59,7 @@ function administered(scripted: Partial<GroupCoordinators>) {
     strays: { list: unused, delete: unused },
     throughput: unused,
     scrubber: { corruptRanges: unused, readChecksums: unused, discardCorrupt: unused },
+    tiering: undefined,
     isReady: () => true,
     waitForMetadataEnd: unused,
   });

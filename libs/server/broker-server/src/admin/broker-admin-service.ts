@@ -5,6 +5,7 @@ import type { LogScrubber } from '@milena/log-scrubber';
 import { failure, success, type Result } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
 import type { GetThroughputRequest, GetThroughputResponse } from '@milena/proto/broker/broker_state';
+import type { DescribeRemoteLogsRequest } from '@milena/proto/broker/remote_storage';
 import type { BrokerStrays, ReplicaLogs } from '@milena/replica-manager';
 import { superUsersIn } from '@milena/security';
 import {
@@ -21,6 +22,7 @@ import { corruptReplicas } from './corrupt-replicas';
 import { diskHealth, largestStrays, logDirectoryUsage, topicSizes } from './disk-usage';
 import { findOffsets } from './find-offsets';
 import { serveService } from './serve-service';
+import type { TieringReports } from './tiering/tiering-reports';
 import { topicConfigs } from './topic-configs';
 
 /** Maximum number of items in one response, whatever limit the request specifies. */
@@ -31,6 +33,8 @@ const PARTITIONS_MAX = 10_000;
 /** Maximum time for which a request waits until the broker has applied the metadata that it requires. */
 const METADATA_TIMEOUT_MS = 2_000;
 
+const NOT_TIERED = failure('INVALID_REQUEST', 'The broker does not have remote.log.storage.system.enable=true.');
+
 export interface BrokerAdminOptions {
   readonly broker: Pick<
     BrokerContext,
@@ -40,6 +44,8 @@ export interface BrokerAdminOptions {
   readonly strays: Pick<BrokerStrays, 'list' | 'delete'>;
   readonly throughput: (request: Plain<GetThroughputRequest>) => Plain<GetThroughputResponse>;
   readonly scrubber: Pick<LogScrubber, 'corruptRanges' | 'readChecksums' | 'discardCorrupt'>;
+  /** Undefined if the broker has no tiered storage. */
+  readonly tiering: TieringReports | undefined;
   readonly isReady: () => boolean;
   /** Waits until the broker has applied the metadata log up to `end` (exclusive). Resolves to false on timeout. */
   readonly waitForMetadataEnd: (end: number, timeoutMs: number) => Promise<boolean>;
@@ -51,7 +57,7 @@ export interface BrokerAdminOptions {
  */
 export function serveBrokerAdmin(
   host: ServiceHost,
-  { broker, replicaLogs, strays, throughput, scrubber, isReady, waitForMetadataEnd }: BrokerAdminOptions,
+  { broker, replicaLogs, strays, throughput, scrubber, tiering, isReady, waitForMetadataEnd }: BrokerAdminOptions,
 ): void {
   async function atMetadataEnd<T>(end: number, read: () => Result<T>): Promise<Result<T>> {
     if (await waitForMetadataEnd(end, METADATA_TIMEOUT_MS)) return read();
@@ -92,6 +98,10 @@ export function serveBrokerAdmin(
         supervisedIds: broker.config.server.list('broker.supervised.ids').map(Number),
         corruptReplicas: corruptReplicas(scrubber.corruptRanges()),
       }),
+    getRemoteStorage: ({ uploadDelayMs }) =>
+      tiering === undefined ? NOT_TIERED : success(tiering.summary(uploadDelayMs)),
+    describeRemoteLogs: (request) =>
+      tiering === undefined ? NOT_TIERED : success(describeRemoteLogs(tiering, request)),
     listTopicConfigs: ({ topic, metadataEnd }) => atMetadataEnd(metadataEnd, () => topicConfigs(broker, topic)),
     listConfigs: ({ groupId, metadataEnd }) =>
       atMetadataEnd(metadataEnd, () => success({ configs: brokerConfigs(broker, groupId) })),
@@ -106,6 +116,16 @@ export function serveBrokerAdmin(
       });
     },
   });
+}
+
+function describeRemoteLogs(reports: TieringReports, { topic, partitions }: Plain<DescribeRemoteLogsRequest>) {
+  const tieringOf = reports.describer();
+  return {
+    partitions: partitions.slice(0, LIMIT_MAX).flatMap((partition) => {
+      const tiering = tieringOf({ topic, partition });
+      return tiering === undefined ? [] : [{ partition, tiering }];
+    }),
+  };
 }
 
 export function bounded<Request extends { readonly limit: number }>(request: Request): Request {

@@ -10,6 +10,7 @@ import type { GatewayContext } from '../gateway-context';
 import { checkHealth } from '../health/check-health';
 import { createHealthWatch } from '../health/watch-health';
 import type { ReadFields } from '../read-metadata';
+import { getTieredStorage } from '../tiering/tiered-storage';
 import { timestampMessage } from '../timestamp';
 
 /**
@@ -23,6 +24,7 @@ export function clusterService(context: GatewayContext): readonly AdminMethod[] 
     watchClusterHealth: (_request, call) => watchHealth(call),
     getRestartCheck: (request, call) => getRestartCheck(context, request, call),
     getThroughput: (request, call) => getThroughput(context, request, call),
+    getTieredStorage: (_request, call) => getTieredStorage(context, call),
     listFeatures: (request, call) => listFeatures(context, request, call),
     getFeature: (request, call) => getFeature(context, request, call),
     updateFeature: (request, call) => updateFeature(context, request, call),

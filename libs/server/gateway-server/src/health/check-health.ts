@@ -1,9 +1,11 @@
 import type { AdminCall } from '@milena/admin-api';
-import { brokerAdminRpcs, describeQuorumRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, brokerBackupRpcs, describeQuorumRpc } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import type { ClusterHealth } from '@milena/proto/admin/cluster';
 import type { DescribeQuorumResponse } from '@milena/raft';
 import type { GatewayContext } from '../gateway-context';
+import { queryStorage, queryTieredBrokers } from '../tiering/tiered-storage';
+import { backupFindings } from './backup-findings';
 import { certificateFindings } from './certificate-findings';
 import { clusterHealth, healthOf } from './cluster-health';
 import { eventLoopFindings } from './event-loop-findings';
@@ -20,28 +22,32 @@ export async function checkHealth(context: GatewayContext, call: AdminCall): Pro
   const metadata = context.metadata();
   if (!metadata.ok) return healthOf([GATEWAY_NOT_CAUGHT_UP]);
   const { image } = metadata.value;
-  const [reports, { nodes }, quorum, ofMigration, survey] = await Promise.all([
+  const [reports, { nodes }, quorum, ofMigration, survey, storage, backups] = await Promise.all([
     queryBrokers(context, image, call),
     context.nodes.list(call, { skipsFencedBrokers: true }),
     describeQuorum(context, call),
     migrationFindings(context, image, call),
     context.registry.survey(),
+    queryStorage(context, image, call),
+    queryTieredBrokers(context, image, { rpc: brokerBackupRpcs.getBackupStatus, request: {} }, call),
   ]);
   const ofQuorum =
     quorum === undefined
       ? [noActiveController(image, nodes, context.leader().foreignQuorum)]
       : [...aheadFindings(quorum), ...voterFindings(image, nodes, quorum)];
+  const nowMs = context.platform.clock.wallMs();
   const ofCertificates = certificateFindings(nodes, {
-    nowMs: context.platform.clock.wallMs(),
+    nowMs,
     warningMs: context.server.number('admin.health.certificate.warning.ms'),
   });
   const ofEventLoops = eventLoopFindings(nodes, context.server.number('admin.health.event.loop.busy.percent.max'));
   const registries = survey.ok ? survey.value : undefined;
-  return clusterHealth({ image, reports, nodes, registries }, [
+  return clusterHealth({ image, reports, nodes, registries, storage }, [
     ...ofQuorum,
     ...ofMigration,
     ...ofCertificates,
     ...ofEventLoops,
+    ...backupFindings(image, { backups, storage }, nowMs),
   ]);
 }
 

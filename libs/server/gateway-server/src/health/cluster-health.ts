@@ -2,6 +2,7 @@ import { create } from '@bufbuild/protobuf';
 import { isActiveBroker, type MetadataImage } from '@milena/metadata';
 import { ClusterHealth_Status, ClusterHealthSchema, type ClusterHealth } from '@milena/proto/admin/cluster';
 import type { RegistryInstance } from '@milena/schema-registry-client';
+import type { StorageReport } from '../tiering/tiered-storage';
 import { brokerFindings } from './broker-findings';
 import { corruptionFindings } from './corruption-findings';
 import type { BrokerReports, Finding, NodeReport } from './finding';
@@ -14,6 +15,7 @@ import { registryFindings } from './registry-findings';
 import { replicationFactorFindings } from './replication-factor-findings';
 import { strayFindings } from './stray-findings';
 import { supervisorFindings } from './supervisor-findings';
+import { fullDiskAdvice, tieringFindings } from './tiering-findings';
 
 const { DEGRADED, HEALTHY, UNAVAILABLE } = ClusterHealth_Status;
 
@@ -25,21 +27,28 @@ interface ClusterState {
   readonly nodes: readonly NodeReport[];
   /** The schema registry instances; undefined if no controller responded that could list them. */
   readonly registries: readonly RegistryInstance[] | undefined;
+  /** The brokers with tiered storage that responded, sorted by id. */
+  readonly storage: readonly StorageReport[];
 }
 
 /** Computes the cluster's health report. `others` are the findings that need more than the `ClusterState`. */
 export function clusterHealth(
-  { image, reports, nodes, registries }: ClusterState,
+  { image, reports, nodes, registries, storage }: ClusterState,
   others: readonly Finding[],
 ): ClusterHealth {
   const partitions = affectedPartitions(image, reports);
   const { offline, underMinIsr, underReplicated } = partitions;
   const affected = new Set([...offline.names, ...underMinIsr.names, ...underReplicated.names]);
+  const ofTiering = tieringFindings(image, storage);
+  const ofBrokers = brokerFindings(image, reports).map((each) =>
+    each.code === 'DISK_FULL' ? { ...each, action: `${fullDiskAdvice(image, ofTiering)}${each.action}` } : each,
+  );
   return {
     ...healthOf([
       ...others,
       ...partitionFindings(image, partitions),
-      ...brokerFindings(image, reports),
+      ...ofBrokers,
+      ...ofTiering,
       ...supervisorFindings(image, nodes),
       ...corruptionFindings(reports),
       ...replicationFactorFindings(image, reports, nodes, registries ?? []),

@@ -51,7 +51,7 @@ const all = (methods: string, permission: Permission) => methods.split(' ').map(
 const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('ListFeatures GetFeature ListTopics', allowAll),
   ...all('GetCluster GetClusterHealth GetRestartCheck GetQuorum ListBrokers GetBroker', cluster('DESCRIBE')),
-  ...all('WatchClusterHealth GetThroughput', cluster('DESCRIBE')),
+  ...all('WatchClusterHealth GetThroughput GetTieredStorage', cluster('DESCRIBE')),
   // A page token reveals the last name of its page, so a caller who may see only some groups cannot list groups.
   ...all('ListGroups ListReplicaLogs ListReassignments ListAcls', cluster('DESCRIBE')),
   ...all('UpdateFeature AddVoter RemoveVoter ReplaceVoter UnregisterBroker CreateAcl DeleteAcl', cluster('ALTER')),

@@ -1,5 +1,6 @@
 import {
   brokerAdminRpcs,
+  brokerBackupRpcs,
   brokerNodeRpcs,
   describeQuorumRpc,
   nodeRelayRpcs,
@@ -9,7 +10,10 @@ import {
 } from '@milena/cluster-protocol';
 import type { MetadataRecord } from '@milena/metadata';
 import { failure, success } from '@milena/model';
+import { BrokerTiering_State } from '@milena/proto/admin/tiered_storage';
 import type { GetReplicationConfigResponse } from '@milena/proto/broker/broker_admin';
+import type { BackupStatus } from '@milena/proto/broker/broker_backup';
+import type { GetRemoteStorageResponse } from '@milena/proto/broker/remote_storage';
 import type { CallNodeRequest } from '@milena/proto/node/call_node';
 import type { GetStatusResponse } from '@milena/proto/registry/registry';
 import type { NodeReport } from '../health/finding';
@@ -30,6 +34,10 @@ export interface Scenario {
   readonly nodes?: Readonly<Record<number, Partial<NodeReport>>>;
   /** The attached schema registries, with what differs from `READY_REGISTRY`. An undefined one does not respond. */
   readonly registries?: Readonly<Record<number, Partial<Plain<GetStatusResponse>> | undefined>>;
+  /** The brokers that have tiered storage, with what differs from `WORKING_STORAGE`. */
+  readonly storage?: Readonly<Record<number, Partial<Plain<GetRemoteStorageResponse>>>> | undefined;
+  /** The brokers that report their part of the backup, with what differs from a current backup of the metadata. */
+  readonly backups?: Readonly<Record<number, Partial<Plain<BackupStatus>>>>;
   /** How long ago each voter was caught up. The first is the leader, 101. */
   readonly voterLagsMs?: readonly number[];
   /** How long ago each observer fetched, by node id. */
@@ -58,6 +66,21 @@ export const READY_REGISTRY: Plain<GetStatusResponse> = {
   skippedRecords: [],
 };
 
+const NO_PARTITIONS = { count: 0, topics: [] };
+const WORKING_STORAGE: Plain<GetRemoteStorageResponse> = {
+  url: 's3://bucket/prefix',
+  state: BrokerTiering_State.AVAILABLE,
+  cause: '',
+  action: '',
+  deletionError: '',
+  leaderCount: 0,
+  uploadLagBytes: 0,
+  delayedUploads: [],
+  corrupt: NO_PARTITIONS,
+  waitingLeaders: NO_PARTITIONS,
+  waitingFollowers: NO_PARTITIONS,
+};
+
 const roleOf = (id: number): string => ['broker', 'controller', 'gateway'][Math.floor(id / 100)] ?? '';
 
 /** Creates the cluster of a scenario. The gateway's own file disagrees with every broker. */
@@ -69,7 +92,8 @@ export async function cluster(scenario: Scenario = {}): Promise<GatewayFixture> 
       .filter((id) => roleOf(id) === role);
   const fixture = new GatewayFixture({ 'min.insync.replicas': '3', 'offsets.topic.replication.factor': '9' });
   const controllers = idsOf('controller').map(controller);
-  fixture.log.commit([broker(1), broker(2), ...controllers, ...topic('orders', 1, [1]), ...records]);
+  const registered = [1, 2].map((id) => ({ ...broker(id), ...(scenario.storage?.[id] && { hasRemoteStorage: true }) }));
+  fixture.log.commit([...registered, ...controllers, ...topic('orders', 1, [1]), ...records]);
   await fixture.pollReadiness(2);
   fixture.server(
     'controller',
@@ -95,7 +119,13 @@ export async function cluster(scenario: Scenario = {}): Promise<GatewayFixture> 
   };
   for (const [id, own] of Object.entries(brokers)) {
     const report = served(brokerAdminRpcs.getReplicationConfig, () => success({ ...DEFAULTS, ...own }));
-    fixture.server(`broker${id}`, 9094, report, served(brokerNodeRpcs.callNode, getNode));
+    fixture.server(
+      `broker${id}`,
+      9094,
+      report,
+      served(brokerNodeRpcs.callNode, getNode),
+      ...tieringRpcs(fixture, scenario, Number(id)),
+    );
   }
   const gateways = idsOf('gateway').map((nodeId) => ({ nodeId, roles: ['gateway'] }));
   const registries = startRegistries(fixture, scenario);
@@ -103,6 +133,20 @@ export async function cluster(scenario: Scenario = {}): Promise<GatewayFixture> 
   for (const id of idsOf('controller'))
     fixture.server(`controller${id}`, 9093, attached, served(nodeRelayRpcs.callNode, getNode));
   return fixture;
+}
+
+function tieringRpcs(fixture: GatewayFixture, { storage, backups }: Scenario, id: number) {
+  const current = {
+    uploadsMetadata: true,
+    encrypted: true,
+    intervalMs: 300_000,
+    lastSuccessMs: fixture.time.clock.wallMs(),
+  };
+  const status = { ...current, offsetsPartitionCount: 0, error: '', suspendedReason: '', ...backups?.[id] };
+  return [
+    served(brokerAdminRpcs.getRemoteStorage, () => success({ ...WORKING_STORAGE, ...storage?.[id] })),
+    ...(backups?.[id] ? [served(brokerBackupRpcs.getBackupStatus, () => success({ status } as never))] : []),
+  ];
 }
 
 function startRegistries(fixture: GatewayFixture, { registries = {} }: Scenario) {

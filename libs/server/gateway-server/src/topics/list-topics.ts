@@ -9,7 +9,7 @@ import {
   type ListFields,
 } from '@milena/admin-api';
 import type { Plain } from '@milena/cluster-protocol';
-import { isInternalTopic, reportedReplicationFactor, type MetadataImage } from '@milena/metadata';
+import { isInternalTopic, isTieredTopic, reportedReplicationFactor, type MetadataImage } from '@milena/metadata';
 import { success, type Failure } from '@milena/model';
 import { ThroughputSchema } from '@milena/proto/admin/throughput';
 import { Topic_HealthSchema, type TopicService } from '@milena/proto/admin/topic';
@@ -23,7 +23,11 @@ import { topicMessage } from './topic-message';
 import { NAMED_TOPICS_MAX, withSizes, type SizedTopic } from './topic-sizes';
 
 type MeasuredTopic = SizedTopic &
-  Partial<HealthFields> & { readonly throughput?: Plain<ThroughputSample>; readonly lag?: number };
+  Partial<HealthFields> & {
+    readonly isTiered: boolean;
+    readonly throughput?: Plain<ThroughputSample>;
+    readonly lag?: number;
+  };
 
 const RATE_FIELDS: ListFields<MeasuredTopic> = {
   bytes_in_per_second: { type: 'number', of: ({ throughput }) => throughput?.bytesInPerSecond },
@@ -35,8 +39,10 @@ const FIELDS: ListFields<MeasuredTopic> = {
   partition_count: { type: 'number', of: ({ topic }) => topic.partitionCount },
   replication_factor: { type: 'number', of: ({ topic }) => reportedReplicationFactor(topic.partition(0)) },
   internal: { type: 'boolean', of: ({ topic }) => isInternalTopic(topic.name) },
+  tiered: { type: 'boolean', of: ({ isTiered }) => isTiered },
   size_bytes: { type: 'number', of: ({ sizeBytes }) => sizeBytes },
   disk_bytes: { type: 'number', of: ({ diskBytes }) => diskBytes },
+  remote_bytes: { type: 'number', of: ({ remoteBytes }) => remoteBytes },
   lag: { type: 'number', of: ({ lag }) => lag },
   health: enumField(Topic_HealthSchema, ({ health = 0 }) => health),
   ...RATE_FIELDS,
@@ -55,7 +61,7 @@ export async function listTopics(
   const listing = `topics?include_internal=${includeInternal}`;
   const query = listQuery(request, { listing, fields: FIELDS, key: ({ topic }) => [topic.name] });
   if (!query.ok) return query;
-  const selectsBySize = query.value.uses('size_bytes') || query.value.uses('disk_bytes');
+  const selectsBySize = ['size_bytes', 'disk_bytes', 'remote_bytes'].some((field) => query.value.uses(field));
   const selectsByLag = query.value.uses('lag');
   // Kafka reports sizes only in DescribeLogDirs, and the lag lists all groups. A filter or an order needs them too.
   const describesCluster = includeSizes || selectsBySize || includeLag || selectsByLag;
@@ -66,7 +72,7 @@ export async function listTopics(
   const { image } = metadata.value;
   const visible = [...image.topics()]
     .filter(({ name }) => (includeInternal || !isInternalTopic(name)) && call.access.may('DESCRIBE', 'TOPIC', name))
-    .map((topic) => ({ topic }));
+    .map((topic) => ({ topic, isTiered: isTieredTopic(image, topic.name) }));
   const selectsByRate = Object.keys(RATE_FIELDS).some((field) => query.value.uses(field));
   const selectsByHealth = query.value.uses('health');
   const all = await measure(
@@ -86,12 +92,13 @@ export async function listTopics(
   };
   const page = await measure(context, image, items, remaining, call);
   const topics = page.topics.map(
-    ({ topic, sizeBytes, diskBytes, throughput, lag, health = 0, affectedPartitionCount = 0 }) => ({
+    ({ topic, sizeBytes, diskBytes, remoteBytes, throughput, lag, health = 0, affectedPartitionCount = 0 }) => ({
       ...topicMessage(image, topic, call.access),
       health,
       affectedPartitionCount,
       ...(sizeBytes === undefined ? {} : { sizeBytes: BigInt(sizeBytes) }),
       ...(diskBytes === undefined ? {} : { diskBytes: BigInt(diskBytes) }),
+      ...(remoteBytes === undefined ? {} : { remoteBytes: BigInt(remoteBytes) }),
       ...(lag === undefined ? {} : { lag: BigInt(lag) }),
       ...(throughput && { throughput: create(ThroughputSchema, throughput) }),
     }),

@@ -1,6 +1,12 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { resourceId, topicName } from '@milena/admin-api';
-import { isInternalTopic, reportedReplicationFactor, type MetadataImage, type TopicImage } from '@milena/metadata';
+import {
+  isInternalTopic,
+  isTieredTopic,
+  reportedReplicationFactor,
+  type MetadataImage,
+  type TopicImage,
+} from '@milena/metadata';
 import { failure, success, type Failure, type Result } from '@milena/model';
 import type { TopicSchema } from '@milena/proto/admin/topic';
 import type { Access } from '@milena/security';
@@ -20,6 +26,7 @@ export function topicMessage(image: MetadataImage, topic: TopicImage, access: Ac
       ? Object.fromEntries(image.config({ type: 'TOPIC', name }))
       : {},
     internal: isInternalTopic(name),
+    tiered: isTieredTopic(image, name),
   };
 }
 

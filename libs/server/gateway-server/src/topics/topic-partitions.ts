@@ -9,13 +9,14 @@ import {
   type QueryFields,
 } from '@milena/admin-api';
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
-import type { PartitionState } from '@milena/metadata';
+import { isTieredTopic, type PartitionState } from '@milena/metadata';
 import { NO_NODE, success, type TopicPartition } from '@milena/model';
 import type { PartitionSchema, TopicService } from '@milena/proto/admin/topic';
 import type { ReplicaLog } from '@milena/proto/broker/broker_admin';
 import type { GatewayContext } from '../gateway-context';
 import { partitionKey } from '../partition-key';
 import type { ReadFields } from '../read-metadata';
+import { partitionTiering } from '../tiering/partition-tiering';
 import { findTopic } from './topic-message';
 
 const FIELDS: ListFields<{ readonly index: number; readonly state: PartitionState }> = {
@@ -38,7 +39,8 @@ export async function listPartitions(
 ): AdminResponse<typeof TopicService, 'listPartitions'> {
   const metadata = await context.read(fields, call);
   if (!metadata.ok) return metadata;
-  const topic = findTopic(metadata.value.image, parent);
+  const { image } = metadata.value;
+  const topic = findTopic(image, parent);
   if (!topic.ok) return topic;
   const query = listQuery(fields, { listing: `${parent}/partitions`, fields: FIELDS, key: ({ index }) => [index] });
   if (!query.ok) return query;
@@ -49,13 +51,23 @@ export async function listPartitions(
     topicPartition: { topic: topic.value.name, partition: index },
     leaderId: state.leader,
   }));
-  const { logs, unreachable } = await leaderLogs(context, includeLogs ? requested : [], call);
   // Kafka reports offsets to a caller who may describe the topic, but sizes only in DescribeLogDirs.
   const showsSizes = call.access.may('DESCRIBE', 'CLUSTER');
+  const showsTiering = includeLogs && showsSizes && isTieredTopic(image, topic.value.name);
+  const [{ logs, unreachable }, tierings] = await Promise.all([
+    leaderLogs(context, includeLogs ? requested : [], call),
+    partitionTiering(context, topic.value, showsTiering ? items.map(({ index }) => index) : [], call),
+  ]);
   const partitions = items.map(({ index, state }) => {
     const topicPartition = { topic: topic.value.name, partition: index };
     const log = logs.get(partitionKey(topicPartition));
-    return partitionMessage(topicPartition, state, log && { ...log, sizeBytes: showsSizes ? log.sizeBytes : 0 });
+    const message = partitionMessage(
+      topicPartition,
+      state,
+      log && { ...log, sizeBytes: showsSizes ? log.sizeBytes : 0 },
+    );
+    const tiering = tierings.get(index);
+    return tiering === undefined ? message : Object.assign(message, { tiering });
   });
   return success({ partitions, nextPageToken, totalSize, unreachable });
 }

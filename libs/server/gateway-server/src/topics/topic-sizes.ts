@@ -1,6 +1,6 @@
 import { brokerName, type AdminCall } from '@milena/admin-api';
 import { brokerAdminRpcs } from '@milena/cluster-protocol';
-import type { MetadataImage, TopicImage } from '@milena/metadata';
+import { isTieredTopic, type MetadataImage, type TopicImage } from '@milena/metadata';
 import type { GatewayContext } from '../gateway-context';
 
 /** For more topics than this, requesting all topics is cheaper than naming them. */
@@ -13,6 +13,8 @@ export interface SizedTopic {
   readonly sizeBytes?: number | undefined;
   /** The sum of all replicas on the brokers that responded. */
   readonly diskBytes?: number;
+  /** The size of the topic's segments in the object store; undefined unless the topic is tiered. */
+  readonly remoteBytes?: number | undefined;
 }
 
 /** Queries all unfenced brokers in parallel, with one request each. Also returns the brokers that did not respond. */
@@ -47,7 +49,15 @@ export async function withSizes(
       topic,
       sizeBytes: leaderCount === topic.partitionCount ? leaderBytes : undefined,
       diskBytes: replicaBytes,
+      remoteBytes: isTieredTopic(image, topic.name) ? remoteBytesOf(image, topic) : undefined,
     };
   });
   return { topics: sized, unreachable: missing.flat() };
+}
+
+/** The committed size of a topic's segments in the object store. */
+function remoteBytesOf(image: MetadataImage, { id, partitionCount }: TopicImage): number {
+  let sum = 0;
+  for (let index = 0; index < partitionCount; index++) sum += image.remoteLog(id, index)?.sizeBytes ?? 0;
+  return sum;
 }

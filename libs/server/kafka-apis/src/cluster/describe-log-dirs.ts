@@ -2,6 +2,7 @@ import { describeLogDirs, type RequestOf, type ResponseInputOf } from '@milena/k
 import { errorCode } from '@milena/model';
 import type { DescribedReplica, DirectoryState } from '@milena/replica-manager';
 import type { ApiHandler } from '../api-handler';
+import type { TieringDescriber } from '../broker-context';
 import { distinctPartitions } from '../distinct-partitions';
 
 type RequestedTopics = RequestOf<typeof describeLogDirs>['topics'];
@@ -14,9 +15,10 @@ type TopicLogs = DirectoryResult['topics'][number];
  */
 export const describeLogDirsApi: ApiHandler<typeof describeLogDirs> = {
   api: describeLogDirs,
-  handle({ topics: requested }, { broker }) {
+  handle({ topics: requested, includeTiering }, { broker }) {
     const isRequested = filterOf(requested);
-    const results = broker.logDirectories.describe().map((directory) => resultOf(directory, isRequested));
+    const tieringOf = includeTiering ? broker.tieringDescriber() : undefined;
+    const results = broker.logDirectories.describe().map((directory) => resultOf(directory, isRequested, tieringOf));
     return { throttleTimeMs: 0, errorCode: 0, results };
   },
 };
@@ -24,6 +26,7 @@ export const describeLogDirsApi: ApiHandler<typeof describeLogDirs> = {
 function resultOf(
   { path: logDir, space, replicas, isCordoned }: DirectoryState,
   isRequested: (replica: DescribedReplica) => boolean,
+  tieringOf: TieringDescriber | undefined,
 ): DirectoryResult {
   if (space === undefined) return { errorCode: errorCode('KAFKA_STORAGE_ERROR'), logDir, topics: [] };
   const topics = new Map<string, TopicLogs['partitions'][number][]>();
@@ -31,7 +34,14 @@ function resultOf(
     const { topic, partition: partitionIndex } = topicPartition;
     const partitions = topics.get(topic) ?? [];
     topics.set(topic, partitions);
-    partitions.push({ partitionIndex, partitionSize: sizeInBytes, offsetLag, isFutureKey: isFuture });
+    const tiering = isFuture ? undefined : tieringOf?.(topicPartition);
+    partitions.push({
+      partitionIndex,
+      partitionSize: sizeInBytes,
+      offsetLag,
+      isFutureKey: isFuture,
+      ...(tiering && { tiering }),
+    });
   }
   return {
     errorCode: 0,

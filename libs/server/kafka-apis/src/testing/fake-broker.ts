@@ -307,6 +307,7 @@ export class FakeBroker {
       },
       producerIds: { next: () => this.nextProducerId() },
       lostBrokers: this.#lostBrokers,
+      tieringDescriber: () => undefined,
       get groups() {
         return groups();
       },

@@ -1,10 +1,15 @@
 import { defineApi } from '../../api';
-import { array, bool, int16, int32, int32List, int64, string } from '../../field';
+import { array, bool, bytes, int16, int32, int32List, int64, string } from '../../field';
+
+/** Maximum number of partitions with `tiering` in one DescribeLogDirs response. Further partitions lack the field. */
+export const TIERING_PARTITIONS_MAX = 1_000;
 
 /**
  * DescribeLogDirs (35): lists a broker's log directories and their replicas (KIP-113); null topics means all. v2
  * flexible; v3 top-level error code; v4 total and usable bytes of the volume (KIP-827); v5 cordoned log directories
  * (KIP-1066).
+ * `includeTiering` and `tiering` are Milena's own fields, for `milena topic describe`: on request, the leader of a tiered
+ * partition adds a serialized `milena.admin.v1.PartitionTiering`.
  */
 export const describeLogDirs = defineApi({
   key: 35,
@@ -13,6 +18,7 @@ export const describeLogDirs = defineApi({
   flexibleSince: 2,
   request: {
     topics: array('0+', { topic: string('0+'), partitions: int32List('0+') }, { nullable: '0+' }),
+    includeTiering: bool('2+', { tag: 10_000 }),
   },
   response: {
     throttleTimeMs: int32('0+'),
@@ -27,6 +33,7 @@ export const describeLogDirs = defineApi({
           partitionSize: int64('0+'),
           offsetLag: int64('0+'),
           isFutureKey: bool('0+'),
+          tiering: bytes('2+', { tag: 10_000 }),
         }),
       }),
       totalBytes: int64('4+', { default: -1 }),

@@ -664,7 +664,7 @@ export type ReplicaLog = Message<"milena.admin.v1.ReplicaLog"> & {
   highWatermark?: bigint | undefined;
 
   /**
-   * Total size of the log's segments, in bytes.
+   * Total size of the log's segments on the broker's disk, in bytes.
    *
    * @generated from field: int64 size_bytes = 6;
    */

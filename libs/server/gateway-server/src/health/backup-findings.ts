@@ -1,0 +1,62 @@
+import { brokerName } from '@milena/admin-api';
+import type { Plain } from '@milena/cluster-protocol';
+import type { MetadataImage } from '@milena/metadata';
+import type { BackupStatus } from '@milena/proto/broker/broker_backup';
+import type { StorageReport } from '../tiering/tiered-storage';
+import { named, type Finding } from './finding';
+import { storeCause } from './tiering-findings';
+
+/** A backup is overdue after this many intervals without a success. */
+const INTERVALS_MAX = 3;
+
+/** What one broker has just reported about its part of the backup. */
+export interface BackupReport {
+  readonly brokerId: number;
+  readonly status: Plain<BackupStatus>;
+}
+
+/** Describes a backup that fails, is overdue or suspended, or that omits the users. A disabled backup is no finding. */
+export function backupFindings(
+  image: MetadataImage,
+  { backups, storage }: { readonly backups: readonly BackupReport[]; readonly storage: readonly StorageReport[] },
+  nowMs: number,
+): readonly Finding[] {
+  const onDuty = backups.filter(
+    ({ status }) =>
+      status.intervalMs > 0 && (status.uploadsMetadata || status.uploadsSchemas || status.offsetsPartitionCount > 0),
+  );
+  const isOverdue = ({ lastSuccessMs, intervalMs }: Plain<BackupStatus>) =>
+    lastSuccessMs >= 0 && nowMs - lastSuccessMs > Math.max(60_000, INTERVALS_MAX * intervalMs);
+  const failing = onDuty.filter(
+    ({ status }) => status.error !== '' || status.suspendedReason !== '' || isOverdue(status),
+  );
+  const isKeyMissing = onDuty.some(({ status }) => status.uploadsMetadata && !status.encrypted);
+  return [
+    ...(failing.length === 0 ? [] : [failingBackup(failing, storage)]),
+    ...(isKeyMissing && hasUsers(image) ? [WITHOUT_USERS] : []),
+  ];
+}
+
+function failingBackup(failing: readonly BackupReport[], storage: readonly StorageReport[]): Finding {
+  const ids = failing.map(({ brokerId }) => brokerId);
+  return {
+    code: 'BACKUP_FAILING',
+    problem: `The backup of ${named('broker', ids)} is not up to date, so a restore would lack recent topics, offsets or schemas.`,
+    action: '`milena backup status` shows the reason. Remove it, and run `milena backup create`.',
+    resources: ids.map(brokerName),
+    ...storeCause(storage.filter(({ brokerId }) => ids.includes(brokerId))),
+  };
+}
+
+function hasUsers(image: MetadataImage): boolean {
+  const [any] = image.scramCredentials();
+  return any !== undefined;
+}
+
+const WITHOUT_USERS: Finding = {
+  code: 'BACKUP_WITHOUT_KEY',
+  problem: 'The backup has no encryption key, so it omits the SCRAM users and the sensitive configs.',
+  action:
+    'Set `remote.log.backup.encryption.key` to the same secret on all brokers, restart them, and keep a copy of the key outside the cluster.',
+  resources: [],
+};

@@ -1,0 +1,154 @@
+import { brokerName, topicName } from '@milena/admin-api';
+import type { Plain } from '@milena/cluster-protocol';
+import type { MetadataImage } from '@milena/metadata';
+import { BrokerTiering_State as State } from '@milena/proto/admin/tiered_storage';
+import type { PartitionSummary } from '@milena/proto/broker/remote_storage';
+import type { StorageReport } from '../tiering/tiered-storage';
+import { agreeing, named, partitionsOf, type Finding } from './finding';
+
+/** What follows from each finding about the store. A report has each code once, because others name it as their cause. */
+const STORE_EFFECTS = [
+  ['OBJECT_STORE_NOT_OWNED', 'Nothing is uploaded or deleted there, so tiered topics do not shrink on the disks.'],
+  [
+    'OBJECT_STORE_UNAVAILABLE',
+    'Tiered topics may not shrink on the disks, and records that are only in the store may not be readable.',
+  ],
+] as const;
+const NOT_OWNED: readonly State[] = [State.FOREIGN_OWNER, State.AWAITING_RESTORE, State.OWNER_MISSING];
+
+const SHOW_ERRORS = '`milena cluster tiered-storage` shows the error of each broker.';
+
+/** Describes the problems of the object store, of uploads, and of replicas that need the store. */
+export function tieringFindings(image: MetadataImage, reports: readonly StorageReport[]): readonly Finding[] {
+  return [
+    ...storeFindings(reports),
+    ...waitingFindings(reports),
+    ...corruptFindings(reports),
+    ...uploadFindings(reports),
+    ...deletionFindings(image, reports),
+  ];
+}
+
+/** Returns the finding about the store as the cause of a failure on these brokers, if it names all of them. */
+export function storeCause(reports: readonly StorageReport[]): Pick<Finding, 'cause'> {
+  const [code, ...others] = new Set(reports.map(storeCode));
+  return code === undefined || others.length > 0 ? {} : { cause: code };
+}
+
+/** The sentence with which the action for a full disk begins, given the findings about tiered storage; may be empty. */
+export function fullDiskAdvice(image: MetadataImage, findings: readonly Finding[]): string {
+  const [anyRemoteLog] = image.remoteLogs();
+  if (findings.some(({ code }) => code === 'UPLOADS_DELAYED' || STORE_EFFECTS.some(([each]) => each === code)))
+    return 'Tiered topics stay on the disks until they are uploaded, so first fix the uploads, as this report describes. ';
+  if (anyRemoteLog === undefined) return '';
+  return 'For a tiered topic, `milena topic describe TOPIC` shows how to free disk space without losing records. ';
+}
+
+function storeCode({ state, failure }: StorageReport): Finding['code'] | undefined {
+  if (NOT_OWNED.includes(state)) return 'OBJECT_STORE_NOT_OWNED';
+  // Object stores fail a request now and then, so only a failed retry counts.
+  return failure !== undefined && failure.atMs !== failure.sinceMs ? 'OBJECT_STORE_UNAVAILABLE' : undefined;
+}
+
+const idsOf = (reports: readonly StorageReport[]): readonly number[] => reports.map(({ brokerId }) => brokerId);
+
+/** Returns the first item of each cause, sorted by cause so that the order changes only with the problems. */
+function distinctCauses<Item extends { readonly cause: string }>(items: readonly Item[]): readonly Item[] {
+  return items
+    .filter(({ cause }, index) => items.findIndex((each) => each.cause === cause) === index)
+    .sort((left, right) => (left.cause < right.cause ? -1 : 1));
+}
+
+function storeFindings(reports: readonly StorageReport[]): readonly Finding[] {
+  return STORE_EFFECTS.flatMap(([code, effect]) => {
+    const affected = reports.filter((report) => storeCode(report) === code);
+    if (affected.length === 0) return [];
+    const obstacles = distinctCauses(affected);
+    const problems = obstacles.map(({ cause }) => {
+      const brokers = affected.filter((each) => each.cause === cause);
+      const urls = [...new Set(brokers.map(({ url }) => url))].join(' or ');
+      return `${named('Broker', idsOf(brokers))} cannot use ${urls}, because ${cause}.`;
+    });
+    const action = [...obstacles.map((each) => each.action), SHOW_ERRORS].join(' ');
+    return [{ code, problem: [...problems, effect].join(' '), action, resources: idsOf(affected).map(brokerName) }];
+  });
+}
+
+/** Adds up one summary of each broker. The result is empty if no broker has such a partition, and has one item otherwise. */
+function merged(
+  reports: readonly StorageReport[],
+  summaryOf: (report: StorageReport) => Plain<PartitionSummary> | undefined,
+) {
+  const brokers = reports.filter((report) => (summaryOf(report)?.count ?? 0) > 0);
+  const summaries = brokers.flatMap((report) => summaryOf(report) ?? []);
+  const count = summaries.reduce((sum, summary) => sum + summary.count, 0);
+  const topics = [...new Set(summaries.flatMap((summary) => summary.topics))].sort();
+  return count === 0 ? [] : [{ brokers, count, topics, resources: topics.map(topicName) }];
+}
+
+function waitingFindings(reports: readonly StorageReport[]): readonly Finding[] {
+  const remedy = (brokers: readonly StorageReport[]) => ({
+    action: `Make the object store readable for ${named('broker', idsOf(brokers))}. The replicas then continue by themselves.`,
+    ...storeCause(brokers),
+  });
+  const leaders = merged(reports, (report) => report.waitingLeaders).map(
+    ({ brokers, count, topics, resources }): Finding => {
+      const subject = `${partitionsOf(count, topics)} ${agreeing(count, 'has', 'have')}`;
+      const problem = `${subject} a leader that must first read the end of the remote log, so clients can neither produce nor consume.`;
+      return { code: 'PARTITIONS_OFFLINE', problem, resources, ...remedy(brokers) };
+    },
+  );
+  const followers = merged(reports, (report) => report.waitingFollowers).map(
+    ({ brokers, count, topics, resources }): Finding => {
+      const subject = `${count} ${agreeing(count, 'replica', 'replicas')} of ${named('topic', topics)}`;
+      const problem = `${subject} cannot catch up without the producer state at the end of the remote log.`;
+      return { code: 'REPLICAS_AWAIT_OBJECT_STORE', problem, resources, ...remedy(brokers) };
+    },
+  );
+  return [...leaders, ...followers];
+}
+
+function corruptFindings(reports: readonly StorageReport[]): readonly Finding[] {
+  return merged(reports, (report) => report.corrupt).map(({ topics, resources }) => ({
+    code: 'REMOTE_OBJECT_CORRUPT',
+    problem: `Objects of ${named('topic', topics)} are corrupt or missing in the object store, so their records cannot be read.`,
+    action:
+      '`milena topic describe TOPIC` names the objects. Put them back from a copy of the bucket, and check that no ' +
+      'lifecycle rule deletes objects. To give up their records and all older ones, use `milena topic delete-records`.',
+    resources,
+  }));
+}
+
+function uploadFindings(reports: readonly StorageReport[]): readonly Finding[] {
+  return distinctCauses(reports.flatMap(({ delayedUploads }) => delayedUploads)).flatMap(
+    ({ cause, action, needsStore }) => {
+      const summaryOf = ({ delayedUploads }: StorageReport) =>
+        delayedUploads.find((each) => each.cause === cause)?.partitions;
+      return merged(reports, summaryOf).map(({ brokers, count, topics, resources }) => ({
+        code: 'UPLOADS_DELAYED',
+        problem: `The records of ${partitionsOf(count, topics)} stay on the disks because ${cause}.`,
+        action: needsStore ? action : `${action} \`milena topic describe TOPIC\` shows the partitions.`,
+        resources,
+        ...(needsStore && storeCause(brokers)),
+      }));
+    },
+  );
+}
+
+function deletionFindings(image: MetadataImage, reports: readonly StorageReport[]): readonly Finding[] {
+  const names = [...new Set(image.remoteTombstones.values())].sort();
+  const failing = reports.filter(({ deletionError }) => deletionError !== '');
+  const isAbandoned = image.brokers().every(({ hasRemoteStorage }) => hasRemoteStorage !== true);
+  if (names.length === 0 || (failing.length === 0 && !isAbandoned)) return [];
+  return [
+    {
+      code: 'OBJECT_DELETION_FAILING',
+      problem: `The objects of the ${named('deleted topic', names)} are not being removed from the object store.`,
+      action: isAbandoned
+        ? 'Start a broker with `remote.log.storage.system.enable=true` and the former `remote.log.storage.url`.'
+        : `Check that the brokers may list and delete objects. ${SHOW_ERRORS}`,
+      resources: idsOf(failing).map(brokerName),
+      ...storeCause(failing),
+    },
+  ];
+}
