@@ -37,6 +37,7 @@ const METHODS: Readonly<Record<string, readonly string[]>> = {
   'cluster describe': ['ClusterService/GetCluster'],
   'cluster health': ['ClusterService/GetClusterHealth', 'ClusterService/WatchClusterHealth'],
   'cluster rolling-restart': ['NodeService/ListNodes', 'ClusterService/GetRestartCheck', 'TopicService/ElectLeaders'],
+  'cluster tiered-storage': ['ClusterService/GetTieredStorage'],
   'config get': [
     'TopicService/GetTopicConfig',
     'TopicService/ListTopicConfigs',

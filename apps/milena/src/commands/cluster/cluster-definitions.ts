@@ -25,6 +25,9 @@ export function addCluster(program: MilenaCommand): void {
   )
     .example('Describe a remote cluster', 'milena cluster describe --admin-server gateway-1:9644')
     .action(async (options: GatewayOptions) => (await import('./describe-cluster.js')).describeCluster(options));
+  adminCommand(cluster, 'tiered-storage', 'Show whether each broker can use the object store, and its upload lag')
+    .example('Check the object store', 'milena cluster tiered-storage')
+    .action(async (options: GatewayOptions) => (await import('./tiered-storage.js')).describeTieredStorage(options));
   addBalance(cluster);
   addInit(cluster);
   addRollingRestart(cluster);

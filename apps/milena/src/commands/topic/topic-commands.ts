@@ -14,6 +14,7 @@ import {
 import { ACL_CODES, reportedReplicationFactor, type TopicHealth } from '@milena/metadata';
 import { errorName, ZERO_UUID } from '@milena/model';
 import { printWarnings } from '../print-warnings';
+import { readTopicConfig } from './read-topic-config';
 import { healthOfTopics } from './topic-health';
 
 /** Timeout of a topic change request, which the broker forwards to the controller. */
@@ -104,12 +105,18 @@ type DescribedPartition = DescribedTopic['partitions'][number];
 
 /** `milena topic describe <name>...`. */
 export async function describeTopics(names: readonly string[], options: ClusterOptions): Promise<void> {
-  await withCluster(options, async ({ any: client }) => {
+  await withCluster(options, async (cluster) => {
+    const client = cluster.any;
     const topics = await describe(client, names);
     const rows = topics.flatMap((topic) =>
       topic.partitions.map((partition) => ({ name: topic.name ?? '', partition })),
     );
     const summaries = await topicRows(client, topics);
+    const tiered = await tieredTopics(client, topics);
+    // Loaded only if it is needed, because Protobuf would delay the start of every topic command.
+    const tiering = tiered.length === 0 ? undefined : await import('./topic-tiering.js');
+    const remote = (await tiering?.queryTiering(cluster, tiered)) ?? [];
+    const tieringOf = tiering?.tieringJson(remote);
     const json = topics.map((topic, index) => ({
       ...summaries[index],
       partitions: topic.partitions.map((partition) => ({
@@ -119,10 +126,33 @@ export async function describeTopics(names: readonly string[], options: ClusterO
         replicas: partition.replicaNodes,
         isr: partition.isrNodes,
         offline: partition.offlineReplicas,
+        ...tieringOf?.(topic.name ?? '', partition.partitionIndex),
       })),
     }));
     await printRows(options.output, rows, PARTITION_COLUMNS, json);
+    if (tiering !== undefined && options.output === 'table') process.stdout.write(tiering.tieringText(remote));
   });
+}
+
+/** Returns the tiered ones among `topics`. Makes no request that would be denied, which the broker would audit. */
+async function tieredTopics(client: KafkaClient, topics: readonly DescribedTopic[]) {
+  const readable = topics
+    .filter(({ topicAuthorizedOperations: bits }) => (bits & (1 << ACL_CODES.operation.DESCRIBE_CONFIGS)) !== 0)
+    .map(({ name, partitions }) => ({ name: name ?? '', partitions }));
+  const values = await readTopicConfig(
+    client,
+    readable.map(({ name }) => name),
+    'remote.storage.enable',
+  );
+  const tiered = readable.filter(({ name }) => values.get(name) === 'true');
+  if (tiered.length === 0 || (await mayDescribeCluster(client))) return tiered;
+  printWarnings(['the tiered storage of a topic is shown only with DESCRIBE on the cluster']);
+  return [];
+}
+
+async function mayDescribeCluster(client: KafkaClient): Promise<boolean> {
+  const cluster = await client.request(describeCluster, { includeClusterAuthorizedOperations: true });
+  return (cluster.clusterAuthorizedOperations & (1 << ACL_CODES.operation.DESCRIBE)) !== 0;
 }
 
 const PARTITION_COLUMNS: readonly Column<{ readonly name: string; readonly partition: DescribedPartition }>[] = [
@@ -194,8 +224,7 @@ const isFirst = ({ partitionIndex }: { readonly partitionIndex: number }): boole
 
 /** Lists the reassignments of the topics, or none if that would be denied, which the broker would audit. */
 async function visibleReassignments(client: KafkaClient, topics: readonly ListedTopic[]) {
-  const cluster = await client.request(describeCluster, { includeClusterAuthorizedOperations: true });
-  if ((cluster.clusterAuthorizedOperations & (1 << ACL_CODES.operation.DESCRIBE)) === 0) return [];
+  if (!(await mayDescribeCluster(client))) return [];
   const named = topics.map(({ name }) => ({ name: name ?? '', partitionIndexes: [0] }));
   const body = { topics: named.length > NAMED_TOPICS_MAX ? null : named };
   // Like Kafka's tool, ignore an error: the topics can be shown without a controller.

@@ -32,6 +32,10 @@ export function addTopic(program: MilenaCommand): void {
   clusterCommand(topic, 'create', 'Create a topic')
     .example('Create a replicated topic', 'milena topic create orders --partitions 6 --replication-factor 3')
     .example('Create a compacted topic', 'milena topic create customers --config cleanup.policy=compact')
+    .example(
+      'Create a tiered topic',
+      'milena topic create events --config remote.storage.enable=true --config local.retention.ms=1h',
+    )
     .argument('<name>', 'Name of the new topic', resourceId('topics'))
     .option('--partitions <n>', "Number of partitions (default: the broker's num.partitions)", count)
     .option(
@@ -47,7 +51,7 @@ export function addTopic(program: MilenaCommand): void {
     .example('List the topics of the cluster in a profile', 'milena topic list --profile production')
     .option('--unhealthy', 'List only topics with a partition that is offline, under min ISR or under-replicated')
     .action(async (options: ClusterOptions & { unhealthy?: true }) => (await commands()).listTopics(options));
-  clusterCommand(topic, 'describe', 'Show the leader, replicas and ISR of each partition')
+  clusterCommand(topic, 'describe', 'Show the leader, replicas, ISR and tiered storage of each partition')
     .example('Show the partitions of a topic', 'milena topic describe orders')
     .argument('<topic...>', 'Topic names', resourceIds('topics'))
     .action(async (names: string[], options: ClusterOptions) => (await commands()).describeTopics(names, options));

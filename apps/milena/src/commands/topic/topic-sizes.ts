@@ -1,8 +1,11 @@
+import type { Column } from '@milena/cli-runtime';
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
-import { TopicSchema, TopicService } from '@milena/proto/admin/topic';
+import { TopicSchema, TopicService, type Topic } from '@milena/proto/admin/topic';
 import type { ListOptions } from '../list-options';
 import { listRows } from '../list-rows';
 import { sizeCell } from '../size-cell';
+
+const REMOTE_COLUMN: Column<Topic> = { heading: 'REMOTE', cell: ({ remoteBytes }) => sizeCell(remoteBytes) };
 
 /** `milena topic sizes`. */
 export async function listTopicSizes(options: ListOptions): Promise<void> {
@@ -18,5 +21,6 @@ export async function listTopicSizes(options: ListOptions): Promise<void> {
     { heading: 'PARTITIONS', cell: ({ partitionCount }) => partitionCount },
     { heading: 'SIZE', cell: ({ sizeBytes }) => sizeCell(sizeBytes) },
     { heading: 'ALL REPLICAS', cell: ({ diskBytes }) => sizeCell(diskBytes) },
+    ...(topics.some(({ tiered }) => tiered) ? [REMOTE_COLUMN] : []),
   ]);
 }
