@@ -6,10 +6,10 @@ import { expect } from '../process.mjs';
  * and the transaction `pay`.
  */
 export const VIEWS = [
-  ...['/', '/quorum', '/brokers', '/brokers/balance', '/brokers/default'],
+  ...['/', '/quorum', '/brokers', '/brokers/balance', '/brokers/tiered-storage', '/brokers/default'],
   ...['/brokers/1', '/brokers/1/replicas', '/brokers/1/configs'],
   ...['/topics', '/topics/orders', '/topics/orders?from=live'],
-  ...['partitions', 'brokers', 'groups', 'schemas', 'configs'].map((view) => `/topics/orders/${view}`),
+  ...['partitions', 'brokers', 'tiering', 'groups', 'schemas', 'configs'].map((view) => `/topics/orders/${view}`),
   ...['/schemas', '/schemas/id?id=1'],
   ...['subject', 'versions', 'diff', 'check'].map((view) => `/schemas/${view}?id=orders-value`),
   ...['/groups', ...['offsets', 'members', 'configs'].map((view) => `/groups/${view}?id=billing`)],

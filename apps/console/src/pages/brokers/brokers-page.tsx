@@ -8,9 +8,15 @@ import { BrokerList } from './broker-list';
 import { BrokerPage } from './broker-page';
 import { ElectLeadersButton } from './elect-leaders-button';
 import { MachinePage } from './machine-page';
+import { TieredStorageView } from './tiered-storage-view';
 import './brokers.css';
 
-const TABS = { Brokers: '/brokers', Balance: '/brokers/balance', 'Default configs': '/brokers/default' };
+const TABS = {
+  Brokers: '/brokers',
+  Balance: '/brokers/balance',
+  'Tiered storage': '/brokers/tiered-storage',
+  'Default configs': '/brokers/default',
+};
 
 export function BrokersPage(): ReactNode {
   const tab = (view: ReactNode): ReactNode => (
@@ -31,6 +37,7 @@ export function BrokersPage(): ReactNode {
       </Route>
       <Route path="/brokers/machine" component={MachinePage} />
       <Route path="/brokers/balance">{tab(<BalanceView />)}</Route>
+      <Route path="/brokers/tiered-storage">{tab(<TieredStorageView />)}</Route>
       <Route path="/brokers/default">
         {tab(
           <>

@@ -53,7 +53,11 @@ function partitionColumns(topic: Topic, mayDescribeCluster: boolean): readonly C
       <WhyButton resource={name} />
     </>
   );
-  const size: Column<Partition> = { title: 'Size', kind: 'number', cell: ({ log }) => formatBytes(log?.sizeBytes) };
+  const size: Column<Partition> = {
+    title: topic.tiered ? 'Local size' : 'Size',
+    kind: 'number',
+    cell: ({ log }) => formatBytes(log?.sizeBytes),
+  };
   return [
     {
       title: 'Partition',

@@ -7,7 +7,7 @@ import { parseConfigValue } from '../../format/config-value';
 import { formatBytes, parseInt32, plural } from '../../format/numbers';
 import { parseAssignments } from '../../format/parse-assignments';
 import { ActionForm } from '../../ui/action';
-import { TextField } from '../../ui/fields';
+import { Checkbox, TextField } from '../../ui/fields';
 import { Notice } from '../../ui/notices';
 
 export function CreateTopicForm(): ReactNode {
@@ -16,13 +16,16 @@ export function CreateTopicForm(): ReactNode {
   const [partitions, setPartitions] = useState('');
   const [replicas, setReplicas] = useState('');
   const [configs, setConfigs] = useState('');
+  const [isTiered, setIsTiered] = useState(false);
+  const [localRetention, setLocalRetention] = useState('1h');
+  const tiering = isTiered ? `remote.storage.enable=true\nlocal.retention.ms=${localRetention}\n` : '';
   const request = () => ({
     topic: {
       name: `topics/${name.trim()}`,
       partitionCount: parseInt32('Partitions', partitions || '0'),
       replicationFactor: parseInt32('Replication factor', replicas || '0'),
       configs: Object.fromEntries(
-        parseAssignments(configs).map(([key, value]) => {
+        parseAssignments(`${tiering}${configs}`).map(([key, value]) => {
           if (value === undefined) throw new Error(`The config ${key} has no value: write ${key}=VALUE.`);
           return [key, parseConfigValue(key, value.trim())];
         }),
@@ -41,6 +44,20 @@ export function CreateTopicForm(): ReactNode {
         <TextField label="Partitions" placeholder="Cluster default" value={partitions} onChange={setPartitions} />
         <TextField label="Replication factor" placeholder="Cluster default" value={replicas} onChange={setReplicas} />
       </div>
+      <Checkbox
+        label="Tiered storage: move older records to the object store"
+        value={isTiered}
+        onChange={setIsTiered}
+      />
+      {isTiered && (
+        <TextField
+          label="Local retention"
+          description="How long uploaded records also stay on the brokers’ disks. The total retention is retention.ms."
+          value={localRetention}
+          onChange={setLocalRetention}
+          isRequired
+        />
+      )}
       <TextField
         label="Configs"
         description="Optional. One key=value per line, such as retention.ms=7d or retention.bytes=1 GiB."

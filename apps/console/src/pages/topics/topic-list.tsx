@@ -34,10 +34,11 @@ const COLUMNS: readonly Column<Topic>[] = [
     title: 'Topic',
     kind: 'text',
     sortField: 'name',
-    cell: ({ name, internal, configs }) => (
+    cell: ({ name, internal, tiered, configs }) => (
       <>
         <TopicLink topic={name.slice('topics/'.length)} /> {internal && <Badge>internal</Badge>}{' '}
         {!internal && configs['cleanup.policy']?.includes('compact') && <Badge>compacted</Badge>}
+        {tiered && <Badge>tiered</Badge>}
       </>
     ),
   },
@@ -53,7 +54,12 @@ const RATE_COLUMNS: readonly Column<Topic>[] = [
 ];
 
 /** These columns need DESCRIBE on the cluster. */
-const SIZE = number('Size', 'size_bytes', ({ sizeBytes }) => formatBytes(sizeBytes));
+const SIZE = number('Size', 'size_bytes', ({ sizeBytes, remoteBytes }) => (
+  <>
+    {formatBytes(sizeBytes)}
+    {remoteBytes !== undefined && <div className="muted">{formatBytes(remoteBytes)} remote</div>}
+  </>
+));
 const LAG = number('Highest lag', 'lag', ({ lag }) => formatCount(lag));
 
 export function TopicList(): ReactNode {

@@ -16,11 +16,13 @@ import { DeleteTopicForm } from './topic-forms';
 import { TopicGroups } from './topic-groups';
 import { TopicHealth } from './topic-health';
 import { TopicSubjects } from './topic-subjects';
+import { TopicTiering } from './topic-tiering';
 
 const VIEWS = new Map<string | undefined, (topic: Topic) => ReactNode>([
   [undefined, (topic) => <RecordBrowser key={topic.uid} topic={topic} />],
   ['partitions', (topic) => <PartitionList topic={topic} />],
   ['brokers', (topic) => <PartitionsByBroker topic={topic} />],
+  ['tiering', (topic) => <TopicTiering topic={topic} />],
   ['groups', (topic) => <TopicGroups topic={topic} />],
   ['schemas', ({ name }) => <TopicSubjects topic={name.slice('topics/'.length)} />],
   ['configs', ({ name }) => <ConfigTable kind="topics" id={name.slice('topics/'.length)} />],
@@ -38,6 +40,7 @@ export function TopicView(props: { readonly topic: string; readonly view: string
     Records: path,
     Partitions: `${path}/partitions`,
     'By broker': `${path}/brokers`,
+    ...(query.data?.topic?.tiered === true && may('DESCRIBE', 'CLUSTER') && { 'Tiered storage': `${path}/tiering` }),
     ...(may('DESCRIBE', 'CLUSTER') && { Groups: `${path}/groups` }),
     ...(may('DESCRIBE', 'SUBJECT') && { Schemas: `${path}/schemas` }),
     Configs: `${path}/configs`,
@@ -87,13 +90,14 @@ function useMeasuredTopic(topic: string, enabled: boolean): Topic | undefined {
 
 function TopicStats({ topic, measured }: { readonly topic: Topic; readonly measured: Topic | undefined }): ReactNode {
   const includeSizes = useMay()('DESCRIBE', 'CLUSTER');
-  const { sizeBytes, throughput } = measured ?? {};
+  const { sizeBytes, remoteBytes, throughput } = measured ?? {};
   return (
     <Stats
       items={{
         Partitions: formatCount(topic.partitionCount),
         Replicas: topic.replicationFactor,
-        Size: includeSizes ? formatBytes(sizeBytes) : undefined,
+        [topic.tiered ? 'Local size' : 'Size']: includeSizes ? formatBytes(sizeBytes) : undefined,
+        'Remote size': includeSizes && topic.tiered ? formatBytes(remoteBytes) : undefined,
         'Records/s': formatMeasure(throughput?.recordsInPerSecond),
         'In/s': formatBytes(throughput?.bytesInPerSecond),
         'Out/s': formatBytes(throughput?.bytesOutPerSecond),
