@@ -219,5 +219,48 @@ const schemaRegistry = {
   ],
 };
 
+const remote = (name, matcher) => select(`kafka_server_brokertopicmetrics_${name}`, matcher);
+const remoteByTopic = (name) => ({ '{{topic}}': `topk(20, sum by (topic) (${remote(name, `topic!="",${TOPIC}`)}))` });
+const storeRequests = rate('milena_remote_store_requests_total');
+
+const tieredStorage = {
+  title: 'Tiered storage',
+  variables: [{ name: 'topic', metric: 'milena_remote_upload_wait_seconds', label: 'topic' }],
+  stats: [
+    ['Brokers that cannot use the store', `sum(1 - ${select('milena_remote_store_available')})`],
+    ['Remote segments', `sum(${remote('remotelogmetadatacount', 'topic=""')})`],
+    ['Segments to upload', `sum(${remote('remotecopylagsegments', 'topic=""')})`],
+    ['Age of the backup, in seconds', `time() - min(${select('milena_backup_last_success_timestamp_seconds')})`],
+  ],
+  graphs: [
+    ['Upload lag, top 20', 'bytes', remoteByTopic('remotecopylagbytes')],
+    ['Longest wait for an upload, top 20', 's', perTopic('milena_remote_upload_wait_seconds', 'max')],
+    ['Size in the object store, top 20', 'bytes', remoteByTopic('remotelogsizebytes')],
+    ['Bytes uploaded', 'Bps', brokerTraffic('remotecopybytes')],
+    ['Bytes downloaded for consumers', 'Bps', brokerTraffic('remotefetchbytes')],
+    ['Expired but not deleted, top 20', 'bytes', remoteByTopic('remotedeletelagbytes')],
+    [
+      'Requests to the store',
+      'reqps',
+      { '{{operation}} {{outcome}}': `sum by (operation, outcome) (${storeRequests})` },
+    ],
+    [
+      'Errors',
+      'cps',
+      Object.fromEntries(
+        ['copy', 'fetch', 'delete'].map((work) => [work, `sum(${traffic(`remote${work}errors`, 'topic=""')})`]),
+      ),
+    ],
+    ['Read caches', 'bytes', { '{{instance}} {{node_id}} {{cache}}': select('milena_remote_read_cache_bytes') }],
+  ],
+};
+
 /** The dashboards by file name. `stats` are the single numbers in the top row, as [title, PromQL]. */
-export const DASHBOARDS = { cluster, quorum, topics, 'consumer-lag': consumerLag, 'schema-registry': schemaRegistry };
+export const DASHBOARDS = {
+  cluster,
+  quorum,
+  topics,
+  'consumer-lag': consumerLag,
+  'schema-registry': schemaRegistry,
+  'tiered-storage': tieredStorage,
+};

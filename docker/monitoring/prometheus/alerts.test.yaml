@@ -325,6 +325,54 @@ tests:
         eval_time: 30m
         exp_samples: *only-bad
 
+  - name: MilenaObjectStoreUnavailable
+    interval: 1m
+    input_series:
+      - series: milena_remote_store_available{job="milena-bad"}
+        values: 0x60
+      - series: milena_remote_store_available{job="milena-good"}
+        values: 1x27 0x2 1x30
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaObjectStoreUnavailable",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaUploadsDelayed
+    interval: 1m
+    input_series:
+      - series: milena_remote_upload_wait_seconds{job="milena-bad",topic="orders"}
+        values: 0+60x60
+      - series: milena_remote_upload_wait_seconds{job="milena-good",topic="orders"}
+        values: 900x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaUploadsDelayed",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaRemoteReadsFailing
+    interval: 1m
+    input_series:
+      - series: kafka_server_brokertopicmetrics_remotefetcherrors_total{job="milena-bad",topic="orders"}
+        values: 0+5x60
+      - series: kafka_server_brokertopicmetrics_remotefetcherrors_total{job="milena-good",topic="orders"}
+        values: 0x25 1x35
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaRemoteReadsFailing",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaBackupOverdue
+    interval: 1m
+    input_series:
+      - series: milena_backup_last_success_timestamp_seconds{job="milena-bad"}
+        values: 60x60
+      - series: milena_backup_last_success_timestamp_seconds{job="milena-good"}
+        values: 0+60x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaBackupOverdue",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
   - name: MilenaNoActiveController when no controller can be scraped
     interval: 1m
     input_series:

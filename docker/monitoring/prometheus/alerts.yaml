@@ -208,3 +208,35 @@ groups:
         annotations:
           summary: 'The schema registry {{ $labels.instance }} cannot read its topic, or must not write to it.'
           runbook_url: docs/operate/troubleshooting.md#the-schema-registry-is-unhealthy
+
+      - alert: MilenaObjectStoreUnavailable
+        expr: milena_remote_store_available == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot use the object store, so tiered topics do not shrink on its disks.'
+          runbook_url: docs/operate/troubleshooting.md#the-object-store-is-unavailable
+
+      - alert: MilenaUploadsDelayed
+        expr: max by (job, topic) (milena_remote_upload_wait_seconds) > 1200
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A segment of topic {{ $labels.topic }} has waited {{ $value | humanizeDuration }} for its upload.'
+          runbook_url: docs/operate/troubleshooting.md#uploads-are-delayed
+
+      - alert: MilenaRemoteReadsFailing
+        expr: rate(kafka_server_brokertopicmetrics_remotefetcherrors_total{topic!=""}[5m]) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} fails to read records of topic {{ $labels.topic }} from the object store.'
+          runbook_url: docs/operate/troubleshooting.md#reads-from-the-object-store-fail
+
+      - alert: MilenaBackupOverdue
+        expr: time() - milena_backup_last_success_timestamp_seconds > 1200
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The part of the backup that {{ $labels.instance }} uploads is {{ $value | humanizeDuration }} old.'
+          runbook_url: docs/operate/troubleshooting.md#the-backup-is-overdue

@@ -12,6 +12,7 @@ import { monitoringFile, startPrometheus } from '../harness/prometheus.mjs';
 import { registryCalls } from '../harness/schema-registry.mjs';
 import { startSecuredNode } from '../harness/secured/secured-node.mjs';
 import { makeSecurityDirectory } from '../harness/secured/security-directory.mjs';
+import { startDirectoryStore } from '../harness/tiered-storage/test-store.mjs';
 
 export const title =
   'the alert rules pass their tests and link to runbooks; in a real Prometheus every dashboard query returns data and every metric of an alert exists';
@@ -79,6 +80,7 @@ function expectedValues() {
   return [
     `${total('replicationbytesin')} >= 2 * ${total('bytesin')} > 0`,
     `${total('replicationbytesout')} == ${total('replicationbytesin')}`,
+    `${total('remotecopybytes')} > 0 and ${total('remotefetchbytes')} > 0`,
     `count(kafka_server_fetcherlagmetrics_consumerlag{topic="${topic}"} == 0) == 6`,
     'kafka_network_requestmetrics_errors_total{request="Metadata",error="INVALID_TOPIC_EXCEPTION"} > 0',
     `${produce('local')} > 0 and ${produce('remote')} > 0 and ${produce('local')} + ${produce('remote')} <= ${produce('total')}`,
@@ -91,16 +93,22 @@ function expectedValues() {
   ];
 }
 
-/** Produces and consumes, commits one transaction, leaves one open, and causes a request error. */
+/** Produces to a tiered topic and consumes it, commits one transaction, leaves one open, and causes a request error. */
 async function traffic({ bootstrap }, cleanups) {
-  await milenaJson('topic', 'create', topic, '--partitions', '3', '--replication-factor', '3', '-b', bootstrap);
+  const configs = ['remote.storage.enable=true', 'remote.upload.interval.ms=1', 'local.retention.ms=1'];
+  const settings = ['--partitions', '3', '--replication-factor', '3', ...configs.flatMap((each) => ['--config', each])];
+  await milenaJson('topic', 'create', topic, ...settings, '-b', bootstrap);
   await produceLines(bootstrap, topic, (stdin) => stdin.end('record\n'.repeat(records)));
+  await until('the records to be only in the object store', 60_000, async () => {
+    const [{ partitions }] = await milenaJson('topic', 'describe', topic, '-b', bootstrap);
+    return partitions.reduce((sum, { tiering }) => sum + Number(tiering?.localStartOffset), 0) === records;
+  });
   const member = startMember('kcat', { bootstrap, topic, group });
   cleanups.push(() => member.kill());
   await until('the group to read everything', 60_000, () => member.records.length >= records);
   const transaction = (id, input) => {
-    const settings = ['-X', `transactional.id=${id}`, '-X', 'transaction.timeout.ms=300000'];
-    return runProgram('kcat', ['-b', bootstrap, '-P', '-t', topic, '-m', '60', ...settings], { input, timeoutMs });
+    const properties = ['-X', `transactional.id=${id}`, '-X', 'transaction.timeout.ms=300000'];
+    return runProgram('kcat', ['-b', bootstrap, '-P', '-t', topic, '-m', '60', ...properties], { input, timeoutMs });
   };
   await transaction('committed', 'record\n');
   let input;
@@ -136,7 +144,10 @@ export async function run(note) {
   await rulesAreTested();
   const cleanups = [];
   try {
-    const cluster = await startCluster({ controllers: 1, brokers: 3, registries: 1, readyWithinMs: 120_000 });
+    const store = startDirectoryStore();
+    cleanups.push(store.stop);
+    const options = { controllers: 1, brokers: 3, registries: 1, set: ['remote.log.backup.interval.ms=1000'] };
+    const cluster = await startCluster(store.clusterOptions({ ...options, readyWithinMs: 120_000 }));
     cleanups.push(() => cluster.stop());
     // A second cluster, because only a node with TLS reports the expiry of certificates.
     const security = await makeSecurityDirectory();

@@ -8,6 +8,7 @@ import { produceLines } from '../harness/clients/kcat.mjs';
 import { monitorPage, scrape, valueOf } from '../harness/clients/metrics-page.mjs';
 import { expect, until } from '../harness/process.mjs';
 import { registryCalls } from '../harness/schema-registry.mjs';
+import { startDirectoryStore } from '../harness/tiered-storage/test-store.mjs';
 
 export const title =
   '/metrics of every process passes the Prometheus linter and matches docs/reference/metrics.md; /healthz and /readyz succeed';
@@ -28,6 +29,7 @@ const records = 100;
 const rolesOf = {
   Broker: ['broker'],
   Groups: ['broker'],
+  'Tiered storage': ['broker'],
   Controller: ['controller'],
   'Admin gateway': ['gateway'],
   'Schema registry': ['registry'],
@@ -70,7 +72,12 @@ async function traffic(cluster, open) {
   const [gateway] = cluster.ids('gateway');
   const call = adminCallers.grpcurl({ grpc: cluster.listener('gateway', gateway, 'GRPC') });
   await call('TopicService/CreateTopic', {
-    topic: { name: `topics/${topic}`, partitionCount: 3, replicationFactor: 3 },
+    topic: {
+      name: `topics/${topic}`,
+      partitionCount: 3,
+      replicationFactor: 3,
+      configs: { 'remote.storage.enable': 'true' },
+    },
   });
   await produceLines(cluster.bootstrap, topic, (stdin) => stdin.end('record\n'.repeat(records)));
   const member = startMember('kcat', { bootstrap: cluster.bootstrap, topic, group });
@@ -157,7 +164,9 @@ function valuesAreTrue(pages) {
 }
 
 export async function run(note) {
-  const cluster = await startCluster({ gateways: 1, shims: 2, registries: 1 });
+  const store = startDirectoryStore();
+  const set = ['remote.log.backup.interval.ms=500'];
+  const cluster = await startCluster(store.clusterOptions({ gateways: 1, shims: 2, registries: 1, set }));
   const open = [];
   try {
     await traffic(cluster, open);
@@ -175,5 +184,6 @@ export async function run(note) {
   } finally {
     for (const each of open) each.kill();
     await cluster.stop();
+    await store.stop();
   }
 }
