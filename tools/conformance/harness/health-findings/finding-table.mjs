@@ -13,6 +13,7 @@ import { migrationRows } from './migration-rows.mjs';
 import { placementRows } from './placement-rows.mjs';
 import { quorumRows } from './quorum-rows.mjs';
 import { registryRows } from './registry-rows.mjs';
+import { backupKeyRows, tieringRows } from './tiering-rows.mjs';
 
 /** The secured cluster comes last, because it changes the client settings of the process. */
 export const ROW_GROUPS = [
@@ -24,6 +25,8 @@ export const ROW_GROUPS = [
   quorumRows,
   migrationRows,
   registryRows,
+  tieringRows,
+  backupKeyRows,
   certificateRows,
 ];
 
