@@ -1,5 +1,6 @@
+import { materializeBytes } from '@milena/bytes';
 import { createRecordingTracer } from '@milena/platform/testing';
-import { endTransaction, replicaOn, writeInTransaction } from '@milena/replica-manager/testing';
+import { endTransaction, replicaOn, TOPIC, writeInTransaction } from '@milena/replica-manager/testing';
 import { STORE_URL, TASK_INTERVAL_MS, TieredFixture } from '../testing/tiered-fixture';
 
 const SETTLE_MS = 20_000;
@@ -141,6 +142,31 @@ describe('the leader of a tiered partition', () => {
     await tiered.time.advance(3 * TASK_INTERVAL_MS);
     expect(tiered.status).toMatchObject({ copyLagSegments: 0, lastError: undefined });
     expect(tiered.manager(1).storeStatus().state).toBe('available');
+  });
+
+  it('sends a failing store few requests however many partitions wait, and then uploads them all', async () => {
+    const config = { 'remote.log.manager.copier.thread.pool.size': '2' };
+    const tiered = await new TieredFixture({ config }).startWithTopic([1], { 'remote.upload.interval.ms': '1' });
+    const others = Array.from({ length: 40 }, (_, index) => index + 1);
+    const partition = { ...tiered.partition, type: 'PartitionRecord', topicId: TOPIC.id } as const;
+    tiered.log.append(others.map((partitionId) => ({ ...partition, partitionId })));
+    await tiered.time.advance(100);
+    await tiered.produced(1, ['a']);
+    const batches = materializeBytes((await tiered.fetched(1, 0)).records);
+    const entries = others.map((index) => ({ topicPartition: { topic: TOPIC.name, partition: index }, batches }));
+    const request = { acks: 1, timeoutMs: 1_000, entries, onWaiting() {}, onWork() {}, trace: undefined } as const;
+    tiered.broker(1).server.context.replicaManager.append(request, () => {});
+    tiered.objectService.inject({ operation: 'put', fault: 'throttled' });
+    await tiered.time.advance(5_000);
+    expect(tiered.objectService.requests.put).toBeLessThan(20);
+    const reasons = tiered
+      .manager(1)
+      .partitionStatuses()
+      .map(({ reason }) => reason);
+    expect(reasons).toEqual(Array(41).fill('store-throttled'));
+    tiered.objectService.clearFaults();
+    await tiered.time.advance(2_000);
+    expect(tiered.topicKeys('manifest')).toHaveLength(41);
   });
 
   it('uploads no faster than remote.log.manager.copy.max.bytes.per.second', async () => {
