@@ -8,6 +8,7 @@ import { MACHINE_BUGS } from './patches/machines.mjs';
 import { MIGRATION_BUGS } from './patches/migration.mjs';
 import { RAFT_BUGS } from './patches/raft.mjs';
 import { SCHEMA_REGISTRY_BUGS } from './patches/schema-registry.mjs';
+import { TIERED_STORAGE_BUGS } from './patches/tiered-storage.mjs';
 
 export const root = join(import.meta.dirname, '..', '..');
 
@@ -19,6 +20,7 @@ export const PATCHED_BUGS = [
   ...MACHINE_BUGS,
   ...MIGRATION_BUGS,
   ...SCHEMA_REGISTRY_BUGS,
+  ...TIERED_STORAGE_BUGS,
 ];
 
 /** Returns a function that gives the absolute path of the one source file in libs whose path ends with `name`. */

@@ -1,27 +1,28 @@
+import type { MetadataImage } from '@milena/metadata';
 import { unreachable } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { SeededRandom, StoreRequest } from '@milena/platform/testing';
 import type { ChoiceStream } from '../choices/choice-stream';
 import type { BrokerNode } from '../nodes/broker-node';
 import type { World } from '../world';
 import { pickOne } from './pick-one';
 
+/** `broker.session.timeout.ms` and `replica.lag.time.max.ms`: short, so that a run has several unclean elections. */
+export const SESSION_MS = 1_200;
+export const REPLICA_LAG_MS = 700;
 const STRIKES_MAX = 4;
+/** The longest wait for a step of a failover, which other faults may prevent. */
+const WAIT_MS_MAX = 4_000;
 
 type LeaderLoss =
   /** A broker that is writing to the store is killed, paused, or cut off from all nodes but not from the store. */
   | { readonly do: 'kill' | 'pause' | 'isolate'; readonly host: string; readonly forMs: number }
-  /** A broker is down for `behindMs`, and then the only one for `forMs`. If it `diverges`, it runs alone before that. */
-  | {
-      readonly do: 'fail over';
-      readonly host: string;
-      readonly behindMs: number;
-      readonly forMs: number;
-      readonly diverges: boolean;
-    }
+  /** A broker runs without the others and the store for `aloneMs`, is down until it has missed an upload, and then leads. */
+  | { readonly do: 'fail over'; readonly host: string; readonly aloneMs: number }
   /** All brokers but this one get empty disks. */
   | { readonly do: 'lose other disks'; readonly host: string }
-  /** A broker gets an empty disk, and is then the only one for `forMs`. */
-  | { readonly do: 'lose disk'; readonly host: string; readonly forMs: number };
+  /** A broker gets an empty disk, and then leads. */
+  | { readonly do: 'lose disk'; readonly host: string };
 
 /** Options of `LeaderLosses`. */
 export interface LeaderLossesOptions {
@@ -30,6 +31,10 @@ export interface LeaderLossesOptions {
   readonly controllerHosts: readonly string[];
   /** Whether the topics allow unclean elections. */
   readonly forcesUncleanElections: boolean;
+  /** Makes the object store unreachable for one broker. */
+  readonly cutOffStore: (host: string, forMs: number) => void;
+  /** Returns the latest committed metadata image. */
+  readonly image: () => MetadataImage;
 }
 
 /** Takes leaders away in the middle of an upload or a deletion, and leaves partitions to stale or empty replicas. */
@@ -69,7 +74,7 @@ export class LeaderLosses {
     this.#strikes.after(
       random.fraction() * 20,
       () => ({ do: pickOne(random, ['kill', 'pause', 'isolate'] as const), host, forMs: random.below(5_000) }),
-      (loss) => this.#perform(loss),
+      (loss) => void this.#perform(loss),
     );
   }
 
@@ -77,24 +82,22 @@ export class LeaderLosses {
     const random = this.#random.fork('failovers');
     for (;;) {
       const loss = await stream.next(
-        () => 1_000 + random.below(5_000),
+        () => random.below(2_500),
         () => this.#drawFailover(random),
       );
       if (loss === undefined) return;
-      this.#perform(loss);
+      if (stream === this.#failovers) await this.#perform(loss);
+      else void this.#perform(loss);
     }
   }
 
   #drawFailover(random: SeededRandom): LeaderLoss {
     const { host } = pickOne(random, this.options.brokers);
-    const forMs = 1_000 + random.below(2_500);
-    if (random.chance(0.4)) {
-      return random.chance(0.5) ? { do: 'lose other disks', host } : { do: 'lose disk', host, forMs };
-    }
-    return { do: 'fail over', host, behindMs: 300 + random.below(2_500), forMs, diverges: random.chance(0.5) };
+    if (random.chance(0.3)) return { do: random.chance(0.5) ? 'lose other disks' : 'lose disk', host };
+    return { do: 'fail over', host, aloneMs: random.chance(0.3) ? 0 : random.below(3_000) };
   }
 
-  #perform(loss: LeaderLoss): void {
+  async #perform(loss: LeaderLoss): Promise<void> {
     const { world, brokers, controllerHosts } = this.options;
     const broker = brokers.find(({ host }) => host === loss.host);
     if (broker === undefined) return;
@@ -104,40 +107,64 @@ export class LeaderLosses {
       world.mark('a leader was lost in an upload');
     switch (loss.do) {
       case 'kill':
-        return this.#kill([broker], loss.forMs);
+        return this.#killUntil([broker], () => false, loss.forMs);
       case 'pause':
         machine.pause();
         return this.#after(loss.forMs, () => machine.resume());
       case 'isolate':
         return this.#cut(broker, [...controllerHosts, ...others.map(({ host }) => host)], loss.forMs);
       case 'fail over':
-        return this.#failOver(broker, others, loss);
+        return this.#failOver(broker, others, loss.aloneMs);
       case 'lose other disks':
         return others.forEach((other) => void other.replaceDisk());
       case 'lose disk':
         void broker.replaceDisk();
-        return this.#kill(others, loss.forMs);
+        return this.#leaveTo(broker, others);
       default:
         return unreachable(loss);
     }
   }
 
-  #failOver(broker: BrokerNode, others: readonly BrokerNode[], loss: Extract<LeaderLoss, { do: 'fail over' }>): void {
-    const aloneMs = loss.diverges ? 400 : 0;
+  async #failOver(broker: BrokerNode, others: readonly BrokerNode[], aloneMs: number): Promise<void> {
+    const { cutOffStore, image } = this.options;
+    cutOffStore(broker.host, aloneMs);
     this.#cut(
       broker,
       others.map(({ host }) => host),
       aloneMs,
     );
-    this.#after(aloneMs, () => this.#kill([broker], loss.behindMs));
-    this.#after(aloneMs + loss.behindMs, () => this.#kill(others, loss.forMs));
+    await this.#until(() => false, aloneMs);
+    const logs = broker.replicas().map(({ topicId = '', topicPartition, logEndOffset, latestEpoch }) => {
+      return { topicId, ...topicPartition, logEndOffset, latestEpoch };
+    });
+    const hasMissedUpload = (): boolean =>
+      logs.some(({ topicId, partition, logEndOffset, latestEpoch }) => {
+        const { endOffset = 0, lastEpoch = -1 } = image().remoteLog(topicId, partition) ?? {};
+        return endOffset > logEndOffset || lastEpoch > latestEpoch;
+      });
+    await this.#killUntil([broker], hasMissedUpload, WAIT_MS_MAX);
+    await this.#leaveTo(broker, others);
   }
 
-  #kill(victims: readonly BrokerNode[], forMs: number): void {
-    for (const { machine } of victims) {
-      machine.crash('keep');
-      this.#after(forMs, () => machine.start());
-    }
+  /** Keeps the other brokers down until this is the only unfenced one, and so leads all its partitions. */
+  #leaveTo(broker: BrokerNode, others: readonly BrokerNode[]): Promise<void> {
+    const { image } = this.options;
+    const isAlone = (): boolean =>
+      [broker, ...others].every(({ nodeId }) => image().broker(nodeId)?.fenced === (nodeId !== broker.nodeId));
+    return this.#killUntil(others, isAlone, WAIT_MS_MAX);
+  }
+
+  async #killUntil(victims: readonly BrokerNode[], isDone: () => boolean, withinMs: number): Promise<void> {
+    if (this.#isHealed) return;
+    for (const { machine } of victims) machine.crash('keep');
+    await this.#until(isDone, withinMs);
+    for (const { machine } of victims) machine.start();
+  }
+
+  async #until(isDone: () => boolean, withinMs: number): Promise<void> {
+    const { time } = this.options.world;
+    const untilMs = time.nowMs() + withinMs;
+    while (!this.#isHealed && !isDone() && time.nowMs() < untilMs) await sleep(time.timers, Math.min(20, withinMs));
   }
 
   #cut({ host }: BrokerNode, peers: readonly string[], forMs: number): void {

@@ -87,8 +87,13 @@ export class ObjectStoreFaults {
 
   start(): void {
     const { choices } = this.options.world;
-    this.#rate = choices.setting('store fault rate', pickOne(this.#random, [0, 0.01, 0.03, 0.1]), [0]);
+    this.#rate = choices.setting('store fault rate', pickOne(this.#random, [0, 0.02, 0.05, 0.15]), [0]);
     if (this.#random.chance(0.6) || this.#stream.isScripted) void this.#run();
+  }
+
+  beginOutage(outage: Outage): void {
+    this.#outages.add(outage);
+    this.options.world.time.timers.after(outage.forMs, () => this.#outages.delete(outage));
   }
 
   /** Ends the faults. Late requests still take effect. */
@@ -114,8 +119,7 @@ export class ObjectStoreFaults {
       );
       if (outage === undefined) return;
       world.mark('the store had an outage');
-      this.#outages.add(outage);
-      world.time.timers.after(outage.forMs, () => this.#outages.delete(outage));
+      this.beginOutage(outage);
     }
   }
 

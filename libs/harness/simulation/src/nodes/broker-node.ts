@@ -1,3 +1,4 @@
+import { BrokerStartFailure } from '@milena/broker-lifecycle';
 import { createApiHandler, DEFAULT_BROKER_LIMITS, BrokerServer, type ApiPorts } from '@milena/broker-server';
 import { createActiveControllerChannel } from '@milena/controller-client';
 import { DEFAULT_LOG_CONFIG, openLogDirectory, type LogDirectory, type PartitionLog } from '@milena/log-store';
@@ -304,7 +305,16 @@ export class BrokerNode implements WatchedBroker {
     this.#broker = undefined;
     this.#isServing = false;
     this.#isStopping = false;
-    this.#run(incarnation).catch((error: unknown) => this.machine.onFatalError(incarnation, error));
+    this.#run(incarnation).catch((error: unknown) => this.#failed(incarnation, error));
+  }
+
+  #failed(incarnation: ProcessIncarnation, error: unknown): void {
+    const isDuplicate = error instanceof BrokerStartFailure && error.code === 'DUPLICATE_BROKER_REGISTRATION';
+    if (!isDuplicate || this.#replacedDisks === 0 || !incarnation.isAlive())
+      return this.machine.onFatalError(incarnation, error);
+    // Each new active controller renews the session of the broker that had the former disk.
+    this.machine.crash('keep');
+    this.machine.start();
   }
 
   async #run(incarnation: ProcessIncarnation): Promise<void> {
@@ -318,7 +328,7 @@ export class BrokerNode implements WatchedBroker {
     const config = this.#config(keys);
     const onFatal = (error: unknown): void => {
       if (incarnation.isAlive()) this.options.beforeChange?.(this);
-      this.machine.onFatalError(incarnation, error);
+      this.#failed(incarnation, error);
     };
     this.#onFatal = onFatal;
     const { nodeId, clusterId, listeners, server } = config;

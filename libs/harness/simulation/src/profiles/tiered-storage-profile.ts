@@ -9,7 +9,7 @@ import { TieringCheckers } from '../checkers/tiering/tiering-checkers';
 import { findBacklog, findLostMarker, type TieredCluster } from '../checkers/tiering/tiering-progress';
 import { drawDurabilityGuarantee, type DurabilityGuarantee } from '../durability-guarantee';
 import { ClusterFaults } from '../faults/cluster-faults';
-import { LeaderLosses } from '../faults/leader-losses';
+import { LeaderLosses, REPLICA_LAG_MS, SESSION_MS } from '../faults/leader-losses';
 import { ObjectStoreFaults, STORE_TIMEOUT_MS } from '../faults/object-store-faults';
 import { createClusterNodes, type ClusterNodes } from '../nodes/cluster-nodes';
 import { drawDiskReads } from '../nodes/disk-reads';
@@ -28,12 +28,16 @@ const FAULTY_MS_SIMPLER = [500, 1_000, 2_000, 4_000, 6_000, 8_000];
 const CHECK_STATE_EVERY_MS = 1_000;
 const RECOVERY_MS = 15_000;
 
-const TIERING_KEYS = {
+const SESSION_KEYS = { 'broker.session.timeout.ms': `${SESSION_MS}`, 'broker.heartbeat.interval.ms': '300' };
+const BROKER_KEYS = {
+  ...SESSION_KEYS,
+  'replica.lag.time.max.ms': `${REPLICA_LAG_MS}`,
+  'replica.fetch.wait.max.ms': '300',
   'remote.log.storage.system.enable': 'true',
   'remote.log.storage.url': STORE_URL,
   'remote.log.storage.timeout.ms': `${STORE_TIMEOUT_MS}`,
   'remote.log.manager.task.interval.ms': '200',
-  'remote.log.backup.interval.ms': '-1',
+  'remote.log.backup.interval.ms': '4000',
   'log.retention.check.interval.ms': '200',
 };
 
@@ -91,12 +95,16 @@ class TieredStorageCluster {
       objects: new StoredObjects(service),
     });
     const isUnclean = world.choices.setting('unclean elections', random.chance(0.6), [false]);
+    const commitsAlone = world.choices.setting('leaders commit alone', isUnclean && random.chance(0.5), [false]);
     const controllerHosts = controllers.map(({ endpoint }) => endpoint.host);
     this.#leaderLosses = new LeaderLosses({
       world,
       brokers,
       controllerHosts,
+      image,
       forcesUncleanElections: isUnclean,
+      cutOffStore: (host, forMs) =>
+        this.#storeFaults.beginOutage({ do: 'store outage', fault: 'unavailable', host, forMs }),
     });
     this.traffic = new TieredTraffic({
       world,
@@ -104,7 +112,7 @@ class TieredStorageCluster {
       bootstrap: brokers.map(({ endpoint }) => endpoint),
       controllers: controllers.map(({ endpoint }) => endpoint),
       checkers: this.checkers,
-      configs: this.#guarantee.topicConfig,
+      configs: { ...this.#guarantee.topicConfig, ...(commitsAlone && { 'min.insync.replicas': '1' }) },
       allowsUncleanElections: isUnclean,
     });
   }
@@ -146,9 +154,10 @@ class TieredStorageCluster {
       clusterId: uuidFromBytes(this.#random.bytes(16)),
       checkers: this.#quorum,
       ...reads,
+      controllerKeys: () => SESSION_KEYS,
       brokerKeys: {
         ...reads.brokerKeys,
-        ...TIERING_KEYS,
+        ...BROKER_KEYS,
         'remote.log.delete.delay.ms': `${this.#storeFaults.deleteDelayMs}`,
         'follower.fetch.last.tiered.offset.enable': `${startsAtEnd}`,
       },
@@ -210,10 +219,11 @@ class TieredStorageCluster {
     return this.#quorum.truth.image;
   }
 
-  /** Checks TS2 on the store, P4 and P6 on the files of the replicas, and R5 on each broker's image. */
+  /** Checks TS2 and TS9 on the store, P4 and P6 on the files of the replicas, and R5 on each broker's image. */
   #checkState(): void {
     const { brokers } = this.#nodes;
     this.checkers.checkObjects();
+    this.checkers.checkRestore();
     checkReplicasMatch(this.world, brokers, this.traffic.partitions, (partition, { baseOffset }) =>
       this.checkers.historyOf(partition).isPossibleLogStart(baseOffset + 1),
     );

@@ -210,7 +210,8 @@ export class PartitionHistory {
 
   /** Checks TS7: a transaction that is open although it began in the remote log must first get its marker back. */
   #checkLostMarker(batch: WrittenBatch, begun: WrittenBatch): void {
-    if (batch.header.partitionLeaderEpoch < this.#uncleanEpoch) return;
+    // What a deposed leader appends is never committed.
+    if (batch.header.partitionLeaderEpoch < this.#requiredFromEpoch) return;
     if (batch.marker === begun.remoteOutcome) return this.world.mark('a leader wrote a marker that had been lost');
     const found = `${batchText(batch)} is ${batch.marker === undefined ? 'data' : `a marker: ${batch.marker}`}`;
     this.report(TIERING.outcomes, `${batchText(begun)} has lost its marker (${begun.remoteOutcome}), and ${found}`);

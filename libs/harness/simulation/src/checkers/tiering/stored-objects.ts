@@ -52,6 +52,12 @@ export class StoredObjects {
     return this.service.objects.get(`${STORE_URL}/${key}`);
   }
 
+  /** Copies the objects whose keys begin with `prefix` to another service. */
+  copyTo(target: MemoryObjectService, prefix: string): void {
+    const start = `${STORE_URL}/${prefix}`;
+    for (const [url, bytes] of this.service.objects) if (url.startsWith(start)) target.objects.set(url, bytes);
+  }
+
   /** Reads a manifest and all that it refers to. Throws BrokenRemoteLog. */
   readLog(partition: RemotePartition, { manifest: name }: Pick<RemoteLogState, 'manifest'>): StoredLog {
     const listings = new Map<string, Buffer>();

@@ -21,9 +21,6 @@ interface SeenLog {
   localStart: number;
   end: number;
   truncations: number;
-  highWatermark: number;
-  /** The leader epoch if the broker leads the partition, else -1. */
-  epoch: number;
   last: WrittenBatch | undefined;
 }
 
@@ -54,24 +51,25 @@ export class TieredReplicas {
       if (!history || log.failure !== undefined) continue;
       const seen = this.#seen.get(log) ?? this.#track(log);
       const state = broker.image()?.partition(topicId, topicPartition.partition);
-      const epoch = state?.leader === broker.nodeId ? state.leaderEpoch : -1;
-      const highWatermark = epoch < 0 ? 0 : (broker.highWatermark(topicPartition) ?? 0);
-      const { logEndOffset: end, logStartOffset: logStart, truncations } = log;
-      const isChanged = end !== seen.end || truncations !== seen.truncations;
-      if (isChanged) seen.last = this.#readNewBatches(broker, log, history);
-      if (epoch >= 0 && seen.last && (isChanged || epoch !== seen.epoch || highWatermark !== seen.highWatermark)) {
-        history.led(epoch, seen.last, { highWatermark, logStart });
+      const isLeader = state?.leader === broker.nodeId;
+      const { logEndOffset: end, logStartOffset: logStart, localLogStartOffset: localStart, truncations } = log;
+      if (end !== seen.end || truncations !== seen.truncations) seen.last = this.#readNewBatches(broker, log, history);
+      if (isLeader && seen.last !== undefined) {
+        history.led(state.leaderEpoch, seen.last, {
+          highWatermark: broker.highWatermark(topicPartition) ?? 0,
+          logStart,
+        });
       }
-      if (logStart !== seen.logStart || log.localLogStartOffset !== seen.localStart) {
+      if (logStart !== seen.logStart || localStart !== seen.localStart) {
         this.#checkStarts(broker, log, history);
-        this.#markRestart(log, seen, epoch >= 0);
+        this.#markRestart(log, seen, isLeader);
       }
-      Object.assign(seen, { logStart, localStart: log.localLogStartOffset, end, truncations, highWatermark, epoch });
+      Object.assign(seen, { logStart, localStart, end, truncations });
     }
   }
 
   #track(log: PartitionLog): SeenLog {
-    const seen = { logStart: 0, localStart: 0, end: -1, truncations: 0, highWatermark: 0, epoch: -1, last: undefined };
+    const seen = { logStart: 0, localStart: 0, end: -1, truncations: 0, last: undefined };
     this.#seen.set(log, seen);
     return seen;
   }

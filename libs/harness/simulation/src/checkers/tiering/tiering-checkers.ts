@@ -7,6 +7,7 @@ import type { World } from '../../world';
 import type { ReferenceMetadata } from '../reference-metadata';
 import { CommittedRemoteLog } from './committed-remote-log';
 import { PartitionHistory } from './partition-history';
+import { checkRestorable } from './restorable-logs';
 import { RetentionRules } from './retention-rules';
 import type { StoredObjects } from './stored-objects';
 import { TieredReplicas } from './tiered-replicas';
@@ -30,6 +31,8 @@ export class TieringCheckers {
   /** By topic id, then by partition index. */
   readonly #topics = new Map<Uuid, TieredPartition[]>();
   #image: MetadataImage;
+  /** The metadata at the last `checkRestore`, which stands for the last backup. */
+  #backup: MetadataImage | undefined;
   #objectCount = 0;
 
   constructor(private readonly options: TieringCheckersOptions) {
@@ -62,6 +65,15 @@ export class TieringCheckers {
   /** Checks TS2 for all partitions. */
   checkObjects(): void {
     for (const { remote } of this.partitions) remote.checkObjects();
+  }
+
+  /** Begins to check TS9 for all partitions, on a copy of the store as it is now. */
+  checkRestore(): void {
+    const { world, objects } = this.options;
+    for (const tiered of this.partitions) {
+      void checkRestorable(world, objects, tiered, this.#backup?.remoteLog(tiered.topicId, tiered.partition));
+    }
+    this.#backup = this.#image;
   }
 
   /** Returns the keys of the objects of topics that no committed state refers to. */
