@@ -9,6 +9,7 @@ import { expect, median, run as runCommand } from '../conformance/harness/proces
 import { BUCKET, s3Client } from '../conformance/harness/tiered-storage/seaweedfs.mjs';
 import { startS3Store } from '../conformance/harness/tiered-storage/test-store.mjs';
 import { createTieredTopic, MIB, untilTiered } from '../conformance/harness/tiered-storage/tiered-topic.mjs';
+import { roomyQueue } from './compare/loads.mjs';
 import { openConnection } from './cpu/connection.mjs';
 import { createConsumer } from './cpu/consumer.mjs';
 import { protocol } from './cpu/product-code.mjs';
@@ -23,11 +24,11 @@ const SEGMENT_BYTES = 128 * MIB;
 const ROUNDS = 4;
 
 async function fill(cluster) {
-  const configs = { 'segment.bytes': SEGMENT_BYTES, 'remote.upload.interval.ms': 5_000 };
+  const configs = { 'segment.bytes': SEGMENT_BYTES, 'remote.upload.interval.ms': 5_000, 'local.retention.ms': 1 };
   await createTieredTopic(cluster, topic, { configs });
   const args = ['produce', cluster.bootstrap, topic, `${RECORD_BYTES}`, `${RECORDS}`, 'acks=all', 'linger.ms=5'];
   await runCommand(recordClient(), args, { timeoutMs: 120_000 });
-  await untilTiered(cluster, topic, { bytesMax: 0, timeoutMs: 180_000 });
+  await untilTiered(cluster, topic, { bytesMax: 0, timeoutMs: 90_000 });
 }
 
 /** Downloads one object after the other, each with one request, and discards the bytes. */
@@ -42,8 +43,7 @@ async function download(endpoint, keys) {
 
 /** Returns the seconds that the client measured, which exclude its start. */
 async function consumeByLibrdkafka({ bootstrap }) {
-  // With a full queue, librdkafka stops fetching for a second.
-  const args = ['consume', bootstrap, topic, '1', `${RECORDS}`, 'fetch.queue.backoff.ms=1'];
+  const args = ['consume', bootstrap, topic, '1', `${RECORDS}`, ...roomyQueue];
   const { records, us } = JSON.parse((await runCommand(recordClient(), args, { timeoutMs: 120_000 })).stdout);
   expect(records === RECORDS, `librdkafka read ${records} of ${RECORDS} records`);
   return us / 1e6;

@@ -33,7 +33,7 @@ export async function produce(peer, topic, { size = kib, count, set = /** @type 
 }
 
 /** A large queue: with a full one the consumer stops fetching for a second, which would count against the broker. */
-const roomyQueue = ['queued.min.messages=10000000', 'queued.max.messages.kbytes=2000000'];
+export const roomyQueue = ['queued.min.messages=10000000', 'queued.max.messages.kbytes=2000000'];
 
 export const consume = (peer, topic, count) =>
   client(peer, 'consume', peer.bootstrap, topic, `${partitions}`, `${count}`, ...roomyQueue);
