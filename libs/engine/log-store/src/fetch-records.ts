@@ -1,39 +1,16 @@
 import type { LazyBytes } from '@milena/bytes';
-import { failure, success, type Offset, type Result } from '@milena/model';
+import { failure, success, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { fetchAsync } from './disk-reads/read-batches';
 import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
-import type { LogRead } from './partition-log-types';
+import type { FetchedRecords, LogFetch, LogRead } from './partition-log-types';
 import { abortedTransactions, isRecent, locateRecords, readLog } from './query-log';
 import type { RemoteMiss, RemoteReader, TieredLog } from './remote-reads/remote-reader';
-import type { AbortedTransaction } from './segments/transaction-index';
 
 const EMPTY = Buffer.alloc(0);
 /** How long `DeferredFetch.run` waits for the object store. */
 const REMOTE_WAIT_MS = 30_000;
-
-/** The parameters of `PartitionLog.fetch`. */
-export interface LogFetch extends LogRead {
-  /** Whether to list the aborted transactions of the records. Only for ranges below the last stable offset. */
-  readonly listsAborted?: boolean;
-  /**
-   * Set for a response that a client may be slow to receive. The records may then be `LazyBytes`, which stay in the page
-   * cache or in bounded buffers until they are sent. At the tail, results of up to this many bytes are read at once.
-   */
-  readonly readNowMax?: number;
-  /** Set if the reader will not continue after these records, so that nothing is downloaded ahead of it. */
-  readonly isLookup?: boolean;
-}
-
-/** Zero or more complete batches of one segment. The first may start below the requested offset. */
-export interface FetchedRecords<Records = Buffer | LazyBytes> {
-  readonly records: Records;
-  /** The offset to read next. Equals the requested offset if `records` is empty. */
-  readonly nextOffset: Offset;
-  /** The aborted transactions with records in `records`, if the fetch requested them. */
-  readonly abortedTransactions?: readonly AbortedTransaction[];
-}
 
 /** A fetch that needs I/O off the event loop. A disk read has not started, so that the caller can limit and order its reads. */
 export interface DeferredFetch<Records = Buffer | LazyBytes> {

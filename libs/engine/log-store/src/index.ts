@@ -1,9 +1,16 @@
 export { DEFAULT_LOG_CONFIG, type LogConfig } from './log-config';
-export type { LogAppend, LogRead, LogReadResult, TimestampedOffset } from './partition-log-types';
+export type {
+  FetchedRecords,
+  LogAppend,
+  LogFetch,
+  LogRead,
+  LogReadResult,
+  TimestampedOffset,
+} from './partition-log-types';
 export type { CleanablePart } from './compaction/cleanable-part';
 export type { Compaction } from './compaction/compaction-request';
 export type { AbortedTransaction } from './segments/transaction-index';
-export { awaitFetch, isDeferred, type DeferredFetch, type FetchedRecords, type LogFetch } from './fetch-records';
+export { awaitFetch, isDeferred, type DeferredFetch } from './fetch-records';
 export { openPartitionLog } from './open-partition-log';
 export type { RecoveryRules } from './recovery-rules';
 export type { LogDirectory } from './directory/log-directory';

@@ -1,8 +1,10 @@
+import type { LazyBytes } from '@milena/bytes';
 import type { Offset, TimestampMs, TopicPartition, Uuid } from '@milena/model';
 import type { Clock, Disk, Logger } from '@milena/platform';
 import type { DiskReads } from './disk-reads/disk-reads';
 import type { LogConfig } from './log-config';
 import type { RecoveryRules } from './recovery-rules';
+import type { AbortedTransaction } from './segments/transaction-index';
 import type { FoundRecord } from './find-by-timestamp';
 
 export interface PartitionLogOptions {
@@ -100,6 +102,28 @@ export interface LogReadResult {
   readonly records: Buffer;
   /** The offset to read next. Equals the requested offset if `records` is empty. */
   readonly nextOffset: Offset;
+}
+
+/** The parameters of `PartitionLog.fetch`. */
+export interface LogFetch extends LogRead {
+  /** Whether to list the aborted transactions of the records. Only for ranges below the last stable offset. */
+  readonly listsAborted?: boolean;
+  /**
+   * Set for a response that a client may be slow to receive. The records may then be `LazyBytes`, which stay in the page
+   * cache or in bounded buffers until they are sent. At the tail, results of up to this many bytes are read at once.
+   */
+  readonly readNowMax?: number;
+  /** Set if the reader will not continue after these records, so that nothing is downloaded ahead of it. */
+  readonly isLookup?: boolean;
+}
+
+/** Zero or more complete batches of one segment. The first may start below the requested offset. */
+export interface FetchedRecords<Records = Buffer | LazyBytes> {
+  readonly records: Records;
+  /** The offset to read next. Equals the requested offset if `records` is empty. */
+  readonly nextOffset: Offset;
+  /** The aborted transactions with records in `records`, if the fetch requested them. */
+  readonly abortedTransactions?: readonly AbortedTransaction[];
 }
 
 /** The result of a timestamp lookup. `leaderEpoch` is -1 if unknown. */

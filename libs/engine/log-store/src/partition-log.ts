@@ -20,11 +20,18 @@ import { findCleanablePart } from './compaction/find-cleanable-part';
 import { deleteOldSegments, deleteRecordsBefore } from './segments/delete-segments';
 import { LogIntegrity } from './integrity/log-integrity';
 import type { LogCorruption } from './disk-reads/read-verified';
-import { fetchRecords, type FetchAttempt, type LogFetch } from './fetch-records';
+import { fetchRecords, type FetchAttempt } from './fetch-records';
 import type { LogConfig } from './log-config';
 import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
-import type { LogAppend, LogRead, LogReadResult, LogRecovery, TimestampedOffset } from './partition-log-types';
+import type {
+  LogAppend,
+  LogFetch,
+  LogRead,
+  LogReadResult,
+  LogRecovery,
+  TimestampedOffset,
+} from './partition-log-types';
 import { abortedTransactions, offsetForTimestamp, offsetOfMaxTimestamp, readLog } from './query-log';
 import type { RemoteReader } from './remote-reads/remote-reader';
 import { maxTimestampOf, searchByTime, searchMaxTimestamp } from './remote-reads/search-remote';

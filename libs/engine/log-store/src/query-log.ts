@@ -3,11 +3,10 @@ import { failure, maxOffset, success, type Offset, type Result, type TimestampMs
 import { LazyRecords } from './disk-reads/lazy-records';
 import { viewOf } from './disk-reads/run-read';
 import { findByTimestamp, findMaxTimestamp, type FoundRecord } from './find-by-timestamp';
-import type { FetchedRecords } from './fetch-records';
 import type { LogSegment } from './segments/log-segment';
 import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
-import type { LogRead, LogReadResult, TimestampedOffset } from './partition-log-types';
+import type { FetchedRecords, LogRead, LogReadResult, TimestampedOffset } from './partition-log-types';
 import { locateInSegment, readSegment } from './segments/read-segment';
 import type { AbortedTransaction } from './segments/transaction-index';
 

@@ -1,8 +1,7 @@
 import { success, type Offset, type Result } from '@milena/model';
 import { readBatchExtent, readBatchHeader } from '@milena/record-batch';
-import type { FetchedRecords, LogFetch } from '../fetch-records';
 import type { LogState } from '../log-state';
-import type { LogRead, LogReadResult } from '../partition-log-types';
+import type { FetchedRecords, LogFetch, LogRead, LogReadResult } from '../partition-log-types';
 import { rangeError } from '../query-log';
 import { LazyRecords } from './lazy-records';
 import type { AbortedTransaction } from '../segments/transaction-index';

@@ -1,5 +1,5 @@
 import type { Failure, Offset, RemoteLogState, Result, TopicPartition, Uuid } from '@milena/model';
-import type { FetchedRecords, LogFetch } from '../fetch-records';
+import type { FetchedRecords, LogFetch } from '../partition-log-types';
 
 /** What a `RemoteReader` knows about the local log whose older records it reads. */
 export interface TieredLog {

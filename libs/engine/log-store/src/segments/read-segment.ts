@@ -3,9 +3,8 @@ import type { Offset } from '@milena/model';
 import { BATCH_HEADER_BYTES, readBatchExtent } from '@milena/record-batch';
 import { scanHeaders, type ScannedBatch } from './batch-scan';
 import type { BatchBoundary } from './batch-boundary';
-import type { FetchedRecords } from '../fetch-records';
 import type { LogSegment } from './log-segment';
-import type { LogRead, LogReadResult } from '../partition-log-types';
+import type { FetchedRecords, LogRead, LogReadResult } from '../partition-log-types';
 
 const EMPTY = Buffer.alloc(0);
 

@@ -12,11 +12,9 @@ import type { LogDirectory, LogDirectoryOptions } from '../directory/log-directo
 import { openLogDirectory } from '../directory/open-log-directory';
 import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log-config';
 import { openPartitionLog } from '../open-partition-log';
-import type { PartitionLogOptions } from '../partition-log-types';
+import type { FetchedRecords, LogRead, PartitionLogOptions } from '../partition-log-types';
 import { segmentFileName } from '../segments/segment-files';
 import { fetchAsync } from '../disk-reads/read-batches';
-import type { FetchedRecords } from '../fetch-records';
-import type { LogRead } from '../partition-log-types';
 import { locateRecords } from '../query-log';
 import type { PartitionLog } from '../partition-log';
 
