@@ -35,9 +35,13 @@ export const TIERED_STORAGE_BUGS = [
   ),
   tiering(
     'segments are uploaded beyond the last stable offset',
-    { file: 'partition-tiering.ts', find: "endOffset > this.replica.readableEnd('committed')", replace: 'false' },
     {
-      file: 'partition-tiering.ts',
+      file: 'replica-manager/src/tiering/partition-tiering.ts',
+      find: "endOffset > this.replica.readableEnd('committed')",
+      replace: 'false',
+    },
+    {
+      file: 'replica-manager/src/tiering/partition-tiering.ts',
       after: 'uploadSource(this.uploadOffset,',
       find: "this.replica.readableEnd('committed')",
       replace: "this.replica.readableEnd('uncommitted')",
@@ -88,7 +92,7 @@ export const TIERED_STORAGE_BUGS = [
     replace: 'false',
   }),
   tiering('an empty leader ignores the remote log', {
-    file: 'partition-tiering.ts',
+    file: 'replica-manager/src/tiering/partition-tiering.ts',
     find: 'this.agreesWithRemoteLog && producersWithLostMarker(this.replica.log, remoteLog).length === 0',
     replace: 'producersWithLostMarker(this.replica.log, remoteLog).length === 0',
   }),
@@ -110,7 +114,7 @@ export const TIERED_STORAGE_BUGS = [
   }),
   tiering('a restore takes the oldest manifest', {
     file: 'find-remote-log.ts',
-    find: "keys.filter(({ kind }) => kind === 'manifest').reverse()",
-    replace: "keys.filter(({ kind }) => kind === 'manifest')",
+    find: '[...listing.keys()].flatMap((key) => parseObjectKey(key) ?? [])',
+    replace: '[...listing.keys()].reverse().flatMap((key) => parseObjectKey(key) ?? [])',
   }),
 ];
