@@ -78,11 +78,14 @@ async function choose(
   const defects: { readonly origin: ParsedKey; readonly message: string }[] = [];
   let chosen: Candidate | undefined;
   for (const origin of keys.filter((key) => key.kind === 'manifest' && !isAbandoned(key, known)).reverse()) {
+    // A leader's failed attempts have the version of its next commit. The one that reaches furthest has all records.
+    const complete = chosen?.missing.length === 0 ? chosen : undefined;
+    if (complete !== undefined && !isSameCommit(complete.origin, origin)) break;
     const candidate = await withRetries(caller, () => readCandidate(access, origin, listing));
     if (!candidate.ok && !isLostObject(candidate.error)) return candidate;
     if (candidate.ok && candidate.value.missing.length === 0) {
-      chosen = candidate.value;
-      break;
+      if (candidate.value.state.endOffset > (complete?.state.endOffset ?? -1)) chosen = candidate.value;
+      continue;
     }
     if (candidate.ok) chosen ??= candidate.value;
     defects.push({ origin, message: candidate.ok ? missingText(candidate.value) : candidate.error.message });
@@ -109,6 +112,10 @@ async function choose(
     ok: true,
     value: { state: { ...chosen.state, version, startOffset }, leaderEpoch, segments, objects, losses },
   };
+}
+
+function isSameCommit(left: ParsedKey, right: ParsedKey): boolean {
+  return left.version === right.version && left.leaderEpoch === right.leaderEpoch;
 }
 
 /** Whether the backup shows that a manifest was never committed, or belongs to a remote log that was emptied since. */
