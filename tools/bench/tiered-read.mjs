@@ -80,7 +80,8 @@ async function measure(store, latencyMs, print) {
     const results = readers.map(() => []);
     for (let round = 0; round < ROUNDS; round += 1) {
       for (const [index, [, read]] of readers.entries()) {
-        const [startMs, gets] = [performance.now(), proxy.requests.get];
+        const startMs = performance.now();
+        const gets = proxy.requests.get;
         const seconds = (await read()) || (performance.now() - startMs) / 1e3;
         if (round > 0)
           results[index].push({ rate: (1e3 * gigabytes) / seconds, gets: (proxy.requests.get - gets) / gigabytes });

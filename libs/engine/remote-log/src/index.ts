@@ -22,7 +22,7 @@ export { decodeIndex, type Chunk, type SegmentIndex } from './format/segment-ind
 export { readIndex, readManifest, readPage, type RemoteAccess } from './read-objects';
 export type { RemoteError, RemoteResult } from './remote-result';
 export type { ReaderSettings } from './reader/reader-options';
-export { RemoteLogReader, type RemoteReadError } from './reader/remote-log-reader';
+export { RemoteLogReader } from './reader/remote-log-reader';
 export { writeManifest } from './write/write-manifest';
 export { writeSegment, type UploadPacer } from './write/write-segment';
 export { readText, writeText } from './format/envelope';

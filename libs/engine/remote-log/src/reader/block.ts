@@ -45,7 +45,8 @@ export class Block {
     readonly chunks: readonly Chunk[],
     { bytes, nowMs, isAwaited }: { readonly bytes: Buffer; readonly nowMs: number; readonly isAwaited: boolean },
   ) {
-    const [first, last] = [chunks[0], chunks.at(-1)];
+    const [first] = chunks;
+    const last = chunks.at(-1);
     invariant(first !== undefined && last !== undefined, 'a block has a chunk');
     this.segmentName = segment.name;
     this.baseOffset = first.baseOffset;

@@ -119,7 +119,8 @@ describe('a fetch below the local log start offset', () => {
   it('does not delay the records of a local partition, nor its maximum wait', async () => {
     const { fixture, fetch } = await setUp();
     expect(fetch([0, 3]).values).toEqual(['', 'd']);
-    const [short, long] = [fetch([0, 4], { maxWaitMs: 50 }), fetch([0, 4])];
+    const short = fetch([0, 4], { maxWaitMs: 50 });
+    const long = fetch([0, 4]);
     await fixture.time.advance(100);
     expect([short.values, long.values]).toEqual([['', ''], undefined]);
     await fixture.produced(2, ['e']);
