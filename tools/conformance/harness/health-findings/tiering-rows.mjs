@@ -133,7 +133,7 @@ export const tieringRows = {
       },
       async remedy(operated, finding) {
         const text = await operated.follow(finding, /^topic describe/, { values: { TOPIC: 'lost' } });
-        match(text, /Last failed read of partition 0: .*\.log/);
+        match(text, /Last failed read of \S+-0: .*\.log/);
         await undo();
         expect((await readFirst(operated, 'lost', 60)).stdout === '0', 'the first record is not readable again');
       },

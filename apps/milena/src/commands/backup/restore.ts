@@ -1,5 +1,5 @@
 import { timestampMs, type Timestamp } from '@bufbuild/protobuf/wkt';
-import { dataText, printable, tableText, type Column, type GatewayOptions } from '@milena/cli-runtime';
+import { CommandFailure, dataText, printable, tableText, type Column, type GatewayOptions } from '@milena/cli-runtime';
 import { messageJson, withGateway } from '@milena/cli-runtime/gateway';
 import {
   BackupService,
@@ -33,15 +33,21 @@ export async function restore(options: RestoreOptions): Promise<void> {
   const request = { validateOnly: dryRun, takeOver, allowDataLoss, unlimitedRetention };
   const topics: RestoredTopic[] = [];
   const warnings: RestoreWarning[] = [];
+  let hasBegun = false;
   try {
     await withGateway(options, async (gateway) => {
       for await (const { report } of gateway.client(BackupService).restoreCluster(request)) {
         if (report.case === 'progress' && output === 'table') process.stderr.write(progressText(report.value));
+        hasBegun ||= !dryRun;
         if (report.case === 'restoredTopic') topics.push(report.value);
         if (report.case === 'warning') warnings.push(report.value);
         if (report.case === 'summary') await printResult({ summary: report.value, topics, warnings }, options);
       }
     });
+  } catch (error) {
+    if (!hasBegun || !(error instanceof CommandFailure)) throw error;
+    const advice = 'The restore is not complete. When the cause is fixed, run the same command again to resume it.';
+    throw new CommandFailure(error.exitCode, `${error.message}\n${advice}`, { cause: error });
   } finally {
     printWarnings(warnings.map(({ message, dataLoss }) => printable(dataLoss ? `DATA LOSS: ${message}` : message)));
   }
@@ -73,8 +79,8 @@ async function printResult({ summary, topics, warnings }: RestoreResult, options
   const lines = [
     '',
     `${options.dryRun === true ? 'Dry run, nothing was changed. Would restore' : 'Restored'} the backup of ${timeCell(backupTime)} from ${printable(sourceUrl)}.`,
-    `Topics: ${topicCount}. Groups: ${groupCount} (offsets moved into the restored records: ${clampedCount}). Schema records: ${summary.schemaRecordCount}.`,
-    `Users: ${userCount}. ACLs: ${aclCount}. Quotas: ${quotaCount}.`,
+    `Topics: ${topicCount}. Groups: ${groupCount} (offsets moved into the restored records: ${clampedCount}).`,
+    `New in this cluster: ${summary.schemaRecordCount} schema records, ${userCount} users, ${aclCount} ACLs, ${quotaCount} quotas.`,
   ];
   process.stdout.write(`${lines.join('\n')}\n`);
 }

@@ -118,10 +118,10 @@ function paragraph(group: readonly TieredPartition[]): string {
     group
       .filter((each) => each.tiering[field] !== '')
       .slice(0, limit)
-      .map((each) => `  ${label} of partition ${each.partition}: ${each.tiering[field]}`);
+      .map((each) => `  ${label} of ${each.topic}-${each.partition}: ${each.tiering[field]}`);
   const lines = [
     `${topic}, ${group.length === 1 ? 'partition' : 'partitions'} ${shown.join(', ')}${more}: ${tiering?.explanation}`,
-    `  ${tiering?.action}`,
+    ...(tiering?.action ? [`  ${tiering.action}`] : []),
     // The uploads of a group fail for the same reason, but each failed read names another object.
     ...errors('Last failed upload', 'uploadErrorMessage', 1),
     ...errors('Last failed read', 'readErrorMessage', NAMED_MAX),

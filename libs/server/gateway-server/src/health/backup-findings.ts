@@ -39,10 +39,15 @@ export function backupFindings(
 
 function failingBackup(failing: readonly BackupReport[], storage: readonly StorageReport[]): Finding {
   const ids = failing.map(({ brokerId }) => brokerId);
+  const suspension = failing.find(({ status }) => status.suspendedReason !== '')?.status.suspendedReason;
+  const stale = `The backup of ${named('broker', ids)} is not up to date, so a restore would lack recent topics, offsets or schemas.`;
   return {
     code: 'BACKUP_FAILING',
-    problem: `The backup of ${named('broker', ids)} is not up to date, so a restore would lack recent topics, offsets or schemas.`,
-    action: '`milena backup status` shows the reason. Remove it, and run `milena backup create`.',
+    problem: suspension === undefined ? stale : `Backups are suspended. ${suspension}`,
+    action:
+      suspension === undefined
+        ? '`milena backup status` shows the cause. Fix it, and run `milena backup create`.'
+        : 'Run `milena restore`, which also resumes an interrupted restore.',
     resources: ids.map(brokerName),
     ...storeCause(storage.filter(({ brokerId }) => ids.includes(brokerId))),
   };

@@ -88,7 +88,7 @@ function merged(
 
 function waitingFindings(reports: readonly StorageReport[]): readonly Finding[] {
   const remedy = (brokers: readonly StorageReport[]) => ({
-    action: `Make the object store readable for ${named('broker', idsOf(brokers))}. The replicas then continue by themselves.`,
+    action: `Make the object store readable for ${named('broker', idsOf(brokers))}, or put back the missing object that the broker's log names. The replicas then continue by themselves.`,
     ...storeCause(brokers),
   });
   const leaders = merged(reports, (report) => report.waitingLeaders).map(

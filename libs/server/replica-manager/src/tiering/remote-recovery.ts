@@ -173,7 +173,9 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     const { replica } = this;
     const { log, options, role, partition } = replica;
     const facts = { ...options.topicPartition, logEndOffset: log.logEndOffset, remoteEndOffset: endOffset };
-    if (role.kind === 'follower') options.logger.info('restarting log at the end of the remote log', facts);
+    // An empty leader, as after a restore, discards nothing.
+    if (role.kind === 'follower' || log.sizeInBytes === 0)
+      options.logger.info('restarting log at the end of the remote log', facts);
     else
       options.logger.warn('leader log is behind the remote log or has diverged from it; restarting at its end', facts);
     // The log's own start may come from records that an unclean election has replaced.

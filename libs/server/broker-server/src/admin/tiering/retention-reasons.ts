@@ -22,7 +22,8 @@ export const RETENTION_REASONS: Readonly<Record<LocalRetentionReason, RetentionR
     kind: 'configured',
     cause: 'they are within the local retention',
     action:
-      'To free disk space without losing records, run `milena config set topic TOPIC local.retention.ms=DURATION`.',
+      'To free disk space without losing records, run `milena config set topic TOPIC local.retention.ms=DURATION`. ' +
+      'For records with timestamps in the future, set `local.retention.bytes` instead.',
   },
   'active-segment': {
     reason: Reason.ACTIVE_SEGMENT,
@@ -90,7 +91,9 @@ export const RETENTION_REASONS: Readonly<Record<LocalRetentionReason, RetentionR
     reason: Reason.REMOTE_CORRUPTION,
     kind: 'blocked',
     cause: 'an object in the store is corrupt or missing',
-    action: 'Put the object back from a copy of the bucket, and check that nothing but the brokers changes the prefix.',
+    action:
+      'Put the object back from a copy of the bucket, and check that nothing but the brokers changes the prefix. ' +
+      'Without a copy, give up the remote records with `milena topic delete-records`, up to the offset after the remote ones.',
   },
   'restarting-log': {
     reason: Reason.RESTARTING_LOG,

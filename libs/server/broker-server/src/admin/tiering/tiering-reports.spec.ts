@@ -64,6 +64,12 @@ it('names the effective local retention, whose default is why most disks do not 
   });
 });
 
+it('gives no advice for a partition without local records', () => {
+  const tiering = described(reportsOf([{ ...led('orders', 0, 'active-segment'), localBytes: 0 }]));
+  expect(tiering).toMatchObject({ explanation: 'The disk has no records.' });
+  expect(tiering).not.toHaveProperty('action');
+});
+
 it('shows the failed read of a partition only for that partition', () => {
   const failedReads = () => [{ topicPartition: { topic: 'orders', partition: 1 }, message: 'gone', isCorrupt: true }];
   const reports = reportsOf([led('orders', 0, 'store-denied'), led('orders', 1, 'store-denied')], { failedReads });

@@ -88,6 +88,7 @@ export class TieringReports {
     const { reason, kind, cause, action } = RETENTION_REASONS[status.reason];
     const limits = status.reason === 'within-local-retention' ? ` (${this.#retentionText(status)})` : '';
     const hasRecords = state !== undefined && state.startOffset < state.endOffset;
+    const isDiskEmpty = status.localBytes === 0 && kind === 'configured';
     const message = create(PartitionTieringSchema, {
       ...(hasRecords && { remoteStartOffset: BigInt(state.startOffset), remoteEndOffset: BigInt(state.endOffset) }),
       remoteBytes: BigInt(state?.sizeBytes ?? 0),
@@ -98,8 +99,8 @@ export class TieringReports {
       ...(lastUploadMs !== undefined && { lastUploadTime: timestampFromMs(lastUploadMs) }),
       reason,
       blocked: kind === 'store' || kind === 'blocked',
-      explanation: `Records stay on the disk because ${cause}${limits}.`,
-      action: action.replaceAll('TOPIC', status.topic),
+      explanation: isDiskEmpty ? 'The disk has no records.' : `Records stay on the disk because ${cause}${limits}.`,
+      action: isDiskEmpty ? '' : action.replaceAll('TOPIC', status.topic),
       uploadErrorMessage: status.lastError?.message ?? '',
       readErrorMessage,
     });
