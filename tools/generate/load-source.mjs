@@ -1,5 +1,6 @@
 // Modules of ours as they are now, without a build.
 import { build } from 'esbuild';
+import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -10,8 +11,8 @@ export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
 /** Returns the exports of a TypeScript module, given its path in the repository and optional esbuild plugins. */
 export async function loadSource(path, plugins = []) {
-  // Several processes may load the same at once.
-  const outfile = join(root, 'dist', 'generate', `${process.pid}-${path.replaceAll('/', '-')}.cjs`);
+  // Several processes, or several modules of one, may load the same at once.
+  const outfile = join(root, 'dist', 'generate', `${randomUUID()}-${path.replaceAll('/', '-')}.cjs`);
   await build({
     entryPoints: [join(root, path)],
     outfile,
