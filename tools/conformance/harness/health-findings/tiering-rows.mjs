@@ -57,7 +57,11 @@ async function createUploaded(operated, topic) {
 /** Replaces an object, or deletes it, until `undo`. */
 async function replaceObject(key, content) {
   const objects = store.open();
-  const { value: original } = await objects.get(key, Infinity, signal());
+  const original = await until(
+    `the object ${key}`,
+    WITHIN_MS,
+    async () => (await objects.get(key, Infinity, signal())).value,
+  );
   await (content === undefined ? objects.delete([key], signal()) : objects.put(key, content, { signal: signal() }));
   undo = async () => void (await objects.put(key, original, { signal: signal() }));
 }
@@ -155,7 +159,12 @@ export const tieringRows = {
       async produce(operated) {
         await createUploaded(operated, 'wiped');
         await operated.stop(1);
-        rmSync(join(operated.cluster.data, 'broker-1', 'wiped-0'), { recursive: true });
+        const directory = join(operated.cluster.data, 'broker-1', 'wiped-0');
+        rmSync(directory, { recursive: true });
+        await operated.start(1);
+        // The only replica leads again once the operator has accepted the loss of its local records.
+        await operated.stop(1);
+        rmSync(join(directory, 'missing-records'));
         store.proxy.fault = 'denied';
         await operated.start(1);
       },
@@ -180,12 +189,12 @@ export const tieringRows = {
     {
       code: 'BACKUP_FAILING',
       async produce(operated) {
-        store.proxy.fault = ({ operation }) => (operation === 'put' ? 'throttled' : undefined);
-        await operated.createTopic('new', [[1]]);
+        store.proxy.fault = 'denied';
+        await operated.createTopic('new', [[1, 2]]);
       },
       report: [UNAVAILABLE, `BACKUP_FAILING < ${UNAVAILABLE}`],
       async remedy(operated, finding) {
-        match(await operated.follow(finding, /^backup status/), /SlowDown|reduce your request rate/);
+        match(await operated.follow(finding, /^backup status/), /InvalidAccessKeyId/);
         await heal();
         await operated.follow(finding, /^backup create/);
       },
