@@ -19,6 +19,7 @@ describe('layOutCluster', () => {
       gateways: 1,
       shims: 1,
       registries: 1,
+      tiered: false,
       data,
       anyPort: true,
       json: true,
