@@ -1,6 +1,5 @@
-export { findSegment, referencedKeys, type PageLoader } from './find-segment';
+export { referencedKeys } from './find-segment';
 export {
-  rangeOfManifest,
   stateOfManifest,
   type Manifest,
   type ManifestPage,
@@ -18,12 +17,11 @@ export {
   type RemotePartition,
 } from './format/object-keys';
 export { decodeManifest, decodePage } from './format/manifest-codec';
-export { decodeIndex, type Chunk, type SegmentIndex } from './format/segment-index';
+export { decodeIndex } from './format/segment-index';
 export { readIndex, readManifest, readPage, type RemoteAccess } from './read-objects';
-export type { RemoteError, RemoteResult } from './remote-result';
+export { corruptObject, type RemoteError, type RemoteResult } from './remote-result';
 export type { ReaderSettings } from './reader/reader-options';
 export { RemoteLogReader } from './reader/remote-log-reader';
 export { writeManifest } from './write/write-manifest';
 export { writeSegment, type UploadPacer } from './write/write-segment';
 export { readText, writeText } from './format/envelope';
-export { corruptObject } from './remote-result';

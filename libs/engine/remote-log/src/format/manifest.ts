@@ -76,18 +76,13 @@ export function combineRanges(name: string, ranges: readonly RemoteRange[]): Rem
   );
 }
 
-/** Returns the offsets, the size and the timestamps of all segments of a manifest. It needs no page. */
-export function rangeOfManifest({ name, pages, segments }: Manifest): RemoteRange {
-  return combineRanges(name, [...pages, ...segments]);
-}
-
 /** Returns the state of the commit that a manifest was written for. It needs no page. */
 export function stateOfManifest(manifest: Manifest): RemoteLogState {
   const { name, startOffset, pages, segments } = manifest;
   const origin = parseObjectName(name);
   const last = segments.at(-1);
   invariant(origin !== undefined && last !== undefined, 'not a valid manifest', { name });
-  const { endOffset, sizeBytes, retentionTimestamp } = rangeOfManifest(manifest);
+  const { endOffset, sizeBytes, retentionTimestamp } = combineRanges(name, [...pages, ...segments]);
   return {
     version: origin.version,
     startOffset,
