@@ -1,1 +1,1 @@
-export { openObjectStore, type ObjectStoreOptions } from './open-object-store';
+export { openObjectStore } from './open-object-store';

@@ -7,7 +7,7 @@ import { S3Backend } from './s3/s3-backend';
 import type { S3Settings } from './s3/s3-connection';
 import { parseS3Url } from './s3/s3-location';
 
-export interface ObjectStoreOptions {
+interface ObjectStoreOptions {
   /** `s3://BUCKET`, `s3://BUCKET/PREFIX` or `file:///DIRECTORY`. */
   readonly url: string;
   /** A call fails as `unavailable` if it makes no progress for this long. */

@@ -63,13 +63,5 @@ export { ONLY_TURN, RequestPipeline, type Turn } from './request-pipeline';
 export { runInSlices, TimeSlicer } from './time-slicer';
 export type { PayloadOptions, SchemaEngine } from './schema-engine';
 export type { FoundSchema, SchemaLocator, SchemaSource } from './schema-source';
-export type {
-  ByteRange,
-  ObjectBody,
-  ObjectPage,
-  ObjectStore,
-  StoreError,
-  StoreErrorKind,
-  StoreResult,
-} from './object-store';
+export type { ByteRange, ObjectBody, ObjectPage, ObjectStore, StoreErrorKind, StoreResult } from './object-store';
 export { isObjectKey, OBJECT_KEYS_MAX } from './object-store';

@@ -11,7 +11,7 @@
 export type StoreErrorKind = 'not-found' | 'exists' | 'denied' | 'throttled' | 'unavailable' | 'rejected' | 'aborted';
 
 /** A failed call to an object store. The message names the store, the operation and the key, and has no secret. */
-export interface StoreError {
+interface StoreError {
   readonly kind: StoreErrorKind;
   readonly message: string;
 }

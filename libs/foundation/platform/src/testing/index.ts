@@ -26,10 +26,6 @@ export { ScriptedPeer } from './scripted-peer';
 export { fuzz } from './fuzz';
 export { fuzzFraming } from './fuzz-framing';
 export { fakeSchemaEngine } from './fake-schema-engine';
-export {
-  createMemoryObjectService,
-  type MemoryObjectService,
-  type MemoryStoreOptions,
-} from './object-store/memory-object-service';
-export type { StoreBehavior, StoreFault, StoreOperation, StoreRequest, StoreRule } from './object-store/store-faults';
+export { createMemoryObjectService, type MemoryObjectService } from './object-store/memory-object-service';
+export type { StoreBehavior, StoreFault, StoreOperation, StoreRequest } from './object-store/store-faults';
 export { describeObjectStoreContract } from './object-store/object-store-contract';

@@ -4,7 +4,7 @@ import type { Timers } from '../../timers';
 import { MemoryObjectStore } from './memory-object-store';
 import { StoreRules, type StoreBehavior, type StoreOperation, type StoreRequest, type StoreRule } from './store-faults';
 
-export interface MemoryStoreOptions {
+interface MemoryStoreOptions {
   /** The timers of the calling process, which deliver its responses. Default: the timers of the service. */
   readonly timers?: Timers;
   /** A request that has no response after this time fails as `unavailable`. Default: 30 s. */
