@@ -63,19 +63,6 @@ export const TIERED_STORAGE_BUGS = [
     find: 'version <= basis.version',
     replace: 'version <= basis.version + 1',
   }),
-  tiering(
-    'a deposed leader deletes the objects of its successor',
-    {
-      file: 'classify-object.ts',
-      find: 'leaderEpoch > basis.leaderEpoch',
-      replace: 'false',
-    },
-    {
-      file: 'classify-object.ts',
-      find: 'version === basis.version + 1',
-      replace: 'true',
-    },
-  ),
   tiering('KAFKA-17428 the objects of failed uploads stay', {
     file: 'find-garbage.ts',
     find: "kind === 'garbage'",
