@@ -1,4 +1,4 @@
-import type { RemoteLogState } from '@milena/model';
+import type { RemoteLogState, TopicPartition } from '@milena/model';
 import type { RemotePartition } from '@milena/remote-log';
 import type { World } from '../../world';
 import { TIERING, type PartitionHistory } from './partition-history';
@@ -6,6 +6,11 @@ import { BrokenRemoteLog, type StoredLog, type StoredObjects, type StoredSegment
 import { chainFrom, type WrittenBatch } from './written-batch';
 
 const EMPTY_LOG: StoredLog = { segments: [], listings: new Map() };
+
+/** A partition of a topic that was created as tiered, and exists. */
+export interface TieredPartition extends RemotePartition, TopicPartition {
+  readonly remote: CommittedRemoteLog;
+}
 
 /** Options of `CommittedRemoteLog`. */
 export interface CommittedRemoteLogOptions {

@@ -3,10 +3,9 @@ import type { RemoteLogState } from '@milena/model';
 import { createMemoryObjectService } from '@milena/platform/testing';
 import { partitionPrefix } from '@milena/remote-log';
 import type { World } from '../../world';
-import { batchesOfSegment } from './committed-remote-log';
+import { batchesOfSegment, type TieredPartition } from './committed-remote-log';
 import { TIERING } from './partition-history';
 import { BrokenRemoteLog, STORE_URL, StoredObjects } from './stored-objects';
-import type { TieredPartition } from './tiering-checkers';
 import { contains } from './written-batch';
 
 /**

@@ -1,11 +1,11 @@
 import type { MetadataImage, MetadataRecord } from '@milena/metadata';
 import { topicPartitionName, type TopicPartition, type Uuid } from '@milena/model';
-import { parseObjectKey, TOPICS_PREFIX, type RemotePartition } from '@milena/remote-log';
+import { parseObjectKey, TOPICS_PREFIX } from '@milena/remote-log';
 import { configured } from '../../configured';
 import type { BrokerNode } from '../../nodes/broker-node';
 import type { World } from '../../world';
 import type { ReferenceMetadata } from '../reference-metadata';
-import { CommittedRemoteLog } from './committed-remote-log';
+import { CommittedRemoteLog, type TieredPartition } from './committed-remote-log';
 import { PartitionHistory } from './partition-history';
 import { checkRestorable } from './restorable-logs';
 import { RetentionRules } from './retention-rules';
@@ -18,11 +18,6 @@ export interface TieringCheckersOptions {
   readonly brokers: readonly BrokerNode[];
   readonly truth: ReferenceMetadata;
   readonly objects: StoredObjects;
-}
-
-/** A partition of a topic that was created as tiered, and exists. */
-export interface TieredPartition extends RemotePartition, TopicPartition {
-  readonly remote: CommittedRemoteLog;
 }
 
 /** Follows the committed metadata, the brokers' logs and the store, and checks all tiered partitions. */

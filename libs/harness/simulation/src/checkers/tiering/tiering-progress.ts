@@ -3,7 +3,8 @@ import { topicPartitionName } from '@milena/model';
 import { configured } from '../../configured';
 import type { BrokerNode } from '../../nodes/broker-node';
 import { contentOf } from '../../read-log';
-import { isEnabled, type TieredPartition, type TieringCheckers } from './tiering-checkers';
+import type { TieredPartition } from './committed-remote-log';
+import { isEnabled, type TieringCheckers } from './tiering-checkers';
 import { chainFrom, outcomesOf } from './written-batch';
 
 /** The cluster whose progress after healing is checked. */
