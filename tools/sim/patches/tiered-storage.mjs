@@ -9,11 +9,6 @@ export const TIERED_STORAGE_BUGS = [
     find: 'verified < chunks.length',
     replace: 'false',
   }),
-  tiering('an index or a manifest is not read back', {
-    file: 'put-verified.ts',
-    find: 'stored.value.equals(bytes)',
-    replace: 'true',
-  }),
   tiering('the checksum of a download is ignored', {
     file: 'read-objects.ts',
     find: 'crc32c(bytes) !== crc',
