@@ -46,7 +46,6 @@ export async function restoreAfterLoss(note, { startCluster, store, options, sou
     expect(segmentReads.length > 0, 'the proxy has not seen the reads of the consumers');
     await verifyRestored(cluster, report, uploaded[0]);
     await backUp(cluster);
-    note((await administer(cluster, ['cluster', 'health'], { anyExit: true })).stdout);
   } finally {
     await cluster.stop();
   }
