@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { clientSecurity } from '@milena/cli-runtime/kafka';
 import { silentLogger } from '@milena/platform';
 import { sizeThreadPoolForBroker } from '@milena/platform-node';
@@ -14,6 +15,7 @@ import type { DevOptions } from './dev-options';
 import { secureCluster } from './dev-security';
 import { formatNodes } from './format-nodes';
 import { addressesOf, readyLine } from './ready-line';
+import { devRemoteDirectory } from './dev-tiered-storage';
 
 const READY_WITHIN_MS = 60_000;
 /**
@@ -23,7 +25,9 @@ const READY_WITHIN_MS = 60_000;
 const STOP_WITHIN_MS = 27_000;
 
 /** `milena dev`: runs a development cluster until it receives a stop signal. */
-export function runDev(options: DevOptions, environment: NodeJS.ProcessEnv): void {
+export function runDev(given: DevOptions, environment: NodeJS.ProcessEnv): void {
+  // A broker without tiered storage could not start with the tiered topics of an earlier run.
+  const options = { ...given, tiered: given.tiered || existsSync(devRemoteDirectory(given.data)) };
   const began = performance.now();
   // Formatting the nodes already starts the pool.
   if (runsInOneProcess(options)) sizeThreadPoolForBroker();

@@ -7,6 +7,7 @@ export {
   type RemoteSegment,
 } from './format/manifest';
 export {
+  BACKUP_PREFIX,
   newObjectName,
   objectKey,
   parseObjectKey,
@@ -19,7 +20,7 @@ export {
 export { decodeManifest, decodePage } from './format/manifest-codec';
 export { decodeIndex } from './format/segment-index';
 export { readIndex, readManifest, readPage, type RemoteAccess } from './read-objects';
-export { corruptObject, type RemoteError, type RemoteResult } from './remote-result';
+export { corruptObject, isObjectLost, type RemoteError, type RemoteResult } from './remote-result';
 export type { ReaderSettings } from './reader/reader-options';
 export { RemoteLogReader } from './reader/remote-log-reader';
 export { writeManifest } from './write/write-manifest';

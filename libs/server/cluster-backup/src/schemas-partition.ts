@@ -2,14 +2,9 @@ import { MalformedInput } from '@milena/bytes';
 import { failure, NO_EPOCH, offset, success, type ErrorName, type Result, type TopicPartition } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
 import { batchesOf, decodeRecords, encodeBatch, replaceRecords, type BatchView } from '@milena/record-batch';
-import {
-  loadRecords,
-  openStoredRecords,
-  type AppendOutcome,
-  type FetchOutcome,
-  type OffsetQueryResult,
-} from '@milena/replica-manager';
+import { loadRecords, openStoredRecords, type AppendOutcome, type FetchOutcome } from '@milena/replica-manager';
 import type { BackupContext } from './backup-context';
+import { findOffset } from './find-offset';
 import { decodeSchemaEntry, encodeSchemaEntry } from './format/schema-entries';
 
 const FETCH_BYTES = 256 * 1024;
@@ -25,12 +20,12 @@ export class SchemasPartition {
 
   /** Returns the high watermark. A new leader fails until that is current (KIP-207). */
   endOffset(): Promise<Result<number>> {
-    return this.#findOffset('latest');
+    return findOffset(this.context, this.#topicPartition, 'latest');
   }
 
   /** Reads all records below `endOffset`. */
   async read(endOffset: number): Promise<Result<readonly Buffer[]>> {
-    const start = await this.#findOffset('earliest');
+    const start = await findOffset(this.context, this.#topicPartition, 'earliest');
     if (!start.ok) return start;
     const entries: Buffer[] = [];
     const slicer = new TimeSlicer(this.context.platform);
@@ -80,14 +75,6 @@ export class SchemasPartition {
       if (error instanceof MalformedInput) return this.#failure('CORRUPT_MESSAGE');
       throw error;
     }
-  }
-
-  async #findOffset(spec: 'earliest' | 'latest'): Promise<Result<number>> {
-    const query = { topicPartition: this.#topicPartition, spec, currentLeaderEpoch: NO_EPOCH };
-    const [found] = await new Promise<readonly OffsetQueryResult[]>((resolve) =>
-      this.context.replicas.listOffsets([{ ...query, isolation: 'uncommitted' }], resolve),
-    );
-    return found?.error === 'NONE' ? success(found.offset) : this.#failure(found?.error);
   }
 
   #fetch(from: number): Promise<Result<Buffer>> {

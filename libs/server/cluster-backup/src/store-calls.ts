@@ -41,11 +41,6 @@ export async function listObjects(
   }
 }
 
-/** Whether an error concerns one object, and not the store. */
-export function isLostObject({ kind }: RemoteError): boolean {
-  return kind === 'not-found' || kind === 'corrupt';
-}
-
 /** Converts an error of the store to a Kafka error. */
 export function storeFailure({ message }: RemoteError): Result<never> {
   return failure('KAFKA_STORAGE_ERROR', message);

@@ -1,14 +1,28 @@
 import { failure, success, type RemoteLogState, type Result } from '@milena/model';
-import { readIndex, readManifest, type RemoteAccess } from '@milena/remote-log';
+import { isObjectLost, readIndex, readManifest, type RemoteAccess, type RemoteError } from '@milena/remote-log';
 import type { RestartPoint } from '@milena/replica-manager';
+import type { StoreOwnership } from './store/store-ownership';
 
-/** Downloads the index of the last segment of a remote log that is not empty. */
-export async function readRestartPoint(access: RemoteAccess, state: RemoteLogState): Promise<Result<RestartPoint>> {
+/** Implements `RemoteLogs.restartPoint`: downloads the index of the last segment of a remote log that is not empty. */
+export async function readRestartPoint(
+  access: RemoteAccess,
+  state: RemoteLogState,
+  ownership: Pick<StoreOwnership, 'check'>,
+): Promise<Result<RestartPoint>> {
+  // With a wrong URL or an unmounted volume, every object is missing, and none is lost.
+  const failed = async (error: RemoteError): Promise<Result<never>> =>
+    failure(
+      isObjectLost(error) && (await ownership.check()) ? 'CORRUPT_MESSAGE' : 'KAFKA_STORAGE_ERROR',
+      error.message,
+    );
   const manifest = await readManifest(access, state.manifest);
-  if (!manifest.ok) return failure('KAFKA_STORAGE_ERROR', manifest.error.message);
+  if (!manifest.ok) return failed(manifest.error);
   const last = manifest.value.segments.at(-1);
   if (last?.endOffset !== state.endOffset)
-    return failure('KAFKA_STORAGE_ERROR', `The manifest ${state.manifest} does not end at offset ${state.endOffset}.`);
+    return failed({
+      kind: 'corrupt',
+      message: `The manifest ${state.manifest} does not end at offset ${state.endOffset}.`,
+    });
   const index = await readIndex(access, last);
-  return index.ok ? success(index.value) : failure('KAFKA_STORAGE_ERROR', index.error.message);
+  return index.ok ? success(index.value) : failed(index.error);
 }

@@ -148,7 +148,7 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
     return new Promise((resolve) => {
       this.#restarts.add(async () => {
         const access = { store: this.store, partition: { topicId, partition }, signal: this.#abort.signal };
-        const point = await readRestartPoint(access, state);
+        const point = await readRestartPoint(access, state, this.ownership);
         traffic.add(topic, 'restartRequests', 1);
         if (!point.ok) traffic.add(topic, 'restartErrors', 1);
         resolve(point);

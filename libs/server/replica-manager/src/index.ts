@@ -15,7 +15,6 @@ export type {
   OffsetQuery,
   OffsetSpec,
 } from './partition/offset-query';
-export { onDisk } from './partition/on-disk';
 export { openStoredRecords } from './partition/open-records';
 export { Partition } from './partition/partition';
 export { observers, type PartitionObserver } from './partition/partition-observer';

@@ -4,6 +4,9 @@ import type { Random } from '@milena/platform';
 /** The prefix of the objects of all topics. */
 export const TOPICS_PREFIX = 'topics/';
 
+/** The prefix of the objects that `cluster-backup` writes. */
+export const BACKUP_PREFIX = 'backup/';
+
 /** Identifies the remote log of a partition. A topic that is deleted and created again has another id. */
 export interface RemotePartition {
   readonly topicId: Uuid;

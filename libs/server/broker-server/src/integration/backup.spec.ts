@@ -60,6 +60,25 @@ describe('the backup of a cluster', () => {
     expect(cluster.uploads('metadata').at(-1)).toBe(newest);
   });
 
+  it.each(['schemas', 'offsets'])('is not replaced by %s whose partition has lost records', async (part) => {
+    const cluster = await new BackupFixture().startWithTopic([1]);
+    await cluster.commit('billing', 1);
+    await cluster.appendSchemas(['a', '1']);
+    await cluster.backUp(1);
+    // Uploads of longer logs, which is what a broker finds after it has lost its disk.
+    const { objects } = cluster.objectService;
+    const longer = cluster.uploads(part).map((key) => key.replace(/\d{15}(-\d{14})$/, '000000000000099$1'));
+    for (const key of longer) objects.set(`${STORE_URL}/${key}`, Buffer.alloc(1));
+    const before = cluster.uploads(part);
+    cluster.kill(1);
+    await cluster.start(1);
+    await expect(cluster.backUp(1)).rejects.toThrow('has lost records');
+    expect(cluster.uploads(part)).toEqual(before);
+    for (const key of longer) objects.delete(`${STORE_URL}/${key}`);
+    await cluster.backUp(1);
+    expect(cluster.uploads(part).at(-1)! > before.at(-1)!).toBe(true);
+  });
+
   it('reports a store that fails, and catches up when it is back', async () => {
     const cluster = await new BackupFixture().startWithTopic([1]);
     cluster.objectService.inject({ operation: 'put', keyIncludes: 'backup/', fault: 'denied' });

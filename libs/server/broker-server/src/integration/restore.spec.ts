@@ -269,6 +269,40 @@ describe('a restore from a store that has lost objects', () => {
     expect(await cluster.readable(1)).toEqual(['a', 'b']);
   });
 
+  it.each(['index', 'log'])(
+    'keeps the older segments if the last %s object and the older manifests are lost',
+    async (kind) => {
+      const cluster = await (await sourceCluster()).successor();
+      for (const key of [cluster.topicKeys(kind).at(-1), ...cluster.topicKeys('manifest').slice(0, -1)])
+        lose(cluster, key);
+      const { losses } = await cluster.restore({ ...TAKE_OVER, allowDataLoss: true });
+      expect(losses).toEqual([expect.stringMatching(/with the offsets 0 to 2.*offsets 2 and 2/)]);
+      await cluster.time.advance(5 * DELETE_DELAY_MS);
+      expect(await cluster.produced(1, ['e'])).toMatchObject({ error: 'NONE', baseOffset: 3 });
+      const errorAt = async (at: number) => (await cluster.fetched(1, at, { maxWaitMs: 1_000 })).error;
+      expect([await errorAt(0), await errorAt(1), await errorAt(2)]).toEqual(['NONE', 'NONE', 'KAFKA_STORAGE_ERROR']);
+    },
+  );
+
+  it('reports a partition that has lost all objects', async () => {
+    const cluster = await (await sourceCluster()).successor();
+    for (const key of cluster.topicKeys()) lose(cluster, key);
+    expect((await cluster.restore(TAKE_OVER)).losses).toEqual([expect.stringContaining('has no objects now')]);
+    expect(cluster.log.image.restore).toBeUndefined();
+  });
+
+  it('does not claim a source without an owner object before the take-over', async () => {
+    const source = await sourceCluster();
+    lose(source, 'owner.json');
+    const unrelated = await source.successor({ 'remote.log.restore.url': COPY_URL });
+    expect(unrelated.manager(1).storeStatus().state).toBe('owner-missing');
+    const cluster = await source.successor();
+    expect(cluster.manager(1).storeStatus().state).toBe('awaiting-restore');
+    expect(objectsBelow(cluster, STORE_URL)).toEqual(objectsBelow(source, STORE_URL));
+    await cluster.restore(TAKE_OVER);
+    expect(await cluster.readable(1)).toEqual(['a', 'b', 'c']);
+  });
+
   it('does not take a partition without manifests for an empty one', async () => {
     const cluster = await (await sourceCluster()).successor();
     for (const key of cluster.topicKeys('manifest')) lose(cluster, key);

@@ -1,6 +1,7 @@
 import { OFFSETS_TOPIC, remoteStorageBroker, type MetadataImage } from '@milena/metadata';
 import { failure, NO_EPOCH, NO_NODE, success, type Result } from '@milena/model';
 import type { BackupContext } from '../backup-context';
+import { findOffset } from '../find-offset';
 import type { BackupPart } from '../format/backup-keys';
 import { metadataEntries } from '../format/metadata-entries';
 import { offsetEntries } from '../format/offset-entries';
@@ -54,10 +55,15 @@ export async function partContent(
     return end.ok ? success({ position: end.value, entries: () => partition.read(end.value) }) : end;
   }
   const index = offsetsPartitionOf(part);
+  const end = await findOffset(context, { topic: OFFSETS_TOPIC, partition: index }, 'latest');
+  if (!end.ok) return end;
   const committed = context.groups.committedGroups(index);
   if (committed === undefined)
     return failure('COORDINATOR_LOAD_IN_PROGRESS', `The groups of ${OFFSETS_TOPIC}-${index} are not loaded yet.`);
   // The newest image, because a group may have committed offsets for a topic that `image` does not have yet.
   const entries = offsetEntries(committed.groups, context.image());
-  return success({ position: committed.position, entries: () => Promise.resolve(success(entries)) });
+  return success({
+    position: Math.max(end.value, committed.position),
+    entries: () => Promise.resolve(success(entries)),
+  });
 }

@@ -26,6 +26,13 @@ interface Upload {
   readonly wallMs: number;
 }
 
+/** One pass over the parts, which share its requests. */
+interface Round {
+  readonly isForced: boolean;
+  isOwner?: Promise<boolean>;
+  listing?: ReturnType<typeof listBackups>;
+}
+
 /** Uploads the parts of the backup that belong to this broker (decision 87). */
 export class BackupWriter {
   readonly #intervalMs: number;
@@ -115,12 +122,11 @@ export class BackupWriter {
     const { platform, signal } = this.context;
     const parts = this.#suspendedReason() === undefined ? this.#ownParts() : [];
     for (const part of this.#uploads.keys()) if (!parts.includes(part)) this.#uploads.delete(part);
-    let isOwner: Promise<boolean> | undefined;
-    const checkOwner = (): Promise<boolean> => (isOwner ??= this.context.ownership.check());
+    const round: Round = { isForced };
     let loading: string | undefined;
     let error: string | undefined;
     for (const part of parts) {
-      const outcome = await this.#backUp(part, isForced, checkOwner);
+      const outcome = await this.#backUp(part, round);
       if (signal.aborted) return;
       if (outcome.ok) continue;
       if (outcome.error.code === 'COORDINATOR_LOAD_IN_PROGRESS') loading = outcome.error.message;
@@ -136,7 +142,7 @@ export class BackupWriter {
     this.#error = error ?? '';
   }
 
-  async #backUp(part: BackupPart, isForced: boolean, checkOwner: () => Promise<boolean>): Promise<Result<void>> {
+  async #backUp(part: BackupPart, round: Round): Promise<Result<void>> {
     const { clock } = this.context.platform;
     const image = this.#image;
     // A former leader must not write under the position of a newer image.
@@ -147,21 +153,34 @@ export class BackupWriter {
     const stamp = `${generation} ${part === 'metadata' ? this.#metadataChanges : writer.leaderEpoch}`;
     const now = { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
     const last = this.#uploads.get(part);
-    const isDue = isForced || last?.stamp !== stamp || now.monotonicMs - last.monotonicMs >= this.#intervalMs;
+    const isDue = round.isForced || last?.stamp !== stamp || now.monotonicMs - last.monotonicMs >= this.#intervalMs;
     // Records refer to new schemas at once, so schemas do not wait for the interval.
     if (!isDue && part !== 'schemas') return success(undefined);
     const content = await partContent(this.context, image, part);
     if (!content.ok) return failure('COORDINATOR_LOAD_IN_PROGRESS', content.error.message);
     const { position } = content.value;
     if (part === 'metadata' || last?.stamp !== stamp || last.position !== position) {
-      if (!(await checkOwner()))
+      if (!(await (round.isOwner ??= this.context.ownership.check())))
         return failure('KAFKA_STORAGE_ERROR', this.context.ownership.lastError?.message ?? 'The broker is stopping.');
       const version = { part, generation, ...image.provenance, position, timeMs: Math.floor(now.wallMs) };
-      const uploaded = await this.#upload(version, content.value);
+      const isContinued = part === 'metadata' || (last?.stamp === stamp && position >= last.position);
+      const allowed = isContinued ? success(undefined) : await this.#checkNotShorter(version, round);
+      const uploaded = allowed.ok ? await this.#upload(version, content.value) : allowed;
       if (!uploaded.ok) return uploaded;
     }
     this.#uploads.set(part, { stamp, position, ...now });
     return success(undefined);
+  }
+
+  /** A partition that has lost records must not replace the backup, which may have their only copy. */
+  async #checkNotShorter({ part, generation, position }: BackupVersion, round: Round): Promise<Result<void>> {
+    const { store } = this.context;
+    const listing = await (round.listing ??= listBackups(this.context, store));
+    if (!listing.ok) return storeFailure(listing.error);
+    const [newest] = listing.value.get(part) ?? [];
+    if (newest?.generation !== generation || newest.position <= position) return success(undefined);
+    const message = `The partition of the backup's part ${part} has lost records: it ends at offset ${position}, and its backup at ${newest.position}. The backup is kept. Restore it into a new cluster, or give it up by deleting the objects below ${store.url}/backup/${part}/.`;
+    return failure('INVALID_UPDATE_VERSION', message);
   }
 
   async #upload(version: BackupVersion, content: PartContent): Promise<Result<void>> {

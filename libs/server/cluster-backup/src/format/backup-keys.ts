@@ -1,5 +1,5 @@
 import type { ObjectStore } from '@milena/platform';
-import type { RemoteResult } from '@milena/remote-log';
+import { BACKUP_PREFIX, type RemoteResult } from '@milena/remote-log';
 import { listObjects, type StoreCaller } from '../store-calls';
 
 /** A part of the backup that one broker writes: the metadata, the schemas, or one partition of `__consumer_offsets`. */
@@ -28,7 +28,7 @@ const KEY = /^backup\/(metadata|schemas|offsets\/(?:0|[1-9]\d{0,8}))\/(\d{9})-(\
 export function backupKey({ part, generation, epoch, offset, position, timeMs }: BackupVersion): string {
   const digits = (value: number, count: number): string => String(Math.floor(value)).padStart(count, '0');
   const numbers = [digits(generation, 9), digits(epoch, 10), digits(offset, 15), digits(position, 15)];
-  return `backup/${part}/${numbers.join('-')}-${digits(timeMs, 14)}`;
+  return `${BACKUP_PREFIX}${part}/${numbers.join('-')}-${digits(timeMs, 14)}`;
 }
 
 /** Splits a key into its parts. Returns undefined for a key that `backupKey` does not produce. */
@@ -49,7 +49,7 @@ export type BackupListing = ReadonlyMap<BackupPart, readonly BackupVersion[]>;
 
 /** Lists the uploads of all parts. */
 export async function listBackups(caller: StoreCaller, store: ObjectStore): Promise<RemoteResult<BackupListing>> {
-  const objects = await listObjects(caller, store, 'backup/');
+  const objects = await listObjects(caller, store, BACKUP_PREFIX);
   if (!objects.ok) return objects;
   const listing = new Map<BackupPart, BackupVersion[]>();
   for (const key of [...objects.value.keys()].reverse()) {

@@ -1,6 +1,7 @@
 import { NO_EPOCH, ZERO_OFFSET, type Offset, type RemoteLogState } from '@milena/model';
 import type { ObjectStore } from '@milena/platform';
 import {
+  isObjectLost,
   objectKey,
   parseObjectKey,
   partitionPrefix,
@@ -14,7 +15,7 @@ import {
   type RemoteResult,
   type RemoteSegment,
 } from '@milena/remote-log';
-import { isLostObject, listObjects, withRetries, type StoreCaller } from '../store-calls';
+import { listObjects, withRetries, type StoreCaller } from '../store-calls';
 
 /**
  * How far a restored remote log's version is above those in its objects. What the source writes until it notices the
@@ -38,10 +39,10 @@ export interface FoundRemoteLog {
   readonly losses: readonly string[];
 }
 
-/** A manifest whose pages and last index are intact, so that a leader can start at its end. */
+/** A manifest that is intact, as are its pages. */
 interface Candidate extends Pick<FoundRemoteLog, 'state' | 'segments' | 'objects'> {
   readonly origin: ParsedKey;
-  /** The segments of which an object is missing or has the wrong size. */
+  /** The segments of which an object is missing or has the wrong size, or the last one if its index is corrupt. */
   readonly missing: readonly RemoteSegment[];
 }
 
@@ -82,7 +83,7 @@ async function choose(
     const complete = chosen?.missing.length === 0 ? chosen : undefined;
     if (complete !== undefined && !isSameCommit(complete.origin, origin)) break;
     const candidate = await withRetries(caller, () => readCandidate(access, origin, listing));
-    if (!candidate.ok && !isLostObject(candidate.error)) return candidate;
+    if (!candidate.ok && !isObjectLost(candidate.error)) return candidate;
     if (candidate.ok && candidate.value.missing.length === 0) {
       if (candidate.value.state.endOffset > (complete?.state.endOffset ?? -1)) chosen = candidate.value;
       continue;
@@ -98,7 +99,7 @@ async function choose(
   // Retention and DeleteRecords can move the start without a new manifest.
   const knownStart = known?.startOffset ?? ZERO_OFFSET;
   if (chosen === undefined || chosen.state.endOffset <= knownStart) {
-    // Without any object, retention has emptied the remote log since the backup. The caller reports that.
+    // Without any object, retention may have emptied the remote log since the backup. The caller decides that.
     if (known !== undefined && known.endOffset > knownStart && keys.length > 0)
       losses.push(`No intact manifest has the offsets ${knownStart} to ${known.endOffset - 1}.`);
     const state = emptyState(version, known?.endOffset ?? ZERO_OFFSET);
@@ -147,16 +148,16 @@ async function readCandidate(
   }
   segments.push(...manifest.value.segments);
   const index = await readIndex(access, segments.at(-1) as RemoteSegment);
-  if (!index.ok) return index;
-  const missing = segments.filter(({ name, sizeBytes, indexBytes }) =>
-    [has(name, 'log', sizeBytes), has(name, 'index', indexBytes)].includes(false),
+  if (!index.ok && !isObjectLost(index.error)) return index;
+  const missing = segments.filter(({ name, sizeBytes, indexBytes }, at) =>
+    [has(name, 'log', sizeBytes), has(name, 'index', indexBytes), index.ok || at < segments.length - 1].includes(false),
   );
   return { ok: true, value: { origin, state: stateOfManifest(manifest.value), segments, objects, missing } };
 }
 
 function missingText({ origin, missing }: Candidate): string {
   const offsets = `between the offsets ${missing[0]?.baseOffset} and ${(missing.at(-1)?.endOffset ?? 0) - 1}`;
-  return `The manifest ${origin.name} refers to ${missing.length} missing or truncated segment(s) ${offsets}.`;
+  return `The manifest ${origin.name} refers to ${missing.length} missing or corrupt segment(s) ${offsets}.`;
 }
 
 function emptyState(version: number, at: Offset): RemoteLogState {

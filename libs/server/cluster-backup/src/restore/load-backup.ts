@@ -1,11 +1,12 @@
 import { OFFSETS_TOPIC } from '@milena/metadata';
 import { failure, success, type Result, type Uuid } from '@milena/model';
+import { isObjectLost } from '@milena/remote-log';
 import { backupKey, listBackups, newestFirst, type BackupListing, type BackupVersion } from '../format/backup-keys';
 import { readBackupObject } from '../format/backup-object';
 import { MetadataBackup } from '../format/metadata-entries';
 import { decodeOffsetEntry } from '../format/offset-entries';
 import { decodeSchemaEntry } from '../format/schema-entries';
-import { isLostObject, storeFailure } from '../store-calls';
+import { storeFailure } from '../store-calls';
 import type { RestorePass } from './restore-pass';
 
 /** The newest intact upload of each part of a backup. */
@@ -61,7 +62,7 @@ async function readNewest<Content extends { add(entry: Buffer): void }>(
     const read = await readBackupObject(pass, object, (entry) => content.add(entry));
     if (read.ok) return success({ content, version });
     if (read.error.kind === 'rejected') return failure('INVALID_CONFIG', read.error.message);
-    if (!isLostObject(read.error)) return storeFailure(read.error);
+    if (!isObjectLost(read.error)) return storeFailure(read.error);
     pass.report.warn(`${read.error.message} An older upload is used if there is one.`, { dataLoss: true });
   }
   return success(undefined);

@@ -17,6 +17,8 @@ const EPOCH_STEP = 1_000_000;
 const EPOCH_MAX = 2 ** 31 - 1 - EPOCH_STEP;
 const PARTITIONS_PER_BATCH = 500;
 const CONCURRENT_PARTITIONS = 8;
+const NO_OBJECTS =
+  'It had remote records at the last backup, and has no objects now. Unless its records were deleted on purpose, the objects are lost.';
 /** The last millisecond that a google.protobuf.Timestamp can hold. */
 const TIMESTAMP_MAX = 253_402_300_799_999;
 
@@ -60,10 +62,7 @@ export class TopicRestorer {
     }
     const untiered = topics.filter(({ isTiered }) => !isTiered).map(({ name }) => name);
     report.warnAbout(untiered, 'These topics are not tiered, and are restored WITHOUT RECORDS');
-    report.warnAbout(
-      [...this.#emptied],
-      'These partitions had remote records at the last backup, but have no objects now. Retention or a deletion has removed them',
-    );
+    report.warnAbout([...this.#emptied], 'The remote records of these partitions have expired since the last backup');
     report.warnAbout(this.#lowered, 'This cluster has too few brokers for the replication factor of these topics');
     report.warnAbout(
       [...this.#expiring],
@@ -114,16 +113,19 @@ export class TopicRestorer {
         ? await findRemoteLog(pass, query).then((result) => (result.ok ? result : storeFailure(result.error)))
         : await copyRemoteLog(pass, query, () => this.#progress(0));
     if (!log.ok) return log;
-    const { state, losses, leaderEpoch } = log.value;
+    const { state, leaderEpoch } = log.value;
     const name = `${topic.name}-${index}`;
     const isEmpty = state.startOffset === state.endOffset;
+    const isEmptied = isEmpty && known !== undefined && known.segmentCount > 0 && log.value.losses.length === 0;
+    const isExpired = this.#isExpired(topic, known?.maxTimestamp ?? -1);
+    const losses = isEmptied && !isExpired ? [NO_OBJECTS] : log.value.losses;
     if (losses.length > 0) {
       const outcome = isEmpty ? 'without records' : `with the offsets ${state.startOffset} to ${state.endOffset - 1}`;
       const message = `Partition ${name} is restored ${outcome}. ${losses.slice(0, 3).join(' ')}`;
       pass.report.warn(message, { dataLoss: true });
       // The dry run has found no loss, so the source has changed since.
       if (!pass.isDryRun && !pass.request.allowDataLoss) return failure('CORRUPT_MESSAGE', message);
-    } else if (isEmpty && known !== undefined && known.segmentCount > 0) this.#emptied.add(name);
+    } else if (isEmptied) this.#emptied.add(name);
     const expiredBytes = this.#expiredBytes(topic, log.value);
     if (expiredBytes > 0) this.#expiring.add(topic.name);
     const lastRecordMs = log.value.segments.at(-1)?.maxTimestamp ?? -1;
@@ -141,11 +143,14 @@ export class TopicRestorer {
     return success(undefined);
   }
 
-  #expiredBytes({ retentionMs }: PlannedTopic, { segments }: FoundRemoteLog): number {
-    const nowMs = this.pass.platform.clock.wallMs();
+  #isExpired({ retentionMs }: PlannedTopic, timestamp: number): boolean {
+    return retentionMs >= 0 && this.pass.platform.clock.wallMs() - timestamp > retentionMs;
+  }
+
+  #expiredBytes(topic: PlannedTopic, { segments }: FoundRemoteLog): number {
     let bytes = 0;
     for (const { retentionTimestamp, sizeBytes } of segments) {
-      if (retentionMs < 0 || nowMs - retentionTimestamp <= retentionMs) break;
+      if (!this.#isExpired(topic, retentionTimestamp)) break;
       bytes += sizeBytes;
     }
     return bytes;

@@ -1,10 +1,13 @@
 import type { RemoteLogClient } from '@milena/controller-client';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, randomUuid, success, type Result } from '@milena/model';
-import { clipAttribute, type ObjectStore, type Platform, type Timer } from '@milena/platform';
+import { clipAttribute, type ObjectStore, type Platform, type StoreResult, type Timer } from '@milena/platform';
+import { BACKUP_PREFIX, TOPICS_PREFIX } from '@milena/remote-log';
 import { FailureStreak } from '../failure-streak';
 import type { LastError, StoreState } from '../remote-log-status';
 import { OWNER_BYTES_MAX, OWNER_KEY, ownerText, parseOwner, type Owner } from './owner-object';
+
+const TAKE_OVER_ADVICE = 'Run milena restore --take-over to take it over.';
 
 /** What the last check of the owner object found. `unverified` also means that the last check failed. */
 export type Ownership =
@@ -117,19 +120,32 @@ export class StoreOwnership {
     let stored = await store.get(OWNER_KEY, OWNER_BYTES_MAX, signal);
     if (!stored.ok && stored.error.kind === 'not-found') {
       if (hasRemoteRecords(before)) return this.#missing(self.value);
-      // Brokers of one cluster write the same content. If a store ignores `ifAbsent`, the last cluster to write wins.
-      const created = await store.put(OWNER_KEY, Buffer.from(ownerText(self.value)), { signal, ifAbsent: true });
-      if (!created.ok && created.error.kind !== 'exists') return unverified(created.error.message);
+      const claimed = await this.#claimIfUnused(self.value);
+      if (!claimed.ok && claimed.error.kind !== 'exists') return unverified(claimed.error.message);
       stored = await store.get(OWNER_KEY, OWNER_BYTES_MAX, signal);
+      if (!stored.ok && stored.error.kind === 'not-found') return this.#missing(self.value);
     }
     return stored.ok ? this.#compare(self.value, parseOwner(stored.value)) : unverified(stored.error.message);
   }
 
+  /** Creates the owner object, unless the prefix has objects: they may be those of a cluster whose owner object is lost. */
+  async #claimIfUnused(self: Owner): Promise<StoreResult<unknown>> {
+    const { store, signal } = this.options;
+    for (const prefix of [BACKUP_PREFIX, TOPICS_PREFIX]) {
+      const page = await store.list(prefix, undefined, signal);
+      if (!page.ok || page.value.objects.length > 0) return page;
+    }
+    // Brokers of one cluster write the same content. If a store ignores `ifAbsent`, the last cluster to write wins.
+    return store.put(OWNER_KEY, Buffer.from(ownerText(self)), { signal, ifAbsent: true });
+  }
+
   #missing(self: Owner): Verdict {
-    const message =
-      `The cluster has tiered records, but ${this.options.store.url} has no ${OWNER_KEY}. Check remote.log.storage.url. ` +
-      `If only that object was lost, create it with the content ${ownerText(self)}.`;
-    return { ownership: 'owner-missing', message };
+    const { store, isRestoreSource, image } = this.options;
+    const missing = `${store.url} has no ${OWNER_KEY}, but it or this cluster has used tiered storage.`;
+    if (isRestoreSource && image().restore?.isComplete !== true)
+      return { ownership: 'awaiting-restore', message: `${missing} ${TAKE_OVER_ADVICE}` };
+    const advice = `Check remote.log.storage.url. If the prefix is this cluster's, and only that object was lost, create it with the content ${ownerText(self)}.`;
+    return { ownership: 'owner-missing', message: `${missing} ${advice}` };
   }
 
   #compare(self: Owner, owner: Owner | undefined): Verdict {
@@ -141,8 +157,7 @@ export class StoreOwnership {
     if (owner.storageId === self.storageId) return { ownership: 'owned', message: '' };
     const ids = `cluster id ${clipAttribute(owner.clusterId)}, storage id ${clipAttribute(owner.storageId)}`;
     const foreign = `${store.url} belongs to another cluster (${ids}); this cluster has storage id ${self.storageId}.`;
-    if (isRestoreSource)
-      return { ownership: 'awaiting-restore', message: `${foreign} Run milena restore --take-over to take it over.` };
+    if (isRestoreSource) return { ownership: 'awaiting-restore', message: `${foreign} ${TAKE_OVER_ADVICE}` };
     const advice =
       'Give each cluster its own remote.log.storage.url, or set remote.log.restore.url to restore from it.';
     return { ownership: 'foreign-owner', message: `${foreign} ${advice}` };

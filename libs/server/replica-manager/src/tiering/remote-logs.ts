@@ -18,7 +18,8 @@ export interface RemoteLogs<Partition> {
   readonly mayDeleteLocalSegments: boolean;
   /**
    * Downloads the restart point of `state`, which is not empty. It must end within a timeout, and never rejects. Every
-   * replica of a broker may call it at the same time, so the implementation limits the requests in flight.
+   * replica of a broker may call it at the same time, so the implementation limits the requests in flight. It fails
+   * with CORRUPT_MESSAGE only if the cluster's own store lacks the intact objects, and otherwise with KAFKA_STORAGE_ERROR.
    */
   restartPoint(partition: Partition, state: RemoteLogState): Promise<Result<RestartPoint>>;
   /**

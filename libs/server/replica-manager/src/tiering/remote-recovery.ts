@@ -1,6 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import { decodeProducerSnapshot } from '@milena/log-store';
-import { exponentialBackoffMs, failure, success, type RemoteLogState, type Result } from '@milena/model';
+import { addOffset, exponentialBackoffMs, failure, success, type RemoteLogState, type Result } from '@milena/model';
 import { DiskError, type Timer } from '@milena/platform';
 import type { EpochEntry } from '@milena/replication';
 import type { LocalReplica, ReplicaOwner } from '../partition/local-replica';
@@ -9,6 +9,8 @@ import { encodeLostMarkers, producersWithLostMarker, type RemoteTransactions } f
 const BACKOFF = { initialMs: 100, maxMs: 5_000 };
 /** How long an empty follower waits for the store before it also tries to copy the leader's entire log. */
 const FIRST_FETCH_DELAY_MS = 5_000;
+/** A leader takes an object for lost after this many downloads in a row, because one may be corrupted in transit. */
+const LOST_DOWNLOADS = 5;
 
 /** A replica's wait for the object store. */
 export interface RemoteRecoveryStatus {
@@ -39,6 +41,7 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
   #status: RemoteRecoveryStatus | undefined;
   #retry: Timer | undefined;
   #failures = 0;
+  #lostDownloads = 0;
   /** Whether this follower is to skip the records that the remote log has. */
   #skipsAhead = false;
   #fetchDelayedUntilMs = -Infinity;
@@ -91,6 +94,7 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
   #finish(): void {
     this.#status = undefined;
     this.#failures = 0;
+    this.#lostDownloads = 0;
     this.#skipsAhead = false;
   }
 
@@ -157,7 +161,11 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     if (options.remoteLogs === undefined)
       return failure('KAFKA_STORAGE_ERROR', 'This broker does not have remote.log.storage.system.enable=true.');
     const point = await options.remoteLogs.restartPoint(partition, remote);
-    if (!point.ok) return point;
+    this.#lostDownloads = !point.ok && point.error.code === 'CORRUPT_MESSAGE' ? this.#lostDownloads + 1 : 0;
+    if (!point.ok) {
+      const givesUp = this.#lostDownloads >= LOST_DOWNLOADS && this.replica.role.kind === 'restarting';
+      return givesUp ? success(this.#pointWithoutIndex(remote, point.error.message)) : point;
+    }
     try {
       return success({ ...point.value, endOffset, producers: decodeProducerSnapshot(point.value.producerSnapshot) });
     } catch (error) {
@@ -167,6 +175,24 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
         `The remote producer snapshot at offset ${endOffset} is corrupt: ${error.message}`,
       );
     }
+  }
+
+  /**
+   * Only a leader that has lost committed records gets here, so it may lose the producer state too, as in any unclean
+   * election. A follower must not: it could later win a clean one, and then accept duplicates.
+   */
+  #pointWithoutIndex({ startOffset, endOffset, lastEpoch }: RemoteLogState, reason: string): DownloadedPoint {
+    const { logger, topicPartition } = this.replica.options;
+    logger.error('the end of the remote log is lost; leading without its producer state', {
+      ...topicPartition,
+      reason,
+    });
+    // The earlier epochs end as late as they can, so that no consumer takes its position for truncated.
+    const epochs = [
+      { epoch: 0, startOffset },
+      { epoch: lastEpoch, startOffset: addOffset(endOffset, -1) },
+    ];
+    return { endOffset, epochs, producers: [], abortedTransactions: [] };
   }
 
   async #restart({ endOffset, epochs, producers }: DownloadedPoint, remote: RemoteLogState): Promise<Result<void>> {
