@@ -44,6 +44,16 @@ describe('the leader of a tiered partition', () => {
     expect(tiered.remoteLog?.endOffset).toBe(1);
   });
 
+  it('lets followers free their disks although a slow producer never fills a segment', async () => {
+    const config = { 'remote.upload.interval.ms': '2000', 'local.retention.ms': '3000' };
+    const tiered = await new TieredFixture().startWithTopic([1, 2], config);
+    for (const value of numbered(20)) {
+      await tiered.produced(1, [value]);
+      await tiered.time.advance(1_000);
+    }
+    expect(Math.min(localStart(tiered, 1), localStart(tiered, 2))).toBeGreaterThan(10);
+  });
+
   it('reports an open transaction and since when, and uploads once it has ended', async () => {
     const tiered = await new TieredFixture().startWithTopic([1]);
     await writeInTransaction(tiered, 'k', 0);

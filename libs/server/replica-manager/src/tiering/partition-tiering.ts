@@ -111,14 +111,28 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
 
   /** Rolls the leader's active segment if it is `remote.upload.interval.ms` old, and has the only records to upload. */
   rollIfQuiet(): void {
-    const { replica } = this;
-    const { log, settings, options } = replica;
-    const sinceMs = log.tiering.activeSinceMs(this.uploadOffset);
-    const intervalMs = settings.tiering?.uploadIntervalMs;
-    if (sinceMs === undefined || intervalMs === undefined) return;
-    // A wall clock that was set back must not delay the upload until it has caught up.
-    if (Math.abs(options.clock.wallMs() - sinceMs) < intervalMs) return;
-    if (this.uploadBlocker === 'active-segment' && replica.onLog(() => success(log.roll())).ok) replica.tieringIsDue();
+    if (!this.#isActiveSegmentOld(this.uploadOffset) || this.uploadBlocker !== 'active-segment') return;
+    if (this.#tryRoll()) this.replica.tieringIsDue();
+  }
+
+  /** A follower rolls as often as its leader, or the records that the leader has uploaded would stay in its active segment. */
+  #rollIfPartlyUploaded(): void {
+    const { log } = this.replica;
+    const hasUploaded = log.tiering.closedEnd(log.logEndOffset) < this.#uploadedEnd();
+    if (hasUploaded && this.#isActiveSegmentOld(ZERO_OFFSET)) this.#tryRoll();
+  }
+
+  /** Whether the active segment is `remote.upload.interval.ms` old, and has records from offset `from` on. */
+  #isActiveSegmentOld(from: Offset): boolean {
+    const { log, settings, options } = this.replica;
+    const sinceMs = log.tiering.activeSinceMs(from);
+    // A wall clock that was set back must not delay the roll until it has caught up.
+    const ageMs = sinceMs === undefined ? -1 : Math.abs(options.clock.wallMs() - sinceMs);
+    return ageMs >= (settings.tiering?.uploadIntervalMs ?? Infinity);
+  }
+
+  #tryRoll(): boolean {
+    return this.replica.onLog(() => success(this.replica.log.roll())).ok;
   }
 
   /** Applies the remote log and the settings to the log. A replica that is neither tiered nor was does nothing. */
@@ -228,6 +242,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
         const limits = settings.tiering?.localRetention;
         const uploadedEnd = (): Offset => (log === this.replica.log ? this.#uploadedEnd() : ZERO_OFFSET);
         if (limits === undefined || uploadedEnd() <= log.localLogStartOffset) return;
+        this.#rollIfPartlyUploaded();
         const segments = await log.tiering.deleteUploadedSegments({ limits, now: clock.wallMs(), uploadedEnd });
         const facts = { ...topicPartition, segments, localLogStart: log.localLogStartOffset };
         if (segments > 0) logger.info('deleted uploaded log segments due to local retention', facts);
