@@ -77,6 +77,7 @@ async function measure(store, latencyMs, print) {
       ['consumer of batches', () => consumeBatches(cluster)],
       ['librdkafka consumer', () => consumeByLibrdkafka(cluster)],
     ];
+    /** @type {{ rate: number, gets: number }[][]} */
     const results = readers.map(() => []);
     for (let round = 0; round < ROUNDS; round += 1) {
       for (const [index, [, read]] of readers.entries()) {

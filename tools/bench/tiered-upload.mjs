@@ -66,7 +66,7 @@ async function measure(cluster, print) {
   // Both topics delete their segments at the same pace, so that the uploads are the only difference.
   const retained = 2 * SEGMENT_BYTES;
   const sides = {
-    local: { 'remote.storage.enable': false, 'local.retention.bytes': -2, 'retention.bytes': retained },
+    local: { 'remote.storage.enable': 'false', 'local.retention.bytes': -2, 'retention.bytes': retained },
     tiered: { 'local.retention.bytes': retained },
   };
   for (const [topic, configs] of Object.entries(sides))
@@ -74,6 +74,7 @@ async function measure(cluster, print) {
       partitions: PARTITIONS,
       configs: { 'segment.bytes': SEGMENT_BYTES, ...configs },
     });
+  /** @type {Record<string, Awaited<ReturnType<typeof round>>[]>} */
   const results = { local: [], tiered: [] };
   // This round warms up, and does not count.
   await round(cluster, 'tiered');

@@ -112,14 +112,14 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
   /** Rolls the leader's active segment if it is `remote.upload.interval.ms` old, and has the only records to upload. */
   rollIfQuiet(): void {
     if (!this.#isActiveSegmentOld(this.uploadOffset) || this.uploadBlocker !== 'active-segment') return;
-    if (this.#tryRoll()) this.replica.tieringIsDue();
+    if (this.#roll()) this.replica.tieringIsDue();
   }
 
   /** A follower rolls as often as its leader, or the records that the leader has uploaded would stay in its active segment. */
   #rollIfPartlyUploaded(): void {
     const { log } = this.replica;
     const hasUploaded = log.tiering.closedEnd(log.logEndOffset) < this.#uploadedEnd();
-    if (hasUploaded && this.#isActiveSegmentOld(ZERO_OFFSET)) this.#tryRoll();
+    if (hasUploaded && this.#isActiveSegmentOld(ZERO_OFFSET)) this.#roll();
   }
 
   /** Whether the active segment is `remote.upload.interval.ms` old, and has records from offset `from` on. */
@@ -131,7 +131,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     return ageMs >= (settings.tiering?.uploadIntervalMs ?? Infinity);
   }
 
-  #tryRoll(): boolean {
+  #roll(): boolean {
     return this.replica.onLog(() => success(this.replica.log.roll())).ok;
   }
 
