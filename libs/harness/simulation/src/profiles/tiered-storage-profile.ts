@@ -84,7 +84,10 @@ class TieredStorageCluster {
     this.#storeFaults = new ObjectStoreFaults({
       world,
       service,
-      onRequest: (...what) => this.#leaderLosses.requested(...what),
+      onRequest: (host, request) => {
+        this.checkers.replicas.sent(host);
+        this.#leaderLosses.requested(host, request);
+      },
     });
     this.#nodes = this.#createNodes(options);
     const { brokers, controllers } = this.#nodes;

@@ -33,7 +33,12 @@ export class TieredReplicas {
   readonly #active = new Set<string>();
 
   constructor(private readonly options: TieredReplicasOptions) {
-    options.world.onSend((host) => this.#active.add(host));
+    options.world.onSend((host) => this.sent(host));
+  }
+
+  /** Reports that a host has sent a message, or a request to the object store. */
+  sent(host: string): void {
+    this.#active.add(host);
   }
 
   /** Call it after each event. */
