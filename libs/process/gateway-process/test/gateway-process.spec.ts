@@ -138,6 +138,7 @@ describe('a gateway process', () => {
         affectedPartitionCount: 0,
         partitionCount: 1,
         replicationFactor: 1,
+        tiered: false,
         configs: { 'retention.ms': '5' },
         internal: false,
       },
