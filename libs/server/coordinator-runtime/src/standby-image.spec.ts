@@ -162,15 +162,14 @@ test('records that are truncated in the same turn as their read are not in the i
   const time = createVirtualTime();
   const log = openLog(time);
   append(log, 'a', 0);
-  const read = log.read.bind(log);
-  log.read = (range) => {
-    log.read = read;
+  const fetch = log.fetch.bind(log);
+  jest.spyOn(log, 'fetch').mockImplementationOnce((range) => {
     queueMicrotask(() => {
       log.truncateTo(ZERO_OFFSET);
       append(log, 'x', 1);
     });
-    return read(range);
-  };
+    return fetch(range);
+  });
   expect(await time.resolve(followed(time, log).readUpTo(log.logEndOffset))).toMatchObject({ image: 'x' });
 });
 

@@ -83,7 +83,13 @@ describe('DescribeLogDirs', () => {
     const broker = new FakeBroker();
     broker.logDirectories = [directory('/a', replica(0, 70), replica(1, 80)), directory('/b')];
     const reported = (partitionIndex: number, partitionSize: number) => {
-      return { partitionIndex, partitionSize, offsetLag: 2, isFutureKey: partitionIndex === 1 };
+      return {
+        partitionIndex,
+        partitionSize,
+        offsetLag: 2,
+        isFutureKey: partitionIndex === 1,
+        tiering: Buffer.alloc(0),
+      };
     };
     const all = await broker.call(describeLogDirs, 4, { topics: null });
     const disk = { errorCode: 0, totalBytes: 1000, usableBytes: 400, isCordoned: false };
