@@ -163,13 +163,14 @@ test('records that are truncated in the same turn as their read are not in the i
   const log = openLog(time);
   append(log, 'a', 0);
   const fetch = log.fetch.bind(log);
-  jest.spyOn(log, 'fetch').mockImplementationOnce((range) => {
+  log.fetch = ((range: Parameters<typeof fetch>[0]) => {
+    log.fetch = fetch;
     queueMicrotask(() => {
       log.truncateTo(ZERO_OFFSET);
       append(log, 'x', 1);
     });
     return fetch(range);
-  });
+  }) as typeof fetch;
   expect(await time.resolve(followed(time, log).readUpTo(log.logEndOffset))).toMatchObject({ image: 'x' });
 });
 
