@@ -18,9 +18,9 @@ const everythingBut = (...names) =>
 const brokerTiers = [
   ['broker-lifecycle'],
   ['replica-manager'],
-  ['coordinator-runtime', 'log-scrubber', 'remote-log-manager'],
+  ['coordinator-runtime', 'log-scrubber', 'remote-log-manager', 'mirror-fetcher'],
   ['group-coordinator', 'transaction-coordinator', 'share-coordinator'],
-  ['kafka-apis', 'cluster-backup'],
+  ['kafka-apis', 'cluster-backup', 'mirror-coordinator'],
   ['broker-server'],
 ];
 const forbid = (source, targets) => ({

@@ -93,3 +93,20 @@ export { reportedReplicationFactor } from './reported-replication-factor';
 export { remoteLogStateOnWire, type RemoteLogRecord } from './records/remote-log-record-types';
 export { isTieredTopic } from './remote-log/is-tiered-topic';
 export { remoteStorageBroker } from './remote-log/remote-storage-broker';
+export type {
+  MirrorConnection,
+  MirrorLink,
+  MirrorLinkSettings,
+  MirrorLinkState,
+  MirrorSasl,
+  MirrorTls,
+  NameSelector,
+} from './mirror/mirror-link';
+export {
+  isReadOnlyMirror,
+  type MirrorPartition,
+  type MirrorPromotion,
+  type MirrorStop,
+  type MirrorTopic,
+  type MirrorTopicState,
+} from './mirror/mirror-topic';

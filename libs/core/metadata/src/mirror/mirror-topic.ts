@@ -1,0 +1,68 @@
+import type { Offset, Uuid } from '@milena/model';
+
+/**
+ * The state of a mirror topic. A topic is `failed` when its source topic was deleted or re-created. `promoted` and
+ * `failed-over` are final, and are the only states in which the topic is writable.
+ */
+export type MirrorTopicState = 'mirroring' | 'paused' | 'promoting' | 'failed' | 'promoted' | 'failed-over';
+
+/** A requested promotion. The topics that have the same one become writable together. */
+export interface MirrorPromotion {
+  readonly id: Uuid;
+  readonly requestedAtMs: number;
+  /** The time for which the end offsets of the source must not change. */
+  readonly idleMs: number;
+  /** The W3C trace context of the request; empty if it was not traced. */
+  readonly traceparent: string;
+}
+
+/** A topic that is, or was, a copy of the topic with the same name in the source cluster of a link (decision 88). */
+export interface MirrorTopic {
+  readonly topicId: Uuid;
+  /** The link may have been deleted if the topic is writable. */
+  readonly linkId: Uuid;
+  readonly sourceTopicId: Uuid;
+  /** Grows with every change of the state, for compare-and-set. */
+  readonly version: number;
+  readonly state: MirrorTopicState;
+  /** When the topic entered its state, in milliseconds since 1970. */
+  readonly changedAtMs: number;
+  /** Why the topic is `failed`; otherwise empty. */
+  readonly failure: string;
+  /** Set in the states `promoting` and `promoted`. */
+  readonly promotion: MirrorPromotion | undefined;
+  /** In all partitions, the batches with a lower leader epoch are the source's. Set when the topic becomes writable. */
+  readonly firstWritableEpoch: number | undefined;
+}
+
+/** Why a mirror partition has stopped fetching. It stays stopped until an administrator resumes it. */
+export interface MirrorStop {
+  readonly reason: 'source-truncated' | 'invalid-batch';
+  /** The first offset that the source no longer has, or the offset of the invalid batch. */
+  readonly offset: Offset;
+  /** The log end offset of the mirror when it stopped. */
+  readonly endOffset: Offset;
+  readonly message: string;
+}
+
+/** What the metadata log holds about one partition of a mirror topic. */
+export interface MirrorPartition {
+  readonly stop: MirrorStop | undefined;
+  /** The leader of exactly this leader epoch truncates its log to `offset` before it begins to lead. */
+  readonly truncation: { readonly leaderEpoch: number; readonly offset: Offset } | undefined;
+  /** Total of the offsets that the source deleted before they were mirrored. */
+  readonly missedOffsetCount: number;
+  /** The end of the last range of missed offsets, so that a repeated report is not counted twice. */
+  readonly missedEndOffset: Offset;
+  /** Total of the mirrored offsets that were deleted to follow truncations of the source. */
+  readonly truncatedOffsetCount: number;
+  /** When either total last grew, in milliseconds since 1970; -1 if both are 0. */
+  readonly lastLossAtMs: number;
+  /** Set when the topic becomes writable. An offset that was not known then is -1. */
+  readonly cutover: { readonly mirrorEndOffset: Offset; readonly sourceEndOffset: Offset } | undefined;
+}
+
+/** Whether a topic rejects writes because it is a mirror. */
+export function isReadOnlyMirror(topic: MirrorTopic | undefined): boolean {
+  return topic !== undefined && topic.firstWritableEpoch === undefined;
+}

@@ -1,0 +1,14 @@
+import type { NameSelector } from '@milena/metadata';
+import { compilePattern } from '@milena/patterns';
+
+/** Returns a function that tests whether a link selects a topic name or a group id. Compile once per round. */
+export function compileSelector({ include, exclude }: NameSelector): (name: string) => boolean {
+  const [isIncluded, isExcluded] = [matcher(include), matcher(exclude)];
+  return (name) => isIncluded(name) && !isExcluded(name);
+}
+
+function matcher(entries: readonly string[]): (name: string) => boolean {
+  const patterns = entries.map(compilePattern);
+  // A group id may contain characters that have a meaning in a pattern.
+  return (name) => entries.includes(name) || patterns.some((pattern) => pattern.matches(name));
+}

@@ -1,0 +1,1 @@
+export { compileSelector } from './compile-selector';
