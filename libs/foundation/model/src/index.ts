@@ -85,4 +85,4 @@ export {
   type SchemaReference,
   type SchemaType,
 } from './schema';
-export type { RemoteLogState } from './remote-log-state';
+export { emptyRemoteLog, hasRemoteRecords, type RemoteLogState } from './remote-log-state';

@@ -1,4 +1,4 @@
-import type { Offset } from './numbers';
+import { NO_EPOCH, type Offset } from './numbers';
 
 /**
  * What the controller has committed about the remote log of one partition (decision 86). The remote log holds every
@@ -19,4 +19,15 @@ export interface RemoteLogState {
   readonly maxTimestamp: number;
   /** The name of the object that lists the segments, within the partition's prefix; empty if the remote log is empty. */
   readonly manifest: string;
+}
+
+/** Returns the state of a remote log that has no records, and continues at offset `at`. */
+export function emptyRemoteLog(version: number, at: Offset): RemoteLogState {
+  const noSegments = { lastEpoch: NO_EPOCH, sizeBytes: 0, segmentCount: 0, maxTimestamp: -1, manifest: '' };
+  return { version, startOffset: at, endOffset: at, ...noSegments };
+}
+
+/** Whether a partition has a remote log that is not empty. */
+export function hasRemoteRecords(state: Pick<RemoteLogState, 'startOffset' | 'endOffset'> | undefined): boolean {
+  return state !== undefined && state.startOffset < state.endOffset;
 }

@@ -43,6 +43,7 @@ export { statusOf } from './channel';
 export type { PacketConnection, PacketConnector, PacketHandlers } from './packet-connector';
 export { silentLogger, type Logger } from './logger';
 export { RateLimitedWarning } from './rate-limited-warning';
+export { SerialQueue } from './serial-queue';
 export { Waiters } from './waiters';
 export { longPollStartMs } from './long-poll-start';
 export { incomingTrace, startRpcSpan, withClientSpan } from './rpc-span';

@@ -1,6 +1,6 @@
 import type { CopySource, DiscardedRange } from '@milena/log-store';
 import { success, type Offset, type Result } from '@milena/model';
-import type { Counter, Timer } from '@milena/platform';
+import { SerialQueue, type Counter, type Timer } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import type { CorruptionTracker, TrackedRange } from './corruption-tracker';
 import { isOnline, type ScrubberContext } from './scrubber-context';
@@ -36,8 +36,8 @@ export class RepairQueue {
   /** The wait for the next retry: when it began, and the bytes that the failed attempts before it read. */
   #wait: { readonly sinceMs: number; readonly wastedBytes: number; readonly timer: Timer } | undefined;
   #running: Promise<void> | undefined;
-  /** Resolves when the repairs and discards that have been started have ended. */
-  #rewrites: Promise<unknown> = Promise.resolve();
+  /** Repairs and discards. Two rewrites of one segment would share their temporary files. */
+  readonly #rewrites = new SerialQueue();
   #isClosed = false;
   readonly #pause = (bytes: number): Promise<boolean> => {
     this.#wastedBytes.current += bytes;
@@ -75,7 +75,7 @@ export class RepairQueue {
     partition: Partition,
     request: { readonly sources: readonly CopySource[]; readonly validateOnly: boolean },
   ): Promise<Result<readonly DiscardedRange[]>> {
-    return this.#exclusively(async () => {
+    return this.#rewrites.run(async () => {
       const { log } = partition;
       const pause = (): Promise<boolean> => Promise.resolve(!this.#isClosed);
       const discarded: DiscardedRange[] = [];
@@ -100,13 +100,6 @@ export class RepairQueue {
       platform.logger.warn('discarded corrupt range', { ...partition.topicPartition, ...range, lostOffsets });
     }
     if (partition.log.integrity.corruptRanges().length === 0) replicas.repaired(partition);
-  }
-
-  /** Two rewrites of one segment would share their temporary files. */
-  #exclusively<T>(rewrite: () => Promise<T>): Promise<T> {
-    const done = this.#rewrites.then(rewrite);
-    this.#rewrites = done;
-    return done;
   }
 
   /** Queues a partition whose derived state is stale after a repair or a discard, even if it has no segment to handle. */
@@ -137,7 +130,7 @@ export class RepairQueue {
     this.#wait?.timer.cancel();
     this.#wait = undefined;
     await this.#running;
-    await this.#rewrites;
+    await this.#rewrites.drained();
   }
 
   async #run(): Promise<void> {
@@ -146,11 +139,11 @@ export class RepairQueue {
     for (const [partition, segments] of this.#queued) {
       this.#queued.delete(partition);
       for (const [base, needsScan] of segments) {
-        await this.#exclusively(() => this.#handle(partition, base, needsScan));
+        await this.#rewrites.run(() => this.#handle(partition, base, needsScan));
         this.#wastedBytes.earlier += this.#wastedBytes.current;
         this.#wastedBytes.current = 0;
       }
-      await this.#exclusively(() => this.#rebuildStateIfStale(partition));
+      await this.#rewrites.run(() => this.#rebuildStateIfStale(partition));
       const { integrity } = partition.log;
       if (integrity.corruptRanges().length > 0 || integrity.hasStaleState) this.#retries.add(partition);
     }

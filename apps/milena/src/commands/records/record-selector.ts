@@ -1,7 +1,7 @@
 import { CommandFailure } from '@milena/cli-runtime';
 import type { RegistryFlags } from '@milena/cli-runtime/kafka';
 import { topicPartitionName } from '@milena/model';
-import type { SchemaEngine } from '@milena/platform';
+import { SerialQueue, type SchemaEngine } from '@milena/platform';
 import { RecordDecoder, searchedTexts, type DataFormat, type DecodedData, type RecordPart } from '@milena/record-serde';
 import { createSchemaEngine } from '@milena/schema-formats';
 import { printWarnings } from '../print-warnings';
@@ -55,7 +55,7 @@ async function formatOf(engine: SchemaEngine, options: SelectorOptions, part: Re
 export class RecordSelector {
   readonly #wanted: Buffer | undefined;
   readonly #warned = new Set<string>();
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #calls = new SerialQueue();
 
   constructor(
     private readonly decoder: RecordDecoder,
@@ -67,9 +67,7 @@ export class RecordSelector {
 
   /** Handles the first records, at least one. One call runs at a time, however many partitions there are. */
   next(topic: string, records: readonly ConsumedRecord[], signal: AbortSignal): Promise<Selection> {
-    const selection = this.#last.then(() => this.#next(topic, signal.aborted ? [] : records));
-    this.#last = selection;
-    return selection;
+    return this.#calls.run(() => this.#next(topic, signal.aborted ? [] : records));
   }
 
   async #next(topic: string, records: readonly ConsumedRecord[]): Promise<Selection> {

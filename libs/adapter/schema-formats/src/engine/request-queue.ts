@@ -1,4 +1,5 @@
 import { failure } from '@milena/model';
+import { SerialQueue } from '@milena/platform';
 import { STEP_LOADING, type WorkerRequest } from '../worker/worker-protocol';
 import type { SchemaLimits } from './schema-limits';
 import { SchemaThread, type Outcome } from './schema-thread';
@@ -6,7 +7,7 @@ import { SchemaThread, type Outcome } from './schema-thread';
 /** Runs requests in order on one thread, which it starts on demand, replaces when it ends and stops when it is idle. */
 export class RequestQueue {
   #thread: SchemaThread | undefined;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #requests = new SerialQueue();
   #idleTimer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -16,9 +17,7 @@ export class RequestQueue {
 
   /** Never rejects. The caller bounds the number of requests that wait. */
   run(request: WorkerRequest): Promise<Outcome> {
-    const outcome = this.#last.then(() => this.#send(request));
-    this.#last = outcome.then(() => undefined);
-    return outcome;
+    return this.#requests.run(() => this.#send(request));
   }
 
   async #send(request: WorkerRequest): Promise<Outcome> {

@@ -5,7 +5,7 @@ import {
   type ServerConfig,
 } from '@milena/config-schema';
 import { isInternalTopic, isTieredTopic, REMOTE_STORAGE_FEATURE, type MetadataImage } from '@milena/metadata';
-import type { Failure } from '@milena/model';
+import { hasRemoteRecords, type Failure } from '@milena/model';
 import { isStoredInZookeeper } from '../cluster/feature-levels';
 import { errorOf } from '../decision';
 
@@ -115,7 +115,7 @@ function findTieredTopic(image: MetadataImage, matches: (name: string) => boolea
 /** A topic with a remote log that is not empty, as it is for a short time after its tiering has been disabled. */
 function topicWithRemoteRecords(image: MetadataImage): string | undefined {
   for (const { topicId, state } of image.remoteLogs())
-    if (state.startOffset < state.endOffset) return image.topicById(topicId)?.name;
+    if (hasRemoteRecords(state)) return image.topicById(topicId)?.name;
   return undefined;
 }
 

@@ -1,6 +1,6 @@
 import { topicKey } from '@milena/config-schema';
 import { isTieredTopic, type MetadataImage, type MetadataRecord, type TopicImage } from '@milena/metadata';
-import { ZERO_OFFSET } from '@milena/model';
+import { hasRemoteRecords, ZERO_OFFSET } from '@milena/model';
 import { lostChanges, raisedFeatures } from './lost-changes';
 import { retentionBlockers } from './retention-blockers';
 import { completeReplicas, returnedPartition } from './returned-partition';
@@ -81,7 +81,7 @@ function* configRecords(
 /** After tiering is disabled, the log start offsets are wrong for Kafka until the leaders have emptied the remote logs. */
 function usesRemoteLog({ id, name, partitionCount }: TopicImage, milena: MetadataImage): boolean {
   const states = Array.from({ length: partitionCount }, (_, index) => milena.remoteLog(id, index));
-  return isTieredTopic(milena, name) || states.some((state) => state?.startOffset !== state?.endOffset);
+  return isTieredTopic(milena, name) || states.some(hasRemoteRecords);
 }
 
 function* partitionBlockers(topic: TopicImage, brokerIds: readonly number[]): Iterable<string> {

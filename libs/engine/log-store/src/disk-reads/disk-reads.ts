@@ -1,3 +1,4 @@
+import { SerialQueue } from '@milena/platform';
 import { ReadBuffers } from './read-buffers';
 
 /** Reads in flight per log directory. Each occupies a thread, which fsyncs and other directories need too. */
@@ -11,7 +12,7 @@ export class DiskReads {
   readonly buffers = new ReadBuffers();
   readonly #waiting = new Set<() => void>();
   #inFlight = 0;
-  #lastInBackground: Promise<unknown> = Promise.resolve();
+  readonly #background = new SerialQueue();
 
   /** Number of reads that are in flight or queued. */
   get pending(): number {
@@ -20,12 +21,7 @@ export class DiskReads {
 
   /** Like `run`, for reads that no client waits for. They take one of the threads, however many there are. */
   runInBackground<T>(read: () => Promise<T>): Promise<T> {
-    const result = this.#lastInBackground.then(() => this.run(read));
-    this.#lastInBackground = result.then(
-      () => undefined,
-      () => undefined,
-    );
-    return result;
+    return this.#background.run(() => this.run(read));
   }
 
   /** Runs `read`, which must use at most one thread at a time, when it is its turn. */

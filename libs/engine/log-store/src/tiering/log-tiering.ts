@@ -1,6 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import {
   addOffset,
+  hasRemoteRecords,
   maxOffset,
   minOffset,
   NO_EPOCH,
@@ -62,7 +63,7 @@ export class LogTiering {
     if (log.startMarker.offset !== undefined) return;
     // The log has missed the first upload, so its start says nothing about what the partition has retained.
     const reachesBack = localLogStartOffset(log) <= remote.endOffset && this.agreesWith(remote);
-    const isBelow = remote.startOffset < remote.endOffset && reachesBack;
+    const isBelow = hasRemoteRecords(remote) && reachesBack;
     const start = isBelow ? minOffset(log.logStartOffset, remote.startOffset) : log.logStartOffset;
     log.startMarker.set(start);
     log.flusher.directoryChanged();

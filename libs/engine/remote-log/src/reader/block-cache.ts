@@ -1,5 +1,5 @@
 import { TokenBucket } from '@milena/model';
-import { Waiters, type Counter } from '@milena/platform';
+import { SerialQueue, Waiters, type Counter } from '@milena/platform';
 import type { Block } from './block';
 import type { RemoteLogReaderOptions } from './reader-options';
 
@@ -27,7 +27,7 @@ export class BlockCache {
   readonly #blocks = new Map<Block, Reservation & { readonly onEvicted: () => void }>();
   readonly #quota = new TokenBucket();
   readonly #changed = new Waiters();
-  #lastInLine: Promise<unknown> = Promise.resolve();
+  readonly #reservations = new SerialQueue();
   #waiting = 0;
   #bytes = 0;
   #isClosed = false;
@@ -45,9 +45,7 @@ export class BlockCache {
   /** Reserves memory for a reader, when it is its turn. A block that is larger than the cache replaces all others. */
   async reserve(length: number): Promise<Reservation> {
     this.#waiting += 1;
-    const turn = this.#lastInLine.then(() => this.#reserveInTurn(length));
-    this.#lastInLine = turn;
-    const reservation = await turn;
+    const reservation = await this.#reservations.run(() => this.#reserveInTurn(length));
     this.#waiting -= 1;
     return reservation;
   }

@@ -1,4 +1,4 @@
-import { NO_EPOCH, ZERO_OFFSET, type Offset, type RemoteLogState } from '@milena/model';
+import { emptyRemoteLog, ZERO_OFFSET, type Offset, type RemoteLogState } from '@milena/model';
 import type { ObjectStore } from '@milena/platform';
 import {
   isObjectLost,
@@ -102,7 +102,7 @@ async function choose(
     // Without any object, retention may have emptied the remote log since the backup. The caller decides that.
     if (known !== undefined && known.endOffset > knownStart && keys.length > 0)
       losses.push(`No intact manifest has the offsets ${knownStart} to ${known.endOffset - 1}.`);
-    const state = emptyState(version, known?.endOffset ?? ZERO_OFFSET);
+    const state = emptyRemoteLog(version, known?.endOffset ?? ZERO_OFFSET);
     return { ok: true, value: { state, leaderEpoch, segments: [], objects: new Map(), losses } };
   }
   const startOffset = Math.max(chosen.state.startOffset, knownStart) as Offset;
@@ -158,9 +158,4 @@ async function readCandidate(
 function missingText({ origin, missing }: Candidate): string {
   const offsets = `between the offsets ${missing[0]?.baseOffset} and ${(missing.at(-1)?.endOffset ?? 0) - 1}`;
   return `The manifest ${origin.name} refers to ${missing.length} missing or corrupt segment(s) ${offsets}.`;
-}
-
-function emptyState(version: number, at: Offset): RemoteLogState {
-  const noSegments = { lastEpoch: NO_EPOCH, sizeBytes: 0, segmentCount: 0, maxTimestamp: -1, manifest: '' };
-  return { version, startOffset: at, endOffset: at, ...noSegments };
 }

@@ -1,7 +1,7 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { restoreTopicsRpc } from '@milena/cluster-protocol';
-import { failure, success, type RemoteLogState, type Result } from '@milena/model';
+import { failure, hasRemoteRecords, success, type RemoteLogState, type Result } from '@milena/model';
 import type { RestoredPartitionSchema } from '@milena/proto/admin/backup';
 import { isRestoredInPlace } from '../backup-context';
 import { storeFailure } from '../store-calls';
@@ -115,7 +115,7 @@ export class TopicRestorer {
     if (!log.ok) return log;
     const { state, leaderEpoch } = log.value;
     const name = `${topic.name}-${index}`;
-    const isEmpty = state.startOffset === state.endOffset;
+    const isEmpty = !hasRemoteRecords(state);
     const isEmptied = isEmpty && known !== undefined && known.segmentCount > 0 && log.value.losses.length === 0;
     const isExpired = this.#isExpired(topic, known?.maxTimestamp ?? -1);
     const losses = isEmptied && !isExpired ? [NO_OBJECTS] : log.value.losses;

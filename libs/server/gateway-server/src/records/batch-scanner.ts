@@ -2,7 +2,7 @@ import { partitionName } from '@milena/admin-api';
 import { MalformedInput } from '@milena/bytes';
 import type { Plain } from '@milena/cluster-protocol';
 import { failure, success, type Result, type TopicPartition } from '@milena/model';
-import { sleep, type Platform } from '@milena/platform';
+import { SerialQueue, sleep, type Platform } from '@milena/platform';
 import type { AbortedTransaction, StoredBatches } from '@milena/proto/broker/broker_records';
 import {
   BATCH_HEADER_BYTES,
@@ -45,7 +45,7 @@ export interface Scan extends TopicPartition {
  * and decoded between two turns, so that a slow registry delays no other caller.
  */
 export class BatchScanner {
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #turns = new SerialQueue();
   #sliceEndMs = 0;
 
   constructor(private readonly platform: Pick<Platform, 'clock' | 'timers' | 'compressor'>) {}
@@ -58,20 +58,14 @@ export class BatchScanner {
     if (stored.batches.length === 0) return success(scan.from);
     const { clock } = this.platform;
     const waiting: LazyRecord[] = [];
-    const scanned = await this.#inTurn(() => this.#scan(stored, scan, waiting));
+    const scanned = await this.#turns.run(() => this.#scan(stored, scan, waiting));
     const endMs = Math.min(scan.deadlineMs ?? Infinity, clock.monotonicMs() + TURN_MS);
     for (let first = waiting[0], isFirst = true; first !== undefined; first = waiting[0], isFirst = false) {
       if (scan.page.isFull || (!isFirst && clock.monotonicMs() >= endMs)) return success(first.offset);
       const decoded = await scan.decoder.decode(scan.topic, waiting);
-      waiting.splice(0, await this.#inTurn(() => this.#scanDecoded(waiting, decoded, scan)));
+      waiting.splice(0, await this.#turns.run(() => this.#scanDecoded(waiting, decoded, scan)));
     }
     return scanned;
-  }
-
-  #inTurn<Value>(run: () => Promise<Value>): Promise<Value> {
-    const result = this.#last.then(run);
-    this.#last = result;
-    return result;
   }
 
   /** Passes decoded records to the page, and returns how many. It ignores the deadline, so that no lookup is wasted. */

@@ -9,7 +9,7 @@ import {
   type MessageInput,
 } from '@milena/kafka-protocol';
 import { endpointText, failure, success, type Endpoint, type ErrorName, type Result } from '@milena/model';
-import type { PacketConnection, PacketConnector, Platform } from '@milena/platform';
+import { SerialQueue, type PacketConnection, type PacketConnector, type Platform } from '@milena/platform';
 import { responseResult } from '../response-result';
 import { authenticate, type SaslCredentials } from './authenticate';
 
@@ -49,7 +49,7 @@ export class BrokerConnection {
   readonly #broker: string;
   readonly #socket: PacketConnection;
   readonly #versions = new Map<number, { readonly minVersion: number; readonly maxVersion: number }>();
-  #turn: Promise<unknown>;
+  readonly #requests = new SerialQueue();
   #onEvent: ((event: Result<Buffer>) => void) | undefined;
   #isConnected = false;
   #closed: Failed | undefined;
@@ -73,7 +73,6 @@ export class BrokerConnection {
       },
     });
     this.opened = this.#open();
-    this.#turn = this.opened;
   }
 
   get isClosed(): boolean {
@@ -146,15 +145,14 @@ export class BrokerConnection {
   }
 
   #inTurn<T>(work: () => Promise<Result<T>>): Promise<Result<T>> {
-    const result = this.#turn.then(async () => {
+    return this.#requests.run(async () => {
+      const opened = await this.opened;
+      if (!opened.ok) return opened;
       if (this.#closed !== undefined) return this.#closed;
       if (this.options.platform.clock.monotonicMs() < this.#reauthenticateAtMs) return work();
       const authenticated = await this.#authenticate();
       return authenticated.ok ? work() : authenticated;
     });
-    // An exception goes to the caller of this request, not to the next one.
-    this.#turn = result.catch(() => undefined);
-    return result;
   }
 
   async #request<Q extends Fields, S extends Fields>(api: Api<Q, S>, body: MessageInput<Q>, options: RequestOptions) {

@@ -1,5 +1,5 @@
 import type { Offset, RemoteLogState } from '@milena/model';
-import { Waiters } from '@milena/platform';
+import { SerialQueue, Waiters } from '@milena/platform';
 import { Attempts, type AttemptFailure } from './attempts';
 import type { LeaderContext } from './leader-context';
 
@@ -10,7 +10,7 @@ import type { LeaderContext } from './leader-context';
 export class Committer {
   readonly attempts: Attempts;
   readonly #imageChanged = new Waiters();
-  #lastTurn: Promise<unknown> = Promise.resolve();
+  readonly #turns = new SerialQueue();
 
   constructor(private readonly context: LeaderContext) {
     this.attempts = new Attempts(context, 'commit');
@@ -18,9 +18,7 @@ export class Committer {
 
   /** Runs `work` when all earlier work has ended. No other commit of this leader begins meanwhile. */
   inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#lastTurn.then(work);
-    this.#lastTurn = done;
-    return done;
+    return this.#turns.run(work);
   }
 
   /** Must be called when the committed state may have changed, and when the leadership has ended. */

@@ -1,4 +1,4 @@
-import { maxOffset, type RemoteLogState } from '@milena/model';
+import { emptyRemoteLog, hasRemoteRecords, maxOffset, type RemoteLogState } from '@milena/model';
 import type { Timer } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import type { RemotePartitionStatus } from '../remote-log-status';
@@ -11,7 +11,7 @@ import type { BrokerContext, LeaderContext } from './leader-context';
 import { localRetentionReason } from './local-retention-reason';
 import { ManifestCache, type SegmentTotals } from './manifest-cache';
 import { RemoteLogWriter } from './remote-log-writer';
-import { emptyState, retainedStart, stateWithStart } from './remote-retention';
+import { retainedStart, stateWithStart } from './remote-retention';
 
 /** The queues in which the leaders of a broker wait for their turn at the store. */
 export interface LeaderQueues {
@@ -196,10 +196,10 @@ export class RemoteLogLeader {
     const { tiering, settings, log, role } = this.partition;
     const state = tiering.committed;
     if (state === undefined) return undefined;
-    const isEmpty = state.startOffset === state.endOffset;
+    const isEmpty = !hasRemoteRecords(state);
     // Tiering was turned off with remote.log.delete.on.disable. The records that are still local stay.
     if (settings.tiering === undefined && !isEmpty)
-      return emptyState(state.version + 1, maxOffset(state.startOffset, log.localLogStartOffset));
+      return emptyRemoteLog(state.version + 1, maxOffset(state.startOffset, log.localLogStartOffset));
     // The offsets and the size of a log that does not continue the remote log say nothing about it.
     if (!isEmpty && role.kind === 'leader') {
       const ranges = this.#manifests.ranges(state);

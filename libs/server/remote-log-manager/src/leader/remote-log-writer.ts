@@ -1,4 +1,4 @@
-import { maxOffset, type ErrorName, type RemoteLogState } from '@milena/model';
+import { emptyRemoteLog, maxOffset, type ErrorName, type RemoteLogState } from '@milena/model';
 import { noTracer, type Span } from '@milena/platform';
 import { newObjectName, stateOfManifest, writeManifest, writeSegment, type RemoteSegment } from '@milena/remote-log';
 import { partitionAttributes } from '@milena/replica-manager';
@@ -8,7 +8,6 @@ import type { Committer } from './committer';
 import type { GarbageCollector } from './garbage-collector';
 import type { LeaderContext } from './leader-context';
 import type { ManifestCache } from './manifest-cache';
-import { emptyState } from './remote-retention';
 
 interface Parts {
   readonly committer: Committer;
@@ -34,7 +33,8 @@ export class RemoteLogWriter {
     const { tiering, topicPartition } = partition;
     const state = tiering.committed;
     // Only a state makes the deletion of the topic leave a tombstone, so it must precede the first object.
-    if (state === undefined) return this.parts.committer.commit(emptyState(1, partition.log.logStartOffset), undefined);
+    if (state === undefined)
+      return this.parts.committer.commit(emptyRemoteLog(1, partition.log.logStartOffset), undefined);
     const source = await tiering.nextUpload();
     if (!source.ok) return { reason: sourceReason(source.error.code), message: source.error.message };
     if (source.value === undefined) return { reason: 'queued', message: 'The segment to upload has changed.' };

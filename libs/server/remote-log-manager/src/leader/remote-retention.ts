@@ -1,4 +1,4 @@
-import { maxOffset, NO_EPOCH, type Offset, type RemoteLogState } from '@milena/model';
+import { emptyRemoteLog, maxOffset, type Offset, type RemoteLogState } from '@milena/model';
 import type { RemoteRange } from '@milena/remote-log';
 
 /** Adjacent segments that retention treats as one, because the leader has not loaded the page or manifest that lists them. */
@@ -42,7 +42,7 @@ export function stateWithStart(
   ranges: readonly RetainedRange[],
   startOffset: Offset,
 ): RemoteLogState {
-  if (startOffset >= state.endOffset) return emptyState(state.version + 1, startOffset);
+  if (startOffset >= state.endOffset) return emptyRemoteLog(state.version + 1, startOffset);
   const retained = ranges.filter(({ endOffset }) => endOffset > startOffset);
   return {
     ...state,
@@ -51,19 +51,5 @@ export function stateWithStart(
     sizeBytes: retained.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
     segmentCount: retained.reduce((sum, { segmentCount }) => sum + segmentCount, 0),
     maxTimestamp: retained.reduce((max, { retentionTimestamp }) => Math.max(max, retentionTimestamp), -1),
-  };
-}
-
-/** Returns the state of a remote log that has no records, and continues at offset `at`. */
-export function emptyState(version: number, at: Offset): RemoteLogState {
-  return {
-    version,
-    startOffset: at,
-    endOffset: at,
-    lastEpoch: NO_EPOCH,
-    sizeBytes: 0,
-    segmentCount: 0,
-    maxTimestamp: -1,
-    manifest: '',
   };
 }

@@ -1,7 +1,14 @@
 import type { RemoteLogClient } from '@milena/controller-client';
 import type { MetadataImage } from '@milena/metadata';
-import { failure, randomUuid, success, type Result } from '@milena/model';
-import { clipAttribute, type ObjectStore, type Platform, type StoreResult, type Timer } from '@milena/platform';
+import { failure, hasRemoteRecords, randomUuid, success, type Result } from '@milena/model';
+import {
+  clipAttribute,
+  SerialQueue,
+  type ObjectStore,
+  type Platform,
+  type StoreResult,
+  type Timer,
+} from '@milena/platform';
 import { BACKUP_PREFIX, TOPICS_PREFIX } from '@milena/remote-log';
 import { FailureStreak } from '../failure-streak';
 import type { LastError, StoreState } from '../remote-log-status';
@@ -41,8 +48,8 @@ export class StoreOwnership {
   #state: Ownership = 'unverified';
   #isDisowned = false;
   readonly #failures: FailureStreak;
-  /** The check or take-over that began last. They run one after another. */
-  #last: Promise<unknown> = Promise.resolve();
+  /** Checks and take-overs run one after another. */
+  readonly #ownerAccesses = new SerialQueue();
   #nextCheck: Promise<boolean> | undefined;
   #timer: Timer | undefined;
 
@@ -75,7 +82,7 @@ export class StoreOwnership {
 
   /** Reads the owner object with a request that begins after this call, and resolves to `mayWrite`. Checks then repeat. */
   check(): Promise<boolean> {
-    this.#nextCheck ??= this.#inTurn(async () => {
+    this.#nextCheck ??= this.#ownerAccesses.run(async () => {
       this.#nextCheck = undefined;
       this.#record(await this.#verify());
       return this.mayWrite;
@@ -85,7 +92,7 @@ export class StoreOwnership {
 
   /** Makes this cluster the owner, whichever cluster was. The brokers of a former owner stop at their next check. */
   takeOver(): Promise<Result<void>> {
-    return this.#inTurn(async () => {
+    return this.#ownerAccesses.run(async () => {
       const { store, signal } = this.options;
       const self = await this.#self();
       if (!self.ok) return self;
@@ -95,12 +102,6 @@ export class StoreOwnership {
       this.#record(verdict);
       return this.mayWrite ? success(undefined) : failure('KAFKA_STORAGE_ERROR', verdict.message);
     });
-  }
-
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#last.then(work);
-    this.#last = done;
-    return done;
   }
 
   async #self(): Promise<Result<Owner>> {
@@ -191,6 +192,6 @@ function unverified(message: string): Verdict {
 }
 
 function hasRemoteRecords(image: MetadataImage): boolean {
-  for (const { state } of image.remoteLogs()) if (state.endOffset > state.startOffset) return true;
+  for (const { state } of image.remoteLogs()) if (hasRemoteRecords(state)) return true;
   return false;
 }

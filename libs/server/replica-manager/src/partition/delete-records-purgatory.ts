@@ -1,4 +1,13 @@
-import { errorInfo, failure, NO_EPOCH, offset, success, type Offset, type Result } from '@milena/model';
+import {
+  errorInfo,
+  failure,
+  hasRemoteRecords,
+  NO_EPOCH,
+  offset,
+  success,
+  type Offset,
+  type Result,
+} from '@milena/model';
 import type { Clock, Timers } from '@milena/platform';
 import { Purgatory } from '../purgatory';
 import type { HostedPartitions } from './hosted-partitions';
@@ -39,8 +48,7 @@ export class DeleteRecordsPurgatory {
       const followers = partition.leaderState?.followerLogStartOffsets(isAlive) ?? [];
       const { remoteLog } = partition.tiering;
       // A replica that has lost its disk gets its log start offset from the remote log.
-      const remoteStart =
-        remoteLog === undefined || remoteLog.startOffset === remoteLog.endOffset ? Infinity : remoteLog.startOffset;
+      const remoteStart = remoteLog === undefined || !hasRemoteRecords(remoteLog) ? Infinity : remoteLog.startOffset;
       const lowWatermark = Math.min(partition.log.logStartOffset, remoteStart, ...followers);
       if (lowWatermark >= deletion.before) return success(offset(lowWatermark));
       const waitMs = deadlineMs - clock.monotonicMs();

@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { addOffset, timestampMs, type ErrorName, type Offset, type Result } from '@milena/model';
+import { addOffset, hasRemoteRecords, timestampMs, type ErrorName, type Offset, type Result } from '@milena/model';
 import type { TimestampedOffset } from '@milena/log-store';
 import type { Compressor } from '@milena/platform';
 import { findRecord, readBatchHeader, type RecordOffsetAndTimestamp } from '@milena/record-batch';
@@ -15,9 +15,7 @@ const BOUNDARIES = {
   earliest: ({ log }: Partition) => log.logStartOffset,
   'earliest-local': ({ log }: Partition) => log.localLogStartOffset,
   'latest-tiered': ({ tiering: { remoteLog } }: Partition) =>
-    remoteLog === undefined || remoteLog.startOffset === remoteLog.endOffset
-      ? undefined
-      : addOffset(remoteLog.endOffset, -1),
+    remoteLog === undefined || !hasRemoteRecords(remoteLog) ? undefined : addOffset(remoteLog.endOffset, -1),
   'earliest-pending-upload': ({ tiering, settings }: Partition) => settings.tiering && tiering.uploadOffset,
 } as const;
 

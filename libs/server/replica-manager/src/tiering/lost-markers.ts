@@ -1,5 +1,5 @@
 import type { AbortedTransaction, PartitionLog } from '@milena/log-store';
-import { NO_OFFSET, type Offset, type RemoteLogState, type TimestampMs } from '@milena/model';
+import { hasRemoteRecords, NO_OFFSET, type Offset, type RemoteLogState, type TimestampMs } from '@milena/model';
 import { encodeTransactionMarker } from '@milena/record-batch';
 import type { ProducerEntry } from '@milena/replication';
 
@@ -16,7 +16,7 @@ export interface RemoteTransactions {
  */
 export function producersWithLostMarker(log: PartitionLog, remote: RemoteLogState): readonly ProducerEntry[] {
   // A corrupt range may hold the marker, and the producer's next transaction would then get the wrong outcome.
-  if (remote.startOffset === remote.endOffset || log.integrity.corruptRanges().length > 0) return [];
+  if (!hasRemoteRecords(remote) || log.integrity.corruptRanges().length > 0) return [];
   return [...log.producers()].filter(({ currentTxnFirstOffset: first }) => first >= 0 && first < remote.endOffset);
 }
 

@@ -1,5 +1,6 @@
 import type { UploadBacklog, UploadSource } from '@milena/log-store';
 import {
+  hasRemoteRecords,
   maxOffset,
   minOffset,
   success,
@@ -56,7 +57,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     // An unclean leader must still skip the offsets below the committed start: enabling tiering again deletes them.
     const isBehind =
       replica.leader.leaderId === replica.options.nodeId && replica.log.logEndOffset < committed.endOffset;
-    const isOver = committed.startOffset === committed.endOffset && !isBehind && replica.role.kind !== 'restarting';
+    const isOver = !hasRemoteRecords(committed) && !isBehind && replica.role.kind !== 'restarting';
     return isOver ? undefined : committed;
   }
 
@@ -155,7 +156,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     const { replica } = this;
     const { log } = replica;
     log.tiering.enable(remote);
-    if (remote.startOffset === remote.endOffset) log.tiering.dropRemotePart();
+    if (!hasRemoteRecords(remote)) log.tiering.dropRemotePart();
     if (!log.tiering.agreesWith(remote)) return success(undefined);
     // Only committed records are uploaded, but a follower learns the high watermark late, and a checkpoint is stale.
     if (replica.leaderState === undefined && replica.followerHighWatermark < remote.endOffset) {

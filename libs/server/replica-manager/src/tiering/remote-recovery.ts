@@ -1,6 +1,14 @@
 import { MalformedInput } from '@milena/bytes';
 import { decodeProducerSnapshot } from '@milena/log-store';
-import { addOffset, exponentialBackoffMs, failure, success, type RemoteLogState, type Result } from '@milena/model';
+import {
+  addOffset,
+  exponentialBackoffMs,
+  failure,
+  hasRemoteRecords,
+  success,
+  type RemoteLogState,
+  type Result,
+} from '@milena/model';
 import { DiskError, type Timer } from '@milena/platform';
 import type { EpochEntry } from '@milena/replication';
 import type { LocalReplica, ReplicaOwner } from '../partition/local-replica';
@@ -156,8 +164,8 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
 
   async #download(remote: RemoteLogState): Promise<Result<DownloadedPoint>> {
     const { options, partition } = this.replica;
-    const { startOffset, endOffset } = remote;
-    if (startOffset === endOffset) return success({ endOffset, epochs: [], producers: [], abortedTransactions: [] });
+    const { endOffset } = remote;
+    if (!hasRemoteRecords(remote)) return success({ endOffset, epochs: [], producers: [], abortedTransactions: [] });
     if (options.remoteLogs === undefined)
       return failure('KAFKA_STORAGE_ERROR', 'This broker does not have remote.log.storage.system.enable=true.');
     const point = await options.remoteLogs.restartPoint(partition, remote);

@@ -3,7 +3,7 @@ import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import type { Plain } from '@milena/cluster-protocol';
 import type { TieringDescriber } from '@milena/kafka-apis';
 import { TIERING_PARTITIONS_MAX } from '@milena/kafka-protocol';
-import type { TopicPartition } from '@milena/model';
+import { hasRemoteRecords, type TopicPartition } from '@milena/model';
 import { quantityText } from '@milena/model/quantity';
 import type { Clock } from '@milena/platform';
 import { PartitionTieringSchema } from '@milena/proto/admin/tiered_storage';
@@ -87,7 +87,7 @@ export class TieringReports {
     const { state, lastUploadMs } = status;
     const { reason, kind, cause, action } = RETENTION_REASONS[status.reason];
     const limits = status.reason === 'within-local-retention' ? ` (${this.#retentionText(status)})` : '';
-    const hasRecords = state !== undefined && state.startOffset < state.endOffset;
+    const hasRecords = state !== undefined && hasRemoteRecords(state);
     const isDiskEmpty = status.localBytes === 0 && kind === 'configured';
     const message = create(PartitionTieringSchema, {
       ...(hasRecords && { remoteStartOffset: BigInt(state.startOffset), remoteEndOffset: BigInt(state.endOffset) }),
