@@ -141,6 +141,7 @@ export class BrokerNode {
       remoteStore: undefined,
       restoreStore: undefined,
       backupCipher: undefined,
+      sourceAccess: undefined,
       platform,
       controllerChannel: channel(),
       lifecycleChannel: channel(),

@@ -1,4 +1,4 @@
-import { connect, type Socket } from 'node:net';
+import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 import type { Endpoint } from '@milena/model';
 import type { PacketConnection, PacketConnector, PacketHandlers } from '@milena/platform';
@@ -38,7 +38,17 @@ export function createPacketConnector({
   packetBytesMax = PACKET_BYTES_MAX,
   tls,
 }: PacketConnectorOptions = {}): PacketConnector {
-  return { connect: (server, handlers) => carryPackets(openSocket(server, tls), handlers, packetBytesMax) };
+  return {
+    connect(server, handlers) {
+      try {
+        return carryPackets(openSocket(server, tls), handlers, packetBytesMax);
+      } catch (error) {
+        // Node.js throws for an invalid port, key or certificate, and a server's metadata may name any port.
+        setImmediate(() => handlers.onClosed(error instanceof Error ? error.message : String(error)));
+        return { send() {}, close() {} };
+      }
+    },
+  };
 }
 
 function openSocket({ host, port }: Endpoint, tls: PacketConnectorOptions['tls']): OpeningSocket {
@@ -49,12 +59,14 @@ function openSocket({ host, port }: Endpoint, tls: PacketConnectorOptions['tls']
   const { trusted: ca, own, password: passphrase, checksHost } = tls;
   const socket = connectSecurely({
     ...to,
+    // Hosted clusters route connections by the server name (SNI).
+    ...(isIP(host) === 0 ? { servername: host } : {}),
     ...(ca === undefined ? {} : { ca }),
     ...(own === undefined ? {} : { key: own, cert: own }),
     ...(passphrase === undefined ? {} : { passphrase }),
     ...(checksHost ? {} : { checkServerIdentity: () => undefined }),
   });
-  return { socket, opened: 'secureConnect' };
+  return { socket: socket.setNoDelay(), opened: 'secureConnect' };
 }
 
 function carryPackets(

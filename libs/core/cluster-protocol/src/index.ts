@@ -6,6 +6,7 @@ export {
   brokerBackupRpcs,
   brokerNodeRpcs,
   brokerRecordRpcs,
+  mirrorFetcherRpcs,
   nodeRelayRpcs,
   nodeRpcs,
   registryRpcs,

@@ -62,6 +62,7 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(BROKER, 'ListStrayDirectories DeleteStrayDirectories GetRemoteStorage DescribeRemoteLogs', ['gateway']),
   ...rows('broker.v1.BrokerBackupService', 'GetBackupStatus BackUp StartRestore ReadRestoreReport', ['gateway']),
   ...rows('broker.v1.BrokerBackupService', 'RestoreOffsets RestoreSchemas', ['broker']),
+  ...rows('broker.v1.MirrorFetcherService', 'DescribeMirrorPartitions', ['gateway', 'broker']),
   ...rows('broker.v1.BrokerNodeService', 'CallNode', ['gateway']),
   ...rows('controller.v1.NodeRelayService', 'CallNode', ['gateway']),
   ...rows('controller.v1.NodeRelayService', 'ListAttachedNodes', ['gateway', 'broker']),

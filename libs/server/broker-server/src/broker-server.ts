@@ -22,6 +22,7 @@ import {
 import { LogScrubber } from '@milena/log-scrubber';
 import { SUPPORTED_FEATURES, type MetadataDelta, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { MetadataFollower } from '@milena/metadata-follower';
+import { SourceClients, type SourceAccess } from '@milena/mirror-fetcher';
 import { randomUuid, type Endpoint, type Steps, type Uuid } from '@milena/model';
 import type { Cipher, Connector, ObjectStore, Platform, ServiceHost } from '@milena/platform';
 import { removeMetadataLog, snapshotTriggers, type MetadataLog } from '@milena/raft-driver';
@@ -80,6 +81,8 @@ export interface BrokerServerOptions {
   readonly restoreStore: ObjectStore | undefined;
   /** The cipher of `remote.log.backup.encryption.key`, if that key is set. */
   readonly backupCipher: Cipher | undefined;
+  /** Connects to the source clusters of mirror links. If it is undefined, every link reports an error. */
+  readonly sourceAccess: SourceAccess | undefined;
   /** Called with the effective configuration whenever a per-broker or cluster-wide dynamic broker config changes. */
   readonly onConfigured: (server: EffectiveServerConfig) => void;
   /** Creates the Kafka API handler: `createApiHandler`, or a fake in specs. */
@@ -107,6 +110,7 @@ export class BrokerServer {
   readonly remoteLogs: RemoteLogManager | undefined;
   /** Undefined on a broker without tiered storage. */
   readonly backup: ClusterBackup | undefined;
+  readonly sourceClients: SourceClients;
   readonly #incarnationId: Uuid;
   readonly #follower: MetadataFollower;
   readonly #lifecycle: BrokerLifecycle;
@@ -167,6 +171,7 @@ export class BrokerServer {
       onDirectoryFailed: (directory, error) => this.#directoryFailed(directory, toError(error)),
     });
     this.scrubber = new LogScrubber({ ...options, principal, image, brokerEpoch, replicas: this.#replicas });
+    this.sourceClients = new SourceClients({ platform, access: options.sourceAccess });
     this.#tieringReports = this.#createTieringReports();
     this.context = {
       nodeId,
@@ -278,6 +283,7 @@ export class BrokerServer {
     this.#subjectIds.close();
     this.backup?.close();
     this.remoteLogs?.close();
+    this.sourceClients.close();
     this.#follower.close();
     await isGone;
     await this.scrubber.close();

@@ -7,6 +7,7 @@ export {
   type BrokerContext,
   type RequestHandler,
 } from '@milena/kafka-apis';
+export type { SourceAccess } from '@milena/mirror-fetcher';
 export type { AppendOutcome } from '@milena/replica-manager';
 export { BrokerServer, type BrokerServerOptions } from './broker-server';
 export type { AbandonedReplicas } from '@milena/replica-manager';

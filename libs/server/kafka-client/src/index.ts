@@ -1,3 +1,5 @@
+export { byTopic } from './by-topic';
+export type { SaslCredentials } from './cluster/authenticate';
 export { BrokerConnection, type ConnectionOptions, type RequestOptions } from './cluster/broker-connection';
 export type { Leader } from './cluster/metadata-cache';
 export { consumeInGroup, type Assignment } from './groups/consume-in-group';

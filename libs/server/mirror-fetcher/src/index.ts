@@ -1,1 +1,2 @@
-export {};
+export type { SourceAccess } from './source-access';
+export { SourceClients } from './source-clients';

@@ -3,6 +3,7 @@ import type { DescMessage, DescMethod, MessageShape } from '@bufbuild/protobuf';
 import { AuthorizerService } from '@milena/proto/broker/authorizer';
 import { BrokerAdminService } from '@milena/proto/broker/broker_admin';
 import { BrokerBackupService } from '@milena/proto/broker/broker_backup';
+import { MirrorFetcherService } from '@milena/proto/broker/broker_mirror';
 import { BrokerNodeService } from '@milena/proto/broker/broker_node';
 import { BrokerRecordService } from '@milena/proto/broker/broker_records';
 import { TransactionAdminService } from '@milena/proto/broker/transaction_admin';
@@ -44,6 +45,8 @@ export const brokerBackupRpcs = serviceRpcs(BrokerBackupService);
 export const brokerNodeRpcs = serviceRpcs(BrokerNodeService);
 /** The RPCs of `milena.broker.v1.BrokerRecordService`. */
 export const brokerRecordRpcs = serviceRpcs(BrokerRecordService);
+/** The RPCs of `milena.broker.v1.MirrorFetcherService`. */
+export const mirrorFetcherRpcs = serviceRpcs(MirrorFetcherService);
 /** The RPCs of `milena.broker.v1.TransactionAdminService`. */
 export const transactionAdminRpcs = serviceRpcs(TransactionAdminService);
 /** The RPCs of `milena.controller.v1.NodeRelayService`. */

@@ -15,6 +15,8 @@ const CLIENT_FINAL = /^(c=([^,]*),r=([^,]*)(?:,.*)?),p=([\w+/=]+)$/;
 const SERVER_FIRST = /^r=([^,]+),s=([\w+/=]*),i=(\d{4,6})(,|$)/;
 const MESSAGE_CHARACTERS_MAX = 4_096;
 const ITERATIONS_MIN = 4_096;
+/** Kafka's limit. Without one, a server could block its client's thread for hours. */
+const ITERATIONS_MAX = 16_384;
 const MALFORMED = { rejection: 'malformed or unexpected SCRAM message' };
 
 const base64 = (bytes: Buffer | string): string => Buffer.from(bytes).toString('base64');
@@ -72,7 +74,8 @@ export function* scramClient(
   const bare = `n=${user.replaceAll('=', '=3D').replaceAll(',', '=2C')},r=${nonce}`;
   const challenge = yield `n,,${bare}`;
   const [, combinedNonce, salt = '', iterations] = SERVER_FIRST.exec(challenge) ?? [];
-  if (combinedNonce?.startsWith(nonce) !== true || Number(iterations) < ITERATIONS_MIN) return false;
+  const isCountValid = Number(iterations) >= ITERATIONS_MIN && Number(iterations) <= ITERATIONS_MAX;
+  if (combinedNonce?.startsWith(nonce) !== true || !isCountValid) return false;
   const password = salted(Buffer.from(salt, 'base64'), Number(iterations));
   const unproven = `c=${base64('n,,')},r=${combinedNonce}`;
   const authMessage = `${bare},${challenge},${unproven}`;

@@ -358,6 +358,7 @@ export class BrokerNode implements WatchedBroker {
       remoteStore: this.options.openRemoteStore?.(this.host, incarnation),
       restoreStore: undefined,
       backupCipher: undefined,
+      sourceAccess: undefined,
       requestHandler: (context) => {
         const { port } = this.options;
         const groups = plantInGroups(context.groups, port);

@@ -115,6 +115,7 @@ const CLAIMS: readonly Claim[] = [
     },
   ],
   ['a client of the schema registry', ['gateway', 'broker'], { NodeRelayService: 'ListAttachedNodes' }],
+  ['a reader of the lag of mirrors', ['gateway', 'broker'], { MirrorFetcherService: 'DescribeMirrorPartitions' }],
   ['a reader of all schema ids', ['broker'], { RegistryService: 'ListSchemaIds' }],
   ['a stateless service', ['gateway', 'zookeeper', 'registry'], { NodeRelayService: 'AttachNode' }],
   ['a reader of the metadata log', ['gateway'], { HistoryService: 'DescribeHistory ReadHistory ReadHistorySnapshot' }],

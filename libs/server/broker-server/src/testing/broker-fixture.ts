@@ -1,14 +1,16 @@
+import type { SourceAccess } from '@milena/mirror-fetcher';
 import { ClusterFixture, type ClusterFixtureOptions, type FixtureServerOptions } from '@milena/replica-manager/testing';
 import { BrokerServer } from '../broker-server';
 import { fakeCipher } from './fake-cipher';
 
 /** Creates a complete broker for a `ClusterFixture`. */
-export function createBrokerServer(options: FixtureServerOptions): BrokerServer {
+export function createBrokerServer(options: FixtureServerOptions, sourceAccess?: SourceAccess): BrokerServer {
   const secret = options.config.server.string('remote.log.backup.encryption.key');
   const backupCipher = secret === undefined ? undefined : fakeCipher(secret);
   return new BrokerServer({
     ...options,
     backupCipher,
+    sourceAccess,
     requestHandler: () => () => Promise.resolve(undefined),
     registrar: undefined,
   });

@@ -34,5 +34,5 @@ export async function authenticate(
     step = exchange.next(reply.value);
   }
   if (step.value) return success(undefined);
-  return failure('SASL_AUTHENTICATION_FAILED', "the broker's SCRAM server signature is invalid");
+  return failure('SASL_AUTHENTICATION_FAILED', "the broker's SCRAM signature, nonce or iteration count is invalid");
 }

@@ -1,6 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import {
   apiVersions,
+  metadata,
   saslAuthenticate,
   saslHandshake,
   type Api,
@@ -16,6 +17,7 @@ import { authenticate, type SaslCredentials } from './authenticate';
 const REQUEST_TIMEOUT_MS = 10_000;
 /** The part of a SASL session's lifetime after which the next request re-authenticates, as in the Java client. */
 const SESSION_SHARE = 0.85;
+const CLUSTER_ID_CHARACTERS_MAX = 64;
 
 export interface ConnectionOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'compressor'>;
@@ -23,6 +25,8 @@ export interface ConnectionOptions {
   readonly connector: PacketConnector;
   readonly clientId: string;
   readonly sasl: SaslCredentials | undefined;
+  /** If set, a connection to a broker of another cluster fails with INCONSISTENT_CLUSTER_ID before its first request. */
+  readonly clusterId?: string;
   /** Time to wait for a connection, and for the responses that any broker gives at once, such as Metadata. */
   readonly connectTimeoutMs: number;
 }
@@ -79,6 +83,11 @@ export class BrokerConnection {
     return this.#closed !== undefined;
   }
 
+  /** Whether the broker supports a version of an API. Requires that `opened` has succeeded. */
+  supports(api: Pick<Api, 'key'>, version: number): boolean {
+    return (this.#versions.get(api.key)?.maxVersion ?? -1) >= version;
+  }
+
   /** Sends a request with the highest API version that both sides support. The response's error codes are not read. */
   request<Q extends Fields, S extends Fields>(
     api: Api<Q, S>,
@@ -120,7 +129,21 @@ export class BrokerConnection {
     const response = await this.#exchange(apiVersions, 0, {}, { timeoutMs });
     if (!response.ok) return response;
     for (const range of response.value.apiKeys) this.#versions.set(range.apiKey, range);
-    return this.#authenticate();
+    const authenticated = await this.#authenticate();
+    return authenticated.ok ? this.#verifyCluster() : authenticated;
+  }
+
+  async #verifyCluster(): Promise<Result<void>> {
+    const { clusterId, connectTimeoutMs: timeoutMs } = this.options;
+    if (clusterId === undefined) return success(undefined);
+    const response = await this.#request(metadata, { topics: [] }, { timeoutMs });
+    if (response.ok && response.value.clusterId === clusterId) return success(undefined);
+    const actual = response.ok ? (response.value.clusterId ?? 'without an id').slice(0, CLUSTER_ID_CHARACTERS_MAX) : '';
+    const failed = response.ok
+      ? this.#failure('INCONSISTENT_CLUSTER_ID', `belongs to cluster ${actual}, not to cluster ${clusterId}`)
+      : response;
+    this.#close(failed);
+    return failed;
   }
 
   async #authenticate(): Promise<Result<void>> {

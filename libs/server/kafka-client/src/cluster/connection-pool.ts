@@ -1,5 +1,5 @@
 import type { Api, Fields, Message, MessageInput } from '@milena/kafka-protocol';
-import { endpointText, failure, success, type Endpoint, type Result } from '@milena/model';
+import { endpointText, failure, success, type Endpoint, type ErrorName, type Result } from '@milena/model';
 import { CANCELLED } from '../cancellation';
 import { BrokerConnection, type ConnectionOptions } from './broker-connection';
 
@@ -7,7 +7,9 @@ import { BrokerConnection, type ConnectionOptions } from './broker-connection';
  * A broker responds to the requests of a connection in order, so each kind of request that may wait has its own
  * connection. Requests without a lane share one.
  */
-export type Lane = 'shared' | 'fetch' | 'offsets' | 'produce' | 'group';
+export type Lane = 'shared' | 'fetch' | 'offsets' | 'produce' | 'group' | 'mirror';
+
+const UNREACHABLE: readonly ErrorName[] = ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT'];
 
 /** The connections of a client, opened on demand, and the choice of a broker for requests that any broker serves. */
 export class ConnectionPool {
@@ -40,7 +42,7 @@ export class ConnectionPool {
     return connection;
   }
 
-  /** Connects to the first reachable broker, and returns its address. Otherwise returns the last failure. */
+  /** Connects to the first reachable broker, and returns its address. Otherwise returns a failure. */
   connect(): Promise<Result<Endpoint>> {
     return this.#tryEach(async (endpoint) => {
       const opened = await this.connection(endpoint).opened;
@@ -55,7 +57,7 @@ export class ConnectionPool {
   ): Promise<Result<Message<S>>> {
     const timeoutMs = this.options.connectTimeoutMs;
     const response = await this.#tryEach((endpoint) => this.connection(endpoint).request(api, body, { timeoutMs }));
-    if (response.ok || !['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT'].includes(response.error.code)) return response;
+    if (response.ok || !UNREACHABLE.includes(response.error.code)) return response;
     return { ok: false, error: { ...response.error, code: 'BROKER_NOT_AVAILABLE' } };
   }
 
@@ -71,16 +73,19 @@ export class ConnectionPool {
 
   async #tryEach<T>(attempt: (endpoint: Endpoint) => Promise<Result<T>>): Promise<Result<T>> {
     let result: Result<T> = failure('BROKER_NOT_AVAILABLE', 'no bootstrap server is configured');
+    // A wrong password or cluster id at one address explains more than that the next address is unreachable.
+    let rejection: Result<T> | undefined;
     for (const endpoint of this.#candidates()) {
       if (this.closed.aborted) return CANCELLED;
       result = await attempt(endpoint);
       if (result.ok) {
         this.#suspects.delete(endpointText(endpoint));
-        break;
+        return result;
       }
+      if (!UNREACHABLE.includes(result.error.code)) rejection = result;
       this.suspect(endpoint);
     }
-    return result;
+    return rejection ?? result;
   }
 
   #candidates(): readonly Endpoint[] {

@@ -163,6 +163,7 @@ export class ZookeeperModeFixture {
       remoteStore: undefined,
       restoreStore: undefined,
       backupCipher: undefined,
+      sourceAccess: undefined,
       config: {
         nodeId: id,
         clusterId,

@@ -1,0 +1,20 @@
+import type { SourceAccess } from '@milena/broker-server';
+import { createPacketConnector } from '@milena/packet-sockets';
+import { scramHashes } from '@milena/platform-node';
+
+/** A Fetch response may consist of one batch, whose size Kafka's default `socket.request.max.bytes` limits to 100 MiB. */
+const RESPONSE_BYTES_MAX = 120 * 1024 * 1024;
+
+/** Connects to the source clusters of mirror links through real sockets. */
+export const SOURCE_ACCESS: SourceAccess = {
+  connector: (tls) =>
+    createPacketConnector({
+      packetBytesMax: RESPONSE_BYTES_MAX,
+      tls: tls && {
+        ...(tls.caCertificatesPem !== '' && { trusted: Buffer.from(tls.caCertificatesPem) }),
+        ...(tls.certificatePem !== '' && { own: Buffer.from(`${tls.privateKeyPem}\n${tls.certificatePem}`) }),
+        checksHost: tls.verifiesHostname,
+      },
+    }),
+  scramHashes,
+};
