@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { brokenLinks } from '../../tidy/links.mjs';
 import { milenaJson, root, startCluster } from '../harness/cluster.mjs';
 import { startMember } from '../harness/clients/group-member.mjs';
-import { metadataOf, produceLines } from '../harness/clients/kcat.mjs';
+import { metadataOf, produceLines, readSome } from '../harness/clients/kcat.mjs';
 import { prometheusProgram } from '../harness/prerequisites.mjs';
 import { expect, run as runProgram, until } from '../harness/process.mjs';
 import { monitoringFile, startPrometheus } from '../harness/prometheus.mjs';
@@ -13,6 +13,7 @@ import { registryCalls } from '../harness/schema-registry.mjs';
 import { startSecuredNode } from '../harness/secured/secured-node.mjs';
 import { makeSecurityDirectory } from '../harness/secured/security-directory.mjs';
 import { startDirectoryStore } from '../harness/tiered-storage/test-store.mjs';
+import { createTieredTopic } from '../harness/tiered-storage/tiered-topic.mjs';
 
 export const title =
   'the alert rules pass their tests and link to runbooks; in a real Prometheus every dashboard query returns data and every metric of an alert exists';
@@ -26,6 +27,9 @@ export const covers = [
 ];
 
 const topic = 'orders';
+const tieredTopic = 'archive';
+/** The topic that a dashboard shows, if it is not `topic`. */
+const topicOfDashboard = { 'tiered-storage.json': tieredTopic };
 const group = 'billing';
 const records = 100;
 const read = (path) => readFileSync(path, 'utf8');
@@ -54,8 +58,8 @@ async function rulesAreTested() {
 
 /** The queries of all panels and variables, with Grafana's variables replaced. */
 function dashboardQueries() {
-  const values = { $job: 'milena.*', $topic: topic, $group: group, $__rate_interval: '1m' };
   return readdirSync(monitoringFile('grafana', 'dashboards')).flatMap((name) => {
+    const values = { $job: 'milena.*', $topic: topicOfDashboard[name] ?? topic, $group: group, $__rate_interval: '1m' };
     const { panels, templating } = JSON.parse(read(monitoringFile('grafana', 'dashboards', name)));
     const ofVariables = templating.list
       .filter(({ type }) => type === 'query')
@@ -93,16 +97,23 @@ function expectedValues() {
   ];
 }
 
-/** Produces to a tiered topic and consumes it, commits one transaction, leaves one open, and causes a request error. */
-async function traffic({ bootstrap }, cleanups) {
-  const configs = ['remote.storage.enable=true', 'remote.upload.interval.ms=1', 'local.retention.ms=1'];
-  const settings = ['--partitions', '3', '--replication-factor', '3', ...configs.flatMap((each) => ['--config', each])];
-  await milenaJson('topic', 'create', topic, ...settings, '-b', bootstrap);
-  await produceLines(bootstrap, topic, (stdin) => stdin.end('record\n'.repeat(records)));
+/** Produces to a tiered topic, and reads the records from the object store. */
+async function tieredTraffic(cluster) {
+  const { bootstrap } = cluster;
+  const configs = { 'remote.upload.interval.ms': 1, 'local.retention.ms': 1 };
+  await createTieredTopic(cluster, tieredTopic, { configs });
+  await produceLines(bootstrap, tieredTopic, (stdin) => stdin.end('record\n'.repeat(records)));
   await until('the records to be only in the object store', 60_000, async () => {
-    const [{ partitions }] = await milenaJson('topic', 'describe', topic, '-b', bootstrap);
-    return partitions.reduce((sum, { tiering }) => sum + Number(tiering?.localStartOffset), 0) === records;
+    const [{ partitions }] = await milenaJson('topic', 'describe', tieredTopic, '-b', bootstrap);
+    return Number(partitions[0].tiering?.localStartOffset) === records;
   });
+  await readSome(bootstrap, tieredTopic, records);
+}
+
+/** Produces and consumes, commits one transaction, leaves one open, and causes a request error. */
+async function traffic({ bootstrap }, cleanups) {
+  await milenaJson('topic', 'create', topic, '--partitions', '3', '--replication-factor', '3', '-b', bootstrap);
+  await produceLines(bootstrap, topic, (stdin) => stdin.end('record\n'.repeat(records)));
   const member = startMember('kcat', { bootstrap, topic, group });
   cleanups.push(() => member.kill());
   await until('the group to read everything', 60_000, () => member.records.length >= records);
@@ -165,6 +176,7 @@ export async function run(note) {
       },
     ]);
     cleanups.push(prometheus.stop);
+    await tieredTraffic(cluster);
     await traffic(cluster, cleanups);
     for (const schema of ['"string"', 'invalid'])
       await registryCalls(cluster)('POST', `/subjects/${topic}/versions`, { schema });

@@ -9,6 +9,7 @@ import { monitorPage, scrape, valueOf } from '../harness/clients/metrics-page.mj
 import { expect, until } from '../harness/process.mjs';
 import { registryCalls } from '../harness/schema-registry.mjs';
 import { startDirectoryStore } from '../harness/tiered-storage/test-store.mjs';
+import { createTieredTopic } from '../harness/tiered-storage/tiered-topic.mjs';
 
 export const title =
   '/metrics of every process passes the Prometheus linter and matches docs/reference/metrics.md; /healthz and /readyz succeed';
@@ -22,6 +23,7 @@ export const covers = [
 ];
 
 const topic = 'measured';
+const tieredTopic = 'archive';
 const group = 'measurers';
 const partitions = 12;
 const records = 100;
@@ -65,20 +67,16 @@ function documented() {
 }
 
 /**
- * Generates traffic for every metric: a topic, records, a consumer group, and ZooKeeper, admin and gRPC calls. Clients
- * that the caller must close are added to `open`.
+ * Generates traffic for every metric: a topic, a tiered one, records, a consumer group, and ZooKeeper, admin and gRPC
+ * calls. Clients that the caller must close are added to `open`.
  */
 async function traffic(cluster, open) {
   const [gateway] = cluster.ids('gateway');
   const call = adminCallers.grpcurl({ grpc: cluster.listener('gateway', gateway, 'GRPC') });
   await call('TopicService/CreateTopic', {
-    topic: {
-      name: `topics/${topic}`,
-      partitionCount: 3,
-      replicationFactor: 3,
-      configs: { 'remote.storage.enable': 'true' },
-    },
+    topic: { name: `topics/${topic}`, partitionCount: 3, replicationFactor: 3 },
   });
+  await createTieredTopic(cluster, tieredTopic);
   await produceLines(cluster.bootstrap, topic, (stdin) => stdin.end('record\n'.repeat(records)));
   const member = startMember('kcat', { bootstrap: cluster.bootstrap, topic, group });
   open.push(member);
@@ -157,6 +155,9 @@ function valuesAreTrue(pages) {
     const sum = sums(pages, name, labels);
     expect(sum === value, `the sum of ${name} ${JSON.stringify(labels)} is ${sum}`);
   }
+  const isTiered = (name) =>
+    pages.some(({ text }) => valueOf(text, 'milena_remote_upload_wait_seconds', { topic: name }) !== undefined);
+  expect(isTiered(tieredTopic) && !isTiered(topic), `only ${tieredTopic} should have the metrics of tiered storage`);
   const offsets = Array.from({ length: partitions }, (_, partition) =>
     sums(pages, 'kafka_topic_partition_current_offset', { topic, partition: `${partition}` }),
   );
