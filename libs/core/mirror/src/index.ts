@@ -1,1 +1,3 @@
 export { compileSelector } from './compile-selector';
+export { pairBatches, type BatchPair, type FetchedRange } from './verify/pair-batches';
+export { PartitionComparison } from './verify/partition-comparison';

@@ -1,0 +1,119 @@
+import { offset, producerId, timestampMs } from '@milena/model';
+import {
+  BATCH_HEADER_BYTES,
+  chooseRecords,
+  decodeRecords,
+  emptyBatch,
+  encodeBatch,
+  encodeTransactionMarker,
+  readBatchHeader,
+  retainRecords,
+  type BatchView,
+} from '@milena/record-batch';
+import { pairBatches } from './pair-batches';
+import { PartitionComparison, type PartitionComparisonOptions } from './partition-comparison';
+
+const TIME = timestampMs(1_000);
+const TRANSACTION = { isTransactional: true, producerId: producerId(7), producerEpoch: 0, baseSequence: 0 };
+
+const view = (bytes: Buffer): BatchView => ({ bytes, header: readBatchHeader(bytes) });
+
+/** A batch of records written as `key=value`, or as `key` for a tombstone. */
+function batch(at: number, text: string, fields = {}): BatchView {
+  const records = text.split(' ').map((record) => {
+    const [key = '', value] = record.split('=');
+    return { key: Buffer.from(key), value: value === undefined ? null : Buffer.from(value) };
+  });
+  return view(encodeBatch({ baseOffset: offset(at), partitionLeaderEpoch: 0, timestamp: TIME, records, ...fields }));
+}
+
+function marker(at: number, outcome: 'commit' | 'abort'): BatchView {
+  const bytes = encodeTransactionMarker({ ...TRANSACTION, outcome, coordinatorEpoch: 0, timestamp: TIME });
+  bytes.writeBigInt64BE(BigInt(at));
+  return view(bytes);
+}
+
+function without({ bytes, header }: BatchView, removed: number, deleteHorizon?: number): BatchView {
+  const records = bytes.subarray(BATCH_HEADER_BYTES);
+  const retained = chooseRecords(records, header, (record) => header.baseOffset + record.offsetDelta !== removed);
+  const horizon = deleteHorizon === undefined ? undefined : timestampMs(deleteHorizon);
+  return view(retainRecords(bytes, header, records, retained, horizon));
+}
+
+/** Compares two logs in steps that fetch one batch from the source and two from the mirror. */
+function differences(source: BatchView[], mirror: BatchView[], options: Partial<PartitionComparisonOptions> = {}) {
+  const endOffset = Math.max(...[...source, ...mirror].map(({ header }) => header.nextOffset));
+  const found: string[] = [];
+  let unresolved: PartitionComparisonOptions['unresolved'] = [];
+  for (let from = 0; from < endOffset;) {
+    const fetch = (log: BatchView[], count: number) => {
+      const batches = log.filter(({ header }) => header.nextOffset > from).slice(0, count);
+      return { batches, nextOffset: batches.at(-1)?.header.nextOffset ?? endOffset };
+    };
+    const { pairs, nextOffset } = pairBatches({ source: fetch(source, 1), mirror: fetch(mirror, 2) }, endOffset);
+    const comparison = new PartitionComparison({ isCompacted: true, mirrorCleanOffset: 0, unresolved, ...options });
+    for (const pair of pairs) {
+      const decode = (side?: BatchView) => (side && comparison.needsRecords(pair) ? decodeRecords(side.bytes) : []);
+      comparison.add(pair, { source: decode(pair.source), mirror: decode(pair.mirror) });
+    }
+    if (nextOffset === endOffset) comparison.finish();
+    found.push(...comparison.differences.map((each) => `${each.kind} ${each.startOffset}-${each.endOffset}`));
+    unresolved = comparison.unresolved;
+    from = nextOffset;
+  }
+  return found;
+}
+
+const AB = batch(0, 'a=1 b=1');
+const A = batch(2, 'a=2');
+const C = batch(3, 'c=1');
+
+describe('the comparison of a topic that is not compacted', () => {
+  it.each([
+    ['equal logs', [AB, A, C], [AB, A, C], []],
+    ['a batch that the mirror lacks', [AB, A, C], [AB, C], ['missing 2-3']],
+    ['batches that the source lacks', [AB], [AB, A, C], ['extra 2-4']],
+    ['another value', [AB, A], [AB, batch(2, 'a=3')], ['different 2-3']],
+    ['another leader epoch', [A], [batch(2, 'a=2', { partitionLeaderEpoch: 1 })], ['different 2-3']],
+    ['a removed record', [AB, A], [without(AB, 0), A], ['different 0-2']],
+  ])('with %s', (_name, source, mirror, expected) => {
+    expect(differences(source, mirror, { isCompacted: false })).toEqual(expected);
+  });
+});
+
+describe('the comparison of a compacted topic', () => {
+  const inTransaction = batch(0, 'x=1', TRANSACTION);
+
+  it.each([
+    ['records that the source has removed', [without(AB, 0), C], [AB, A, C]],
+    ['an emptied batch', [view(emptyBatch(A.bytes, A.header))], [A]],
+    ['a delete horizon', [without(batch(0, 'a b'), -1, 5_000)], [batch(0, 'a b')]],
+    [
+      'a record that a later one replaces',
+      [AB, batch(2, 'z=1'), batch(3, 'a=2')],
+      [without(AB, 0), batch(2, 'z=1'), batch(3, 'a=2')],
+    ],
+    ['a deleted key', [A, batch(3, 'a')], []],
+    ['an aborted transaction', [inTransaction, marker(1, 'abort'), A], [A]],
+  ])('accepts %s', (_name, source, mirror) => {
+    expect(differences(source, mirror)).toEqual([]);
+  });
+
+  it.each([
+    ['the latest record of a key', [AB, A, C], [without(AB, 1), A, C], ['missing 1-2']],
+    ['a key whose later record is missing too', [AB, A, C], [without(AB, 0), C], ['missing 2-3']],
+    ['a committed transaction', [inTransaction, marker(1, 'commit'), marker(2, 'abort')], [], ['missing 0-1']],
+    ['another value', [without(AB, 0)], [batch(0, 'a=1 b=2')], ['different 0-2']],
+    ['another timestamp', [A], [batch(2, 'a=2', { timestamp: 2_000 })], ['different 2-3']],
+    ['another producer', [inTransaction], [batch(0, 'x=1')], ['different 0-1']],
+    ['another outcome', [marker(1, 'commit')], [marker(1, 'abort')], ['different 1-2']],
+  ])('reports %s', (_name, source, mirror, expected) => {
+    expect(differences(source, mirror)).toEqual(expected);
+  });
+
+  it('does not look for what the mirror has compacted itself, but compares the records that remain', () => {
+    const options = { mirrorCleanOffset: 3 };
+    expect(differences([AB, A, C], [without(AB, 1)], options)).toEqual(['missing 3-4']);
+    expect(differences([AB], [without(batch(0, 'a=9 b=1'), 1)], options)).toEqual(['different 0-2']);
+  });
+});
