@@ -69,6 +69,7 @@ export async function run(note, { startCluster }) {
     const [brokerId] = staging.ids('broker');
     await staging.kill9('broker', brokerId);
     equal((await interrupted).code, 1);
+    match((await interrupted).stderr, /run the same command again to resume it/);
     staging.restart('broker', brokerId);
     await staging.isReady('broker', brokerId, 60_000);
     const report = await restore(staging);

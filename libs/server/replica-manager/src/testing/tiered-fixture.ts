@@ -21,8 +21,9 @@ class ScriptedRemoteLogs implements RemoteLogs<Partition> {
   dueCount = 0;
 
   restartPoint(_partition: Partition, { endOffset }: RemoteLogState) {
-    const point = this.isDown ? undefined : this.points.get(endOffset);
-    return Promise.resolve(point === undefined ? failure('KAFKA_STORAGE_ERROR', 'the store is down') : success(point));
+    if (this.isDown) return Promise.resolve(failure('KAFKA_STORAGE_ERROR', 'the store is down'));
+    const point = this.points.get(endOffset);
+    return Promise.resolve(point === undefined ? failure('CORRUPT_MESSAGE', 'the object is lost') : success(point));
   }
 
   onDue(): void {

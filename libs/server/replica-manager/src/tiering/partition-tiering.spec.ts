@@ -321,6 +321,22 @@ describe('after an unclean election', () => {
     expect([brokers.latest(2)?.offset, (await brokers.produced(2, ['x'])).baseOffset]).toEqual([3, 3]);
   });
 
+  it('a leader continues at the remote end if its manifest or last index is lost, but never while the store is down', async () => {
+    const brokers = await withUpload();
+    brokers.store.points.clear();
+    brokers.store.isDown = true;
+    brokers.kill(1);
+    await brokers.loseDisk(2);
+    await brokers.elect(2);
+    await brokers.time.advance(60_000);
+    expect((await brokers.produced(2, ['x'])).error).toBe('KAFKA_STORAGE_ERROR');
+    brokers.store.isDown = false;
+    await brokers.time.advance(30_000);
+    expect(await brokers.produced(2, ['x'])).toMatchObject({ error: 'NONE', baseOffset: 3 });
+    expect(brokers.offsets(2)).toEqual([0, 3, 4]);
+    expect(replicaOn(brokers, 2).log.epochAt(offset(2))).toBe(brokers.remoteLog?.lastEpoch);
+  });
+
   it('KAFKA-15241: a leader that has diverged from the remote log deletes nothing locally, and restarts', async () => {
     const brokers = await setUp(NO_LOCAL_RETENTION);
     await brokers.write('a');
