@@ -1,6 +1,6 @@
 // Starts Apache Kafka from its published jars, as combined nodes with fresh data. It is the reference for responses.
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:net';
@@ -9,13 +9,13 @@ import { run, until } from './process.mjs';
 import { amended, reservePort, writeProperties } from './properties.mjs';
 
 const host = '127.0.0.1';
-const readyWithinMs = 60_000;
+const readyWithinMs = 180_000;
 /** Characters of its log that are retained for a failure report. */
 const logChars = 4_000;
 /** Full JIT optimization costs a short-lived JVM more than it gains. */
 const briefly = ['-XX:TieredStopAtLevel=1'];
 
-const clusterId = 'MkU3OEVBNTcwNTJENDM2Qg';
+const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg';
 
 /**
  * Starts the nodes and resolves when they accept connections. `set` adds to their configuration, `javaOptions` are for
@@ -36,7 +36,10 @@ export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions
     rmSync(directory, { recursive: true, force: true });
   };
   try {
-    for (const node of nodes) started.push(await startNode(node, { directory, voters, set, javaOptions, ...more }));
+    for (const node of nodes) {
+      started.push(configureNode(node, { directory, voters, set, javaOptions, ...more }));
+      await started.at(-1).start();
+    }
     await Promise.all(started.map((node) => node.isReady()));
   } catch (error) {
     await stop();
@@ -44,15 +47,15 @@ export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions
   }
   return {
     address: nodes.map(({ port }) => `${host}:${port}`).join(','),
-    /** Process ID and log directory of each node. */
-    nodes: nodes.map(({ id }, index) => ({ pid: started[index].pid, data: join(directory, `data-${id}`) })),
+    nodes: started,
     stop,
   };
 }
 
-async function startNode({ id, port, controllerPort }, options) {
+function configureNode({ id, port, controllerPort }, options) {
   const { directory, voters, set, javaOptions, saslPort, zookeeper, classPath = kafkaClassPath() } = options;
   const config = join(directory, `server-${id}.properties`);
+  const data = join(directory, `data-${id}`);
   const listeners = `PLAINTEXT://${host}:${port}${saslPort ? `,SASL_PLAINTEXT://${host}:${saslPort}` : ''}`;
   const inKraft = {
     'process.roles': 'broker,controller',
@@ -64,7 +67,7 @@ async function startNode({ id, port, controllerPort }, options) {
   const properties = {
     ...(zookeeper === undefined ? inKraft : { 'broker.id': `${id}`, listeners, 'zookeeper.connect': zookeeper }),
     'advertised.listeners': listeners,
-    'log.dirs': join(directory, `data-${id}`),
+    'log.dirs': data,
     'offsets.topic.replication.factor': '1',
     'transaction.state.log.replication.factor': '1',
     'transaction.state.log.min.isr': '1',
@@ -73,18 +76,30 @@ async function startNode({ id, port, controllerPort }, options) {
   };
   writeProperties(config, amended(properties, set));
   const command = ['-Xmx512m', ...javaOptions, '-cp', classPath];
-  if (zookeeper === undefined)
-    await run('java', [...command, 'kafka.tools.StorageTool', 'format', '-t', clusterId, '-c', config]);
-  const server = spawn('java', [...command, 'kafka.Kafka', config], { stdio: ['ignore', 'pipe', 'pipe'] });
+  let server;
   let log = '';
-  for (const output of [server.stdout, server.stderr])
-    output.on('data', (chunk) => (log = `${log}${chunk}`.slice(-logChars)));
-  const hasEnded = () => server.exitCode !== null || server.signalCode !== null;
+  const hasEnded = () => server === undefined || server.exitCode !== null || server.signalCode !== null;
   return {
-    pid: server.pid,
-    kill() {
-      server.kill('SIGKILL'); // its data is discarded
-      return until('Apache Kafka to end', 10_000, hasEnded);
+    id,
+    address: `${host}:${port}`,
+    /** The node's log directory. */
+    data,
+    get pid() {
+      return server.pid;
+    },
+    /** Starts or restarts the node. In KRaft mode, a missing log directory is formatted with `clusterId`. */
+    async start(clusterId = CLUSTER_ID) {
+      const format = ['kafka.tools.StorageTool', 'format', '-t', clusterId, '-c', config];
+      if (zookeeper === undefined && !existsSync(data))
+        await run('java', [...command, ...format], { timeoutMs: readyWithinMs });
+      server = spawn('java', [...command, 'kafka.Kafka', config], { stdio: ['ignore', 'pipe', 'pipe'] });
+      for (const output of [server.stdout, server.stderr])
+        output.on('data', (chunk) => (log = `${log}${chunk}`.slice(-logChars)));
+    },
+    /** @param {NodeJS.Signals} [signal] */
+    kill(signal = 'SIGKILL') {
+      server?.kill(signal);
+      return until('Apache Kafka to end', readyWithinMs, hasEnded);
     },
     isReady: () =>
       until('Apache Kafka to start', readyWithinMs, () => {
