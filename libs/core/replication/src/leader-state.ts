@@ -157,6 +157,12 @@ export class LeaderState {
     this.#localEndOffset = endOffset;
   }
 
+  /** Moves the high watermark to the offset at which the leader of a mirror has restarted its log, without records. */
+  logRestarted(startOffset: Offset): void {
+    this.localEndMoved(startOffset);
+    this.#highWatermark = startOffset;
+  }
+
   /**
    * Records a follower's fetch. Must not be called for a fetch that got an error or a diverging epoch (KAFKA-13141).
    * Returns false if the fetch is ignored because its replica is unknown or its broker epoch is stale.

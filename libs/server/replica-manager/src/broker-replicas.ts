@@ -23,6 +23,7 @@ import { registerDiskMetrics } from './log-dirs/disk-metrics';
 import { createLogDirectories, type LogDirectories } from './log-dirs/log-directories';
 import { ReplicaMoves } from './log-dirs/replica-moves';
 import { LogMaintenance } from './log-maintenance';
+import { MirrorLeaders } from './mirror/mirror-leaders';
 import { PartitionAssignment, type AbandonedReplicas } from './partition-assignment';
 import { DeleteRecordsPurgatory } from './partition/delete-records-purgatory';
 import { HostedPartitions } from './partition/hosted-partitions';
@@ -102,6 +103,8 @@ export class BrokerReplicas implements ReplicaManager {
   readonly throughput: ThroughputSampler;
   readonly directories: BrokerDirectories;
   readonly logDirectories: LogDirectories;
+  /** The port of the mirror fetcher. */
+  readonly mirrors: MirrorLeaders;
   readonly unreplicatedWrites = new UnreplicatedWrites(() => this.options.onUnreplicatedWrite());
   readonly #hosted: HostedPartitions;
   readonly #pendingAcks: ProducePurgatory;
@@ -137,6 +140,7 @@ export class BrokerReplicas implements ReplicaManager {
       follower: new ReplicationThrottles({ ...platform, side: 'follower' }),
     };
     this.#hosted = new HostedPartitions(image);
+    this.mirrors = new MirrorLeaders(this.#hosted);
     this.logs = createReplicaLogs(this.#hosted);
     const topicExists = (topic: string): boolean => image().topicByName(topic) !== undefined;
     this.throughput = new ThroughputSampler({ ...platform, traffic: this.#traffic, topicExists });
@@ -419,11 +423,13 @@ export class BrokerReplicas implements ReplicaManager {
         for (const waiting of [...Object.values(this.#consumerFetches), this.#followers]) waiting.changed(partition);
         this.#pendingDeletions.changed(partition);
         this.unreplicatedWrites.roleChanged(partition);
+        this.mirrors.roleChanged(partition);
         observer.roleChanged(partition);
       },
       onCommitted: (partition) => {
         // This costs each batch another replica fetch, which is worth it only if consumers read from followers.
         if (this.#isRackAware && partition.role.kind === 'leader') this.#followers.changed(partition);
+        this.mirrors.committed(partition);
         observer.committed(partition);
       },
       onRecordsDeleted: (partition) => this.#followers.changed(partition),

@@ -15,6 +15,8 @@ export class AcknowledgedEnd {
   #syncing: Promise<void> | undefined;
   /** Whether the log was truncated since the last fsync began. */
   #isTruncated = false;
+  /** Whether the fsync in progress is the first since a truncation. */
+  #syncsTruncation = false;
   #closed = false;
 
   constructor(
@@ -32,6 +34,11 @@ export class AcknowledgedEnd {
 
   get offset(): Offset {
     return this.#offset;
+  }
+
+  /** Whether a truncation is not yet durable. */
+  get isSyncingTruncation(): boolean {
+    return this.#isTruncated || this.#syncsTruncation;
   }
 
   setFlushMessages(flushMessages: number): void {
@@ -83,8 +90,10 @@ export class AcknowledgedEnd {
   async #sync(): Promise<void> {
     try {
       do {
+        this.#syncsTruncation = this.#isTruncated;
         this.#isTruncated = false;
         const reached = await this.#flush();
+        this.#syncsTruncation = false;
         if (this.#closed) return;
         this.#offset = this.#isSyncDue()
           ? maxOffset(this.#offset, minOffset(reached, this.log.logEndOffset))

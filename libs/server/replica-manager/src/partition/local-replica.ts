@@ -73,6 +73,11 @@ export class LocalReplica<Partition extends ReplicaOwner> {
     return this.leaderState?.highWatermark ?? this.followerHighWatermark;
   }
 
+  /** The bytes that this process has appended above the high watermark. */
+  get unreplicatedBytes(): number {
+    return this.#unreadable.uncommitted.total;
+  }
+
   readableEnd(isolation: Isolation): Offset {
     const committed = minOffset(this.highWatermark, this.#log.logEndOffset);
     return isolation === 'uncommitted' ? committed : this.#log.lastStableOffset(committed);

@@ -1,6 +1,6 @@
 import type { LogAppend } from '@milena/log-store';
 import type { PartitionState } from '@milena/metadata';
-import { invariant, maxOffset, type ErrorName, type Offset, type Result } from '@milena/model';
+import { invariant, maxOffset, success, type ErrorName, type Offset, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import type { BatchHeader } from '@milena/record-batch';
 import { LeaderState, type FollowerFetch, type IsrDecision, type IsrProposal } from '@milena/replication';
@@ -38,7 +38,8 @@ export class PartitionLeader<Partition extends ReplicaOwner> {
       nowMs: this.#now(),
     });
     try {
-      log.assignEpochStartOffset(leaderEpoch, epochStartOffset);
+      // The epochs in the log of a mirror are the source's.
+      if (!settings.isReadOnlyMirror) log.assignEpochStartOffset(leaderEpoch, epochStartOffset);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       this.replica.partition.diskFailed(error);
@@ -85,10 +86,50 @@ export class PartitionLeader<Partition extends ReplicaOwner> {
     );
     const appended = replica.onLog(() => log.appendAsLeader(batches, leader.leaderEpoch, newProducers.firstId, header));
     if (!appended.ok || appended.value.isDuplicate || log.logEndOffset === before) return appended;
-    replica.appended(batches.length);
-    this.acknowledgedEndMoved();
-    options.events.onAppended(replica.partition, batches.length);
+    this.#appended(batches.length);
     return appended;
+  }
+
+  /** Appends a mirror's batches with the source's offsets and epochs, as `PartitionLog.appendAsFollower`. */
+  appendMirrored(batches: Buffer): Result<LogAppend> {
+    const { replica } = this;
+    const { log, highWatermark } = replica;
+    const appended = replica.onLog(() => log.appendAsFollower(batches));
+    if (appended.ok) this.#appended(batches.length);
+    // An empty log restarts below a batch that contains its log start offset, and may then fail to write that batch.
+    const isShort = replica.leaderState !== undefined && log.logEndOffset < highWatermark;
+    const restored = isShort ? this.restartAt(highWatermark) : appended;
+    return restored.ok ? appended : restored;
+  }
+
+  #appended(bytes: number): void {
+    const { replica } = this;
+    replica.appended(bytes);
+    this.acknowledgedEndMoved();
+    replica.options.events.onAppended(replica.partition, bytes);
+  }
+
+  /** Empties the log of a mirror, and restarts it at `startOffset`, which must not be below the log end offset. */
+  restartAt(startOffset: Offset): Result<void> {
+    const { replica } = this;
+    return replica.onLog(() => {
+      replica.log.truncateFullyAndStartAt(startOffset);
+      replica.leaderState?.logRestarted(startOffset);
+      replica.truncated();
+      replica.options.events.onRecordsDeleted(replica.partition);
+      replica.highWatermarkAdvanced();
+      return success(undefined);
+    });
+  }
+
+  /** The bytes that this leader has appended above the high watermark. */
+  get unreplicatedBytes(): number {
+    return this.replica.unreplicatedBytes;
+  }
+
+  /** Whether a truncation of the log is not yet durable. */
+  get isSyncingTruncation(): boolean {
+    return this.replica.acknowledged.isSyncingTruncation;
   }
 
   /** The offset up to which acks=1 is acknowledged. Fast fencing must not lose acknowledged records (decision 69). */

@@ -44,6 +44,8 @@ export interface TopicSettings {
   readonly throttle: ThrottleSettings;
   /** Undefined unless the topic is tiered. */
   readonly tiering: TieringSettings | undefined;
+  /** Whether the topic is a mirror, to which only the mirror fetcher writes. */
+  readonly isReadOnlyMirror: boolean;
 }
 
 export interface CompactionSettings {
@@ -94,6 +96,7 @@ export function topicSettings(
     fileDeleteDelayMs: config.number('file.delete.delay.ms'),
     throttle: throttleSettings(config, nodeId),
     tiering: isTieredTopic(image, topic) ? tieringSettings(config, server, log) : undefined,
+    isReadOnlyMirror: false,
   };
 }
 

@@ -9,8 +9,15 @@ const STEPS_MAX = 1024;
  */
 export class UnreadableBytes {
   #steps: { endOffset: Offset; bytes: number }[] = [];
+  #total = 0;
+
+  /** The bytes that are not readable yet. */
+  get total(): number {
+    return this.#total;
+  }
 
   appended(endOffset: Offset, bytes: number): void {
+    this.#total += bytes;
     const last = this.#steps.at(-1);
     if (last !== undefined && this.#steps.length >= STEPS_MAX) {
       last.endOffset = endOffset;
@@ -27,10 +34,12 @@ export class UnreadableBytes {
       bytes += step.bytes;
       this.#steps.shift();
     }
+    this.#total -= bytes;
     return bytes;
   }
 
   clear(): void {
     this.#steps = [];
+    this.#total = 0;
   }
 }

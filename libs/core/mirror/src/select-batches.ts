@@ -1,0 +1,85 @@
+import { NO_TIMESTAMP, offset, type Offset, type TimestampMs } from '@milena/model';
+import { BATCH_HEADER_BYTES, tryReadBatchHeader, type BatchHeader } from '@milena/record-batch';
+
+/** The position of the magic byte, which is the same in all message formats. */
+const MAGIC_AT = 16;
+
+/** The log of a mirror partition's leader, as far as it decides which batches may follow. */
+export interface MirrorLogEnd {
+  readonly logStartOffset: Offset;
+  readonly logEndOffset: Offset;
+  /** The leader epoch of the last batch; -1 if there is none. */
+  readonly lastEpoch: number;
+  /** The partition's own leader epoch. */
+  readonly leaderEpoch: number;
+}
+
+/** Why a batch from the source is not appended. */
+export type BatchObstacle =
+  /** The controller must first raise the partition's leader epoch to `leaderEpoch`, the highest in the response. */
+  | { readonly kind: 'higher-epoch'; readonly leaderEpoch: number }
+  /** The batch can never be mirrored, so the partition must stop. */
+  | { readonly kind: 'invalid'; readonly offset: Offset; readonly message: string }
+  /** The header is malformed. Another fetch may return an intact one. */
+  | { readonly kind: 'corrupt'; readonly message: string };
+
+/** The leading batches of a fetch response that can be appended to a mirror partition. */
+export interface SelectedBatches {
+  /** The size of those batches; 0 if there are none. */
+  readonly bytes: number;
+  /** The largest timestamp of the last of those batches; -1 if there is none. */
+  readonly lastTimestamp: TimestampMs;
+  /** What is wrong with the next batch. Undefined if there is none, or if the response ends inside it. */
+  readonly obstacle: BatchObstacle | undefined;
+}
+
+/** Checks the batch headers in the records of a fetch response against the log. It does not verify CRCs. */
+export function selectBatches(records: Buffer, log: MirrorLogEnd): SelectedBatches {
+  let selected = { bytes: 0, lastTimestamp: NO_TIMESTAMP };
+  let previous: Previous = { nextOffset: log.logEndOffset, partitionLeaderEpoch: log.lastEpoch };
+  let obstacle: BatchObstacle | undefined;
+  for (let position = 0; obstacle === undefined && position + MAGIC_AT < records.length;) {
+    const mayBeginEarlier = position === 0 && log.logStartOffset === log.logEndOffset;
+    const next = readNext(records.subarray(position), previous, mayBeginEarlier);
+    if (next === undefined) break;
+    if ('kind' in next) obstacle = next;
+    else {
+      position += next.sizeInBytes;
+      previous = next;
+      if (next.partitionLeaderEpoch <= log.leaderEpoch)
+        selected = { bytes: position, lastTimestamp: next.maxTimestamp };
+    }
+  }
+  const leaderEpoch = previous.partitionLeaderEpoch;
+  return { ...selected, obstacle: leaderEpoch > log.leaderEpoch ? { kind: 'higher-epoch', leaderEpoch } : obstacle };
+}
+
+type Previous = Pick<BatchHeader, 'nextOffset' | 'partitionLeaderEpoch'>;
+
+/** Returns undefined if the batch is incomplete. The first batch of an empty log may contain the log start offset. */
+function readNext(
+  bytes: Buffer,
+  previous: Previous,
+  mayBeginEarlier: boolean,
+): BatchHeader | BatchObstacle | undefined {
+  const { nextOffset: at } = previous;
+  const invalid = (reason: string, from = at): BatchObstacle => ({
+    kind: 'invalid',
+    offset: offset(Math.max(from, at)),
+    message: `The source's batch at offset ${from} ${reason}.`,
+  });
+  const magic = bytes.readInt8(MAGIC_AT);
+  if (magic === 0 || magic === 1) return invalid(`has message format v${magic}, and only v2 can be mirrored`);
+  if (bytes.length < BATCH_HEADER_BYTES) return undefined;
+  const header = tryReadBatchHeader(bytes);
+  if (header === undefined) return { kind: 'corrupt', message: `The source's batch at offset ${at} is malformed.` };
+  if (header.sizeInBytes > bytes.length) return undefined;
+  const { baseOffset, nextOffset, partitionLeaderEpoch: epoch } = header;
+  // Replicas compare their logs by leader epoch. Without one, a follower could not detect that it has diverged.
+  if (epoch < 0) return invalid('has no leader epoch', baseOffset);
+  if (epoch < previous.partitionLeaderEpoch)
+    return invalid(`has leader epoch ${epoch}, after epoch ${previous.partitionLeaderEpoch}`, baseOffset);
+  if (baseOffset < at && !(mayBeginEarlier && nextOffset > at))
+    return invalid(`overlaps the mirrored records, which end at offset ${at}`, baseOffset);
+  return header;
+}
