@@ -5,6 +5,7 @@ import { configResourceKey, type ConfigResource } from './config-resource';
 import type { ControllerRegistration } from './controller-registration';
 import { partRecords } from './image-records';
 import type { ImageParts, MetadataImage, ResourceConfig } from './metadata-image';
+import type { MirrorPartition } from './mirror/mirror-topic';
 import { isSamePartitionState } from './partition-state';
 import { brokerRecord, controllerRecord } from './records/node-record-types';
 import type { TopicImage } from './topic-image';
@@ -18,11 +19,12 @@ export interface ImageChanges {
   readonly topics: ReadonlyMap<Uuid, ReadonlySet<number>>;
   readonly deletedTopics: ReadonlyMap<Uuid, string>;
   readonly remoteLogs: ReadonlyMap<Uuid, ReadonlySet<number>>;
+  readonly mirrorTopics: ReadonlySet<Uuid>;
   readonly configs: readonly ConfigResource[];
   readonly znodes: readonly ZnodeEvent[];
 }
 
-/** Compares the nodes, topics, remote logs, configs and znodes of two images. */
+/** Compares the nodes, topics, remote logs, mirror topics, configs and znodes of two images. */
 export function imageChanges(before: MetadataImage, after: MetadataImage): ImageChanges {
   const bytesOfBroker = (broker: BrokerRegistration) => encodeMetadataRecord(brokerRecord(broker));
   const bytesOfController = (controller: ControllerRegistration) => encodeMetadataRecord(controllerRecord(controller));
@@ -31,6 +33,7 @@ export function imageChanges(before: MetadataImage, after: MetadataImage): Image
     controllers: changedNodes(before.controllers(), after.controllers(), bytesOfController),
     ...topicChanges(before, after),
     remoteLogs: remoteLogChanges(before, after),
+    mirrorTopics: mirrorTopicChanges(before, after),
     configs: configChanges(before, after),
     znodes: znodeDifferences(before.znodes, after.znodes),
   };
@@ -89,6 +92,22 @@ function remoteLogChanges(before: MetadataImage, after: MetadataImage): ImageCha
   for (const { topicId, partition, state } of after.remoteLogs()) {
     if (before.remoteLog(topicId, partition)?.version !== state.version)
       changed.set(topicId, (changed.get(topicId) ?? new Set<number>()).add(partition));
+  }
+  return changed;
+}
+
+function mirrorTopicChanges(before: MetadataImage, after: MetadataImage): ReadonlySet<Uuid> {
+  const changed = new Set<Uuid>();
+  for (const { topicId, version } of after.mirrorTopics.values()) {
+    const encoded = (partitionId: number, state: MirrorPartition) =>
+      encodeMetadataRecord({ type: 'MirrorPartitionRecord', topicId, partitionId, ...state });
+    const isSame =
+      before.mirrorTopic(topicId)?.version === version &&
+      [...after.mirrorPartitions(topicId)].every(([index, state]) => {
+        const known = before.mirrorPartition(topicId, index);
+        return known !== undefined && encoded(index, known).equals(encoded(index, state));
+      });
+    if (!isSame) changed.add(topicId);
   }
   return changed;
 }

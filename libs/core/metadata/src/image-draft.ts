@@ -28,6 +28,7 @@ export function createDraft(parts: ImageParts, options: { readonly tracks: boole
     changedControllers: new Set(),
     changedConfigs: new Map(),
     changedRemoteLogs: new Map(),
+    changedMirrorTopics: new Set(),
     clientRecords: [],
   };
 }

@@ -57,6 +57,7 @@ export {
 export {
   GROUP_VERSION_FEATURE,
   METADATA_VERSION_FEATURE,
+  MIRROR_FEATURE,
   REMOTE_STORAGE_FEATURE,
   SHARE_VERSION_FEATURE,
   STREAMS_VERSION_FEATURE,
@@ -104,9 +105,17 @@ export type {
 } from './mirror/mirror-link';
 export {
   isReadOnlyMirror,
+  type MirrorCutover,
   type MirrorPartition,
   type MirrorPromotion,
   type MirrorStop,
   type MirrorTopic,
   type MirrorTopicState,
 } from './mirror/mirror-topic';
+export {
+  mirrorConnectionOnWire,
+  mirrorCutoverOnWire,
+  mirrorLinkSettingsOnWire,
+  mirrorPromotionOnWire,
+  mirrorStopOnWire,
+} from './mirror/mirror-wire-values';

@@ -69,6 +69,14 @@ export class MetadataDelta {
     return this.#comparison()?.remoteLogs ?? this.#draft.changedRemoteLogs;
   }
 
+  /**
+   * Ids of the existing topics whose `mirrorTopic`, or a `mirrorPartition`, changed. That is not a change of
+   * `changedTopics`. For links, see `hasChanged('mirrorLinks')`.
+   */
+  get changedMirrorTopics(): ReadonlySet<Uuid> {
+    return this.#comparison()?.mirrorTopics ?? this.#draft.changedMirrorTopics;
+  }
+
   /** Resources whose configuration changed. Those of deleted topics are not listed. */
   get changedConfigs(): readonly ConfigResource[] {
     return this.#comparison()?.configs ?? [...this.#draft.changedConfigs.values()];

@@ -9,6 +9,8 @@ import { configResourceKey, type ConfigResource } from './config-resource';
 import type { DeletedTopics } from './deleted-topics';
 import type { MetadataRecord } from './metadata-record';
 import type { ZkMigration } from './migration/zk-migration';
+import type { MirrorLink } from './mirror/mirror-link';
+import type { MirrorPartition, MirrorTopic } from './mirror/mirror-topic';
 import type { PartitionState } from './partition-state';
 import type { Acl } from './acls/acl';
 import { BALANCING_PARTS, type BalancingParts } from './records/balancing-record-types';
@@ -16,6 +18,7 @@ import { CLIENT_PARTS, type ClientParts } from './records/client-record-types';
 import { CONFIG_PARTS, type ConfigParts } from './records/config-record-types';
 import { FEATURE_PARTS, type FeatureParts } from './records/feature-record-types';
 import { MIGRATION_PARTS, type MigrationParts } from './records/migration-record-types';
+import { MIRROR_PARTS, type MirrorParts } from './records/mirror-record-types';
 import { NODE_PARTS, type NodeParts } from './records/node-record-types';
 import { PRODUCER_PARTS, type ProducerParts } from './records/producer-record-types';
 import type { PartTable } from './records/record-type';
@@ -60,6 +63,7 @@ export type ImageParts = FeatureParts &
   BalancingParts &
   RemoteLogParts &
   RestoreParts &
+  MirrorParts &
   ProducerParts;
 
 /** The empty value and the snapshot records of every part of an image, in the order of a snapshot. */
@@ -74,6 +78,7 @@ export const IMAGE_PARTS: PartTable<ImageParts, MetadataRecord> = {
   ...BALANCING_PARTS,
   ...REMOTE_LOG_PARTS,
   ...RESTORE_PARTS,
+  ...MIRROR_PARTS,
   ...PRODUCER_PARTS,
 };
 
@@ -245,6 +250,44 @@ export class MetadataImage {
   /** The restore from a backup that is in progress or complete; undefined if the cluster was not restored. */
   get restore(): RestoreState | undefined {
     return this.#contents.restore;
+  }
+
+  /** All mirror links by id, with their secrets. Stays the same object until a link changes. */
+  get mirrorLinks(): Map<Uuid, MirrorLink> {
+    return this.#contents.mirrorLinks;
+  }
+
+  mirrorLink(id: Uuid): MirrorLink | undefined {
+    return this.#contents.mirrorLinks.get(id);
+  }
+
+  mirrorLinkByName(name: string): MirrorLink | undefined {
+    return this.#contents.mirrorLinks.find((link) => link.name === name);
+  }
+
+  /** The mirror topics of all links by topic id, with former mirrors. Stays the same object until one changes. */
+  get mirrorTopics(): Map<Uuid, MirrorTopic> {
+    return this.#contents.mirrorTopics;
+  }
+
+  /** The topics of one link, with former mirrors, in unspecified order. Scans the topics of all links. */
+  mirrorTopicsOf(linkId: Uuid): readonly MirrorTopic[] {
+    return [...this.#contents.mirrorTopics.values()].filter((topic) => topic.linkId === linkId);
+  }
+
+  /** The mirror state of a topic; undefined if the topic has never been a mirror. */
+  mirrorTopic(topicId: Uuid): MirrorTopic | undefined {
+    return this.#contents.mirrorTopics.get(topicId);
+  }
+
+  /** The mirror state of a partition; undefined until it has stopped, missed offsets or become writable. */
+  mirrorPartition(topicId: Uuid, index: number): MirrorPartition | undefined {
+    return this.#contents.mirrorPartitions.get(topicId)?.get(index);
+  }
+
+  /** The partitions of a topic that have a `mirrorPartition`, by index, in unspecified order. */
+  mirrorPartitions(topicId: Uuid): Iterable<readonly [index: number, state: MirrorPartition]> {
+    return this.#contents.mirrorPartitions.get(topicId) ?? [];
   }
 
   /** The dynamic configuration of a resource, without defaults; empty if nothing is set. */

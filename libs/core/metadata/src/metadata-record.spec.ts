@@ -1,5 +1,5 @@
 import { isCollection } from 'immutable';
-import { offset, producerId } from '@milena/model';
+import { NO_OFFSET, offset, producerId } from '@milena/model';
 import { decodeMetadataRecord, encodeMetadataRecord } from './codec/metadata-record-codec';
 import { DeletedTopics } from './deleted-topics';
 import { imageRecords } from './image-records';
@@ -32,6 +32,7 @@ const acl = {
 const znode = { data: Buffer.from('x'), acl: [{ permissions: 1, scheme: 'digest', id: 'u:h' }] };
 const limits = { concurrentMovesMax: 2, throttleBytesPerSecond: 3 };
 const move = { topicId, partition: 0, from: [1, 2], to: [2, 3], bytes: 4 };
+const promotion = { id, requestedAtMs: 1_700_000_000_000, idleMs: 5_000, traceparent: '00-1-2-01' };
 
 /** A valid metadata log with every record type. Give each field a value other than its default. */
 const LOG: readonly MetadataRecord[] = [
@@ -148,6 +149,58 @@ const LOG: readonly MetadataRecord[] = [
   },
   { type: 'RemoteTombstoneRecord', topicId: id, name: 'deleted' },
   { type: 'RemoveRemoteTombstoneRecord', topicId: id },
+  {
+    type: 'MirrorLinkRecord',
+    name: 'prod',
+    id,
+    version: 2,
+    sourceClusterId: 'source',
+    state: 'promoting',
+    promotion,
+    settings: {
+      connection: {
+        bootstrapServers: [{ host: 'kafka', port: 9093 }],
+        tls: { caCertificatesPem: 'ca', certificatePem: 'chain', privateKeyPem: 'key', verifiesHostname: true },
+        sasl: { mechanism: 'SCRAM-SHA-512', username: 'alice', password: 'secret' },
+      },
+      topics: { include: ['a.*'], exclude: ['ab'] },
+      groups: { include: ['g.*'], exclude: ['gh'] },
+      mirrorsAcls: true,
+      mirrorsQuotas: true,
+      mirrorsSchemas: true,
+      rateLimitBytesPerSecond: 2 ** 33,
+      startTimestampMs: 1_600_000_000_000,
+      followsTruncation: true,
+      compactsMirrors: true,
+      replicationFactor: 3,
+    },
+  },
+  {
+    type: 'MirrorTopicRecord',
+    topicId,
+    linkId: id,
+    sourceTopicId: 'AAAAAAAAAAAAAAAAAAAABw',
+    version: 3,
+    state: 'promoted',
+    changedAtMs: 1_700_000_000_001,
+    failure: 'deleted',
+    promotion,
+    firstWritableEpoch: 0,
+  },
+  { type: 'PartitionChangeRecord', topicId, partitionId: 0, leaderEpoch: 1_000 },
+  {
+    type: 'MirrorPartitionRecord',
+    topicId,
+    partitionId: 0,
+    stop: { reason: 'invalid-batch', offset: offset(4), endOffset: offset(5), message: 'magic 1' },
+    truncation: { leaderEpoch: 6, offset: offset(7) },
+    missedOffsetCount: 8,
+    missedEndOffset: offset(9),
+    truncatedOffsetCount: 10,
+    lastLossAtMs: 11,
+    cutover: { mirrorEndOffset: offset(12), sourceEndOffset: NO_OFFSET },
+  },
+  { type: 'RemoveMirrorLinkRecord', linkId: id },
   { type: 'NoOpRecord', fastFencingConsent: { ...broker, validMs: 500 } },
   { type: 'BeginTransactionRecord', name: 'never ends' },
   { type: 'AbortTransactionRecord', reason: 'the controller has changed' },

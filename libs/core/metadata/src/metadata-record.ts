@@ -4,6 +4,7 @@ import { CONFIG_RECORD_TYPES, type ConfigRecord } from './records/config-record-
 import { FEATURE_RECORD_TYPES, type FeatureLevelRecord } from './records/feature-record-types';
 import { MARKER_RECORD_TYPES, type MarkerRecord } from './records/marker-record-types';
 import { MIGRATION_RECORD_TYPES, type ZkMigrationStateRecord } from './records/migration-record-types';
+import { MIRROR_RECORD_TYPES, type AnyMirrorRecord } from './records/mirror-record-types';
 import { NODE_RECORD_TYPES, type NodeRecord } from './records/node-record-types';
 import { PRODUCER_RECORD_TYPES, type ProducerIdsRecord } from './records/producer-record-types';
 import { REMOTE_LOG_RECORD_TYPES, type AnyRemoteLogRecord } from './records/remote-log-record-types';
@@ -15,7 +16,7 @@ import type { AnyZnodeRecord } from './znodes/znode-records';
 
 /**
  * Any record of the metadata log: Kafka's record types, with Kafka's names, and those for znodes, ZooKeeper
- * sessions, balancing and tiered storage.
+ * sessions, balancing, tiered storage and mirror topics.
  */
 export type MetadataRecord =
   | FeatureLevelRecord
@@ -28,6 +29,7 @@ export type MetadataRecord =
   | BalancingRecord
   | AnyRemoteLogRecord
   | RestoreRecord
+  | AnyMirrorRecord
   | ProducerIdsRecord
   | MarkerRecord;
 
@@ -46,6 +48,7 @@ export const RECORD_TYPES = {
   ...BALANCING_RECORD_TYPES,
   ...REMOTE_LOG_RECORD_TYPES,
   ...RESTORE_RECORD_TYPES,
+  ...MIRROR_RECORD_TYPES,
   ...PRODUCER_RECORD_TYPES,
   ...MARKER_RECORD_TYPES,
 };

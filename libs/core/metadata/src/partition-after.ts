@@ -8,7 +8,7 @@ export function partitionAfter(before: PartitionState, record: PartitionChangeRe
     replicas: record.replicas ?? before.replicas,
     isr: record.isr ?? before.isr,
     leader: record.leader ?? before.leader,
-    leaderEpoch: before.leaderEpoch + (record.leader === undefined ? 0 : 1),
+    leaderEpoch: record.leaderEpoch ?? before.leaderEpoch + (record.leader === undefined ? 0 : 1),
     partitionEpoch: before.partitionEpoch + 1,
     leaderRecoveryState: record.leaderRecoveryState ?? before.leaderRecoveryState,
     directories: record.directories ?? before.directories,

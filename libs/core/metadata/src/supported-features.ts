@@ -18,6 +18,9 @@ export const STREAMS_VERSION_FEATURE = 'streams.version';
 /** The feature that allows tiered topics, and their records in the metadata log. Not in Apache Kafka. */
 export const REMOTE_STORAGE_FEATURE = 'remote.storage.version';
 
+/** The feature that allows mirror links and mirror topics. Not in Apache Kafka. */
+export const MIRROR_FEATURE = 'mirror.version';
+
 /**
  * The features and levels that this version supports, numbered as in Kafka.
  * - metadata.version: 31 allows every record type, except those that the features below govern.
@@ -32,6 +35,7 @@ export const REMOTE_STORAGE_FEATURE = 'remote.storage.version';
  * - acl.version (Milena only): 1 allows ACLs, 2 ACLs with a CIDR host (in Kafka: metadata.version 4.4-IV1), 3
  * ACLs on the subjects of the schema registry.
  * - remote.storage.version (Milena only): 1 allows tiered topics.
+ * - mirror.version (Milena only): 1 allows mirror links and mirror topics.
  */
 export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
   { name: METADATA_VERSION_FEATURE, minLevel: METADATA_VERSION_MIN, maxLevel: 31 },
@@ -44,4 +48,5 @@ export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
   { name: 'znodes.version', minLevel: 0, maxLevel: 2 },
   { name: 'acl.version', minLevel: 0, maxLevel: 3 },
   { name: REMOTE_STORAGE_FEATURE, minLevel: 0, maxLevel: 1 },
+  { name: MIRROR_FEATURE, minLevel: 0, maxLevel: 1 },
 ];

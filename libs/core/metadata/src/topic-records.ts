@@ -41,6 +41,8 @@ export interface PartitionChangeRecord {
   readonly isr?: readonly number[];
   /** New leader, NO_NODE for none. */
   readonly leader?: number;
+  /** New leader epoch of a mirror partition, above the current one. */
+  readonly leaderEpoch?: number;
   readonly replicas?: readonly number[];
   readonly addingReplicas?: readonly number[];
   readonly removingReplicas?: readonly number[];

@@ -71,6 +71,7 @@ export class TopicsDelta {
     const before = this.#edit.partition(topic, partitionId);
     invariant(before !== undefined, 'a partition change must refer to an existing partition', { topicId, partitionId });
     const after = partitionAfter(before, record);
+    invariant(after.leaderEpoch >= before.leaderEpoch, 'a leader epoch must not decrease', { topicId, partitionId });
     this.#check(topic, partitionId, after);
     this.#edit.setPartition(topic, partitionId, after);
     this.#changed(topicId, partitionId);

@@ -2,6 +2,7 @@ import type {
   ConfigRecord,
   MetadataRecord,
   MetadataRecordType,
+  MirrorPartition,
   PartitionChangeRecord,
   ZnodeChange,
 } from '@milena/metadata';
@@ -76,6 +77,13 @@ const SENTENCES: Sentences = {
   RemoteTombstoneRecord: ({ name }) => `The deleted topic ${name} may still have objects in the object store`,
   RemoveRemoteTombstoneRecord: ({ topicId }) => `The objects of the deleted topic with id ${topicId} were deleted`,
   RestoreRecord: ({ sourceUrl, isComplete }) => `The restore from ${sourceUrl} ${isComplete ? 'completed' : 'began'}`,
+  MirrorLinkRecord: ({ name, sourceClusterId, state, version }) =>
+    `Mirror link ${name} to cluster ${sourceClusterId} is in state ${state}, with version ${version}`,
+  RemoveMirrorLinkRecord: ({ linkId }) => `The mirror link with id ${linkId} was deleted`,
+  MirrorTopicRecord: ({ topicId, state, failure }, { topic }) =>
+    `Mirror topic ${topic(topicId)} is in state ${state}${failure === '' ? '' : `: ${failure}`}`,
+  MirrorPartitionRecord: (record, { topic }) =>
+    `Mirror partition ${topic(record.topicId)}-${record.partitionId} ${mirrorFacts(record)}`,
   ZkMigrationStateRecord: ({ state, migrationId }) => `Migration ${migrationId} from ZooKeeper is in state ${state}`,
   NoOpRecord: () => 'Nothing changed',
   BeginTransactionRecord: () => 'A metadata transaction began',
@@ -108,6 +116,7 @@ export const RECORD_SCOPES: Readonly<Record<MetadataRecordType, 'cluster' | 'top
   RemoteStorageRecord: 'cluster',
   RestoreRecord: 'cluster',
   RemoveRemoteTombstoneRecord: 'cluster',
+  RemoveMirrorLinkRecord: 'cluster',
   ZkMigrationStateRecord: 'cluster',
   UserScramCredentialRecord: 'cluster',
   RemoveUserScramCredentialRecord: 'cluster',
@@ -121,9 +130,12 @@ export const RECORD_SCOPES: Readonly<Record<MetadataRecordType, 'cluster' | 'top
   RemoveTopicRecord: 'topic',
   BalanceMoveRecord: 'topic',
   RemoteLogRecord: 'topic',
+  MirrorTopicRecord: 'topic',
+  MirrorPartitionRecord: 'topic',
   ConfigRecord: 'config',
   ClientQuotaRecord: 'config',
   RemoteTombstoneRecord: 'internal',
+  MirrorLinkRecord: 'internal',
   ProducerIdsRecord: 'internal',
   BeginTransactionRecord: 'internal',
   EndTransactionRecord: 'internal',
@@ -159,12 +171,22 @@ function partitionFacts(record: Omit<PartitionChangeRecord, 'type'>): string {
   const { leader, isr, replicas, addingReplicas = [], removingReplicas = [], elr, leaderRecoveryState } = record;
   return joined(record.directories === undefined ? 'a new partition epoch' : 'new log directories', [
     leader !== undefined && (leader === NO_NODE ? 'no leader' : `leader ${leader}`),
+    record.leaderEpoch !== undefined && leader === undefined && `leader epoch ${record.leaderEpoch}`,
     leaderRecoveryState === 'RECOVERING' && 'an unclean election',
     isr !== undefined && `ISR [${isr.join()}]`,
     replicas !== undefined && `replicas [${replicas.join()}]`,
     addingReplicas.length > 0 && `adding replicas [${addingReplicas.join()}]`,
     removingReplicas.length > 0 && `removing replicas [${removingReplicas.join()}]`,
     elr !== undefined && elr.length > 0 && `eligible leader replicas [${elr.join()}]`,
+  ]);
+}
+
+function mirrorFacts({ stop, cutover, missedOffsetCount, truncatedOffsetCount }: MirrorPartition): string {
+  return joined('is not stopped', [
+    stop !== undefined && `is stopped at offset ${stop.offset} (${stop.reason})`,
+    cutover !== undefined && 'is writable',
+    missedOffsetCount > 0 && `has missed ${missedOffsetCount} offsets`,
+    truncatedOffsetCount > 0 && `was truncated by ${truncatedOffsetCount} offsets`,
   ]);
 }
 

@@ -2,11 +2,12 @@ import { isUtf8 } from 'node:buffer';
 import { mayBeSecret } from '@milena/config-schema';
 import { maskedAclEntry } from '@milena/zookeeper';
 
-const SECRET_FIELDS: readonly string[] = ['password', 'salt', 'storedKey', 'serverKey'];
+const SECRET_FIELDS: readonly string[] = ['password', 'salt', 'storedKey', 'serverKey', 'privateKeyPem'];
 
 /**
  * Formats a record's fields for display: bytes as text if they are valid UTF-8, otherwise as base64. Omits secrets:
- * ZooKeeper session passwords and digest hashes, SCRAM salts and keys, and sensitive broker config values. With
+ * ZooKeeper session passwords and digest hashes, SCRAM salts and keys, the password and key of a mirror link, and
+ * sensitive broker config values. With
  * `hidesData`, the data of a znode is replaced by its `dataLength` in bytes.
  */
 export function shownFields(fields: object, { hidesData = false } = {}): Readonly<Record<string, unknown>> {

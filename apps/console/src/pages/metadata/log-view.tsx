@@ -31,6 +31,7 @@ const TYPE_FILTERS: Readonly<Record<string, readonly [label: string, types: stri
     'Tiered storage',
     'RemoteLogRecord RemoteStorageRecord RemoteTombstoneRecord RemoveRemoteTombstoneRecord RestoreRecord',
   ],
+  mirrors: ['Mirror topics', 'MirrorLinkRecord RemoveMirrorLinkRecord MirrorTopicRecord MirrorPartitionRecord'],
   features: ['Features', 'FeatureLevelRecord kraft-version'],
   users: ['Users', 'UserScramCredentialRecord RemoveUserScramCredentialRecord'],
   acls: ['ACLs', 'AccessControlEntryRecord RemoveAccessControlEntryRecord'],

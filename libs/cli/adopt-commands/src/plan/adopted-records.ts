@@ -8,7 +8,7 @@ import { ADOPTED_BROKER_EPOCH } from './adoption-plan';
 import { dynamicConfigFinding } from './dynamic-config-finding';
 
 /** Features whose levels only govern Milena's own metadata log. The others keep Kafka's level, so that undo works. */
-const OWN_FEATURES = ['metadata.version', 'acl.version', 'znodes.version', 'remote.storage.version'];
+const OWN_FEATURES = ['metadata.version', 'acl.version', 'znodes.version', 'remote.storage.version', 'mirror.version'];
 
 /** A broker that has a configuration file. */
 export type ConfiguredBroker = Pick<BrokerRegistration, 'id' | 'listeners' | 'rack'>;

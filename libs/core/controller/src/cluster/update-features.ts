@@ -1,5 +1,6 @@
 import {
   METADATA_VERSION_FEATURE,
+  MIRROR_FEATURE,
   REMOTE_STORAGE_FEATURE,
   type MetadataImage,
   type MetadataRecord,
@@ -123,7 +124,7 @@ function directionError(image: MetadataImage, { name, level, upgradeType }: Feat
     return upgradeType === 'UPGRADE' ? undefined : `a downgrade was requested, but the current level is ${current}`;
   if (upgradeType === 'UPGRADE') return `the current level is ${current}, and no downgrade was requested`;
   if (name === KRAFT_VERSION_FEATURE) return 'a dynamic quorum cannot be downgraded to a static quorum';
-  if ([METADATA_VERSION_FEATURE, ZNODES_FEATURE, ACL_FEATURE, REMOTE_STORAGE_FEATURE].includes(name))
+  if ([METADATA_VERSION_FEATURE, ZNODES_FEATURE, ACL_FEATURE, REMOTE_STORAGE_FEATURE, MIRROR_FEATURE].includes(name))
     return 'metadata may have been written that older versions cannot read';
   if (name === ELR_FEATURE && upgradeType === 'SAFE_DOWNGRADE') return emptyIsrError(image);
   return undefined;

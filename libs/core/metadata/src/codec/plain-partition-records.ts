@@ -102,7 +102,7 @@ export function decodePlainPartition(bytes: Buffer): PartitionRecord | undefined
 export function encodePlainPartitionChange(record: PartitionChangeRecord): Buffer | undefined {
   const { removingReplicas, addingReplicas, directories, leaderRecoveryState } = record;
   const isUsual = !removingReplicas && !addingReplicas && !directories && leaderRecoveryState === undefined;
-  if (!isUsual) return undefined;
+  if (!isUsual || record.leaderEpoch !== undefined) return undefined;
   const writer = new PlainFieldWriter(USUAL_BYTES / 2);
   writer.number(CHANGE.partitionId, record.partitionId);
   if (record.topicId !== '') writer.text(CHANGE.topicId, record.topicId);

@@ -1,4 +1,5 @@
 import type { Endpoint, Uuid } from '@milena/model';
+import type { MirrorPromotion } from './mirror-topic';
 
 /** How brokers connect to the source cluster of a link. `password` and `privateKeyPem` are secrets. */
 export interface MirrorConnection {
@@ -53,7 +54,7 @@ export interface MirrorLinkSettings {
   readonly replicationFactor: number;
 }
 
-/** The state of a link. Only an active link creates mirror topics. `promoted` and `failed-over` are final. */
+/** The state of a link. Only an active or promoting link creates topics. `promoted` and `failed-over` are final. */
 export type MirrorLinkState = 'active' | 'paused' | 'promoting' | 'promoted' | 'failed-over';
 
 /** A source cluster whose topics this cluster mirrors (decision 88). */
@@ -61,10 +62,12 @@ export interface MirrorLink {
   readonly name: string;
   /** Tells a link from an earlier one with the same name. */
   readonly id: Uuid;
-  /** Grows with every change of the link, for compare-and-set. */
+  /** Starts at 1 and grows with every change of the link, for compare-and-set. */
   readonly version: number;
   /** The id of the source cluster. It never changes, and every connection verifies it. */
   readonly sourceClusterId: string;
   readonly state: MirrorLinkState;
   readonly settings: MirrorLinkSettings;
+  /** The promotion of the whole link, which all its read-only topics get. Set in `promoting` and `promoted`. */
+  readonly promotion?: MirrorPromotion;
 }

@@ -22,7 +22,7 @@ export interface MirrorTopic {
   /** The link may have been deleted if the topic is writable. */
   readonly linkId: Uuid;
   readonly sourceTopicId: Uuid;
-  /** Grows with every change of the state, for compare-and-set. */
+  /** Starts at 1 and grows with every change of the state, for compare-and-set. */
   readonly version: number;
   readonly state: MirrorTopicState;
   /** When the topic entered its state, in milliseconds since 1970. */
@@ -45,6 +45,12 @@ export interface MirrorStop {
   readonly message: string;
 }
 
+/** The end offsets of a partition in both clusters when its topic became writable; -1 for one that was not known. */
+export interface MirrorCutover {
+  readonly mirrorEndOffset: Offset;
+  readonly sourceEndOffset: Offset;
+}
+
 /** What the metadata log holds about one partition of a mirror topic. */
 export interface MirrorPartition {
   readonly stop: MirrorStop | undefined;
@@ -58,8 +64,8 @@ export interface MirrorPartition {
   readonly truncatedOffsetCount: number;
   /** When either total last grew, in milliseconds since 1970; -1 if both are 0. */
   readonly lastLossAtMs: number;
-  /** Set when the topic becomes writable. An offset that was not known then is -1. */
-  readonly cutover: { readonly mirrorEndOffset: Offset; readonly sourceEndOffset: Offset } | undefined;
+  /** Set when the topic becomes writable. */
+  readonly cutover: MirrorCutover | undefined;
 }
 
 /** Whether a topic rejects writes because it is a mirror. */

@@ -26,6 +26,7 @@ import type {
 import type { TopicsDelta } from '../topics-delta';
 import { noTopics, type TopicsImage } from '../topics-image';
 import type { ConfigDraft } from './config-record-types';
+import { removeMirrorTopic, type MirrorDraft } from './mirror-record-types';
 import type { ProducerParts } from './producer-record-types';
 import type { PartTable, RecordTypes } from './record-type';
 import { removeRemoteLogs, type RemoteLogDraft } from './remote-log-record-types';
@@ -35,7 +36,7 @@ export interface TopicParts {
   topics: TopicsImage;
 }
 
-export interface TopicDraft extends ConfigDraft, ProducerParts, RemoteLogDraft {
+export interface TopicDraft extends ConfigDraft, ProducerParts, RemoteLogDraft, MirrorDraft {
   readonly topics: TopicsDelta;
 }
 
@@ -114,6 +115,7 @@ export const TOPIC_RECORD_TYPES: RecordTypes<AnyTopicRecord, TopicDraft> = {
         partitionId: record.partitionId,
         ...(isr && { isr: { ids: [...isr] } }),
         ...(leader === undefined ? {} : { leader }),
+        ...(record.leaderEpoch === undefined ? {} : { leaderEpoch: record.leaderEpoch }),
         ...(replicas && { replicas: { ids: [...replicas] } }),
         ...(addingReplicas && { addingReplicas: { ids: [...addingReplicas] } }),
         ...(removingReplicas && { removingReplicas: { ids: [...removingReplicas] } }),
@@ -130,6 +132,7 @@ export const TOPIC_RECORD_TYPES: RecordTypes<AnyTopicRecord, TopicDraft> = {
         partitionId: message.partitionId,
         ...(isr && { isr: isr.ids }),
         ...(leader === undefined ? {} : { leader }),
+        ...(message.leaderEpoch === undefined ? {} : { leaderEpoch: message.leaderEpoch }),
         ...(replicas && { replicas: replicas.ids }),
         ...(addingReplicas && { addingReplicas: addingReplicas.ids }),
         ...(removingReplicas && { removingReplicas: removingReplicas.ids }),
@@ -166,6 +169,7 @@ export const TOPIC_RECORD_TYPES: RecordTypes<AnyTopicRecord, TopicDraft> = {
       draft.configs = draft.configs.delete(key);
       draft.changedConfigs.delete(key);
       removeRemoteLogs(draft, { id: topicId, name });
+      removeMirrorTopic(draft, topicId);
       draft.producers = { ...draft.producers, deletedTopics: draft.producers.deletedTopics.with(name) };
     },
   },

@@ -37,6 +37,7 @@ describe('ClusterService', () => {
       { name: 'features/group.version', finalizedLevel: 0 },
       { name: 'features/kraft.version', finalizedLevel: 0, supported: { minLevel: 0, maxLevel: 1 } },
       { name: 'features/metadata.version', finalizedLevel: 0 },
+      { name: 'features/mirror.version', finalizedLevel: 0 },
       { name: 'features/remote.storage.version', finalizedLevel: 0 },
       { name: 'features/share.version', finalizedLevel: 0 },
       { name: 'features/streams.version', finalizedLevel: 0 },

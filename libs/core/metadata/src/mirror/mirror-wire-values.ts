@@ -1,0 +1,124 @@
+import type { MessageInitShape, MessageShape } from '@bufbuild/protobuf';
+import { MalformedInput } from '@milena/bytes';
+import { NO_OFFSET, type Offset } from '@milena/model';
+import type {
+  MirrorConnectionSchema,
+  MirrorCutoverSchema,
+  MirrorLinkSettingsSchema,
+  MirrorPromotionSchema,
+  MirrorStopSchema,
+} from '@milena/proto/metadata/mirror_records';
+import { longFromWire, offsetFromWire, wireNames } from '../codec/wire-values';
+import type { MirrorConnection, MirrorLinkSettings, MirrorSasl } from './mirror-link';
+import type { MirrorCutover, MirrorPromotion, MirrorStop } from './mirror-topic';
+
+const SASL_MECHANISMS: readonly MirrorSasl['mechanism'][] = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'];
+
+const stopReasonOnWire = wireNames('reason of a stop', { 'source-truncated': 0, 'invalid-batch': 1 });
+
+/** Converts a MirrorConnection to and from its protobuf message. `fromWire` throws MalformedInput if it is invalid. */
+export const mirrorConnectionOnWire = {
+  toWire: ({ bootstrapServers, tls, sasl }: MirrorConnection): MessageInitShape<typeof MirrorConnectionSchema> => ({
+    bootstrapServers: [...bootstrapServers],
+    ...(tls && { tls }),
+    ...(sasl && { sasl }),
+  }),
+  fromWire(message: MessageShape<typeof MirrorConnectionSchema> | undefined): MirrorConnection {
+    const { bootstrapServers, tls, sasl } = required(message, 'connection');
+    return {
+      bootstrapServers: bootstrapServers.map(({ host, port }) => ({ host, port })),
+      tls: tls && {
+        caCertificatesPem: tls.caCertificatesPem,
+        certificatePem: tls.certificatePem,
+        privateKeyPem: tls.privateKeyPem,
+        verifiesHostname: tls.verifiesHostname,
+      },
+      sasl: sasl && { mechanism: mechanismFromWire(sasl.mechanism), username: sasl.username, password: sasl.password },
+    };
+  },
+};
+
+/** Converts MirrorLinkSettings to and from their protobuf message. `fromWire` throws MalformedInput if it is invalid. */
+export const mirrorLinkSettingsOnWire = {
+  toWire: (settings: MirrorLinkSettings): MessageInitShape<typeof MirrorLinkSettingsSchema> => ({
+    ...settings,
+    connection: mirrorConnectionOnWire.toWire(settings.connection),
+    topics: { include: [...settings.topics.include], exclude: [...settings.topics.exclude] },
+    groups: { include: [...settings.groups.include], exclude: [...settings.groups.exclude] },
+    rateLimitBytesPerSecond: BigInt(settings.rateLimitBytesPerSecond),
+    startTimestampMs: BigInt(settings.startTimestampMs),
+  }),
+  fromWire(message: MessageShape<typeof MirrorLinkSettingsSchema> | undefined): MirrorLinkSettings {
+    const { connection, topics, groups, ...settings } = required(message, 'settings');
+    return {
+      connection: mirrorConnectionOnWire.fromWire(connection),
+      topics: { include: topics?.include ?? [], exclude: topics?.exclude ?? [] },
+      groups: { include: groups?.include ?? [], exclude: groups?.exclude ?? [] },
+      mirrorsAcls: settings.mirrorsAcls,
+      mirrorsQuotas: settings.mirrorsQuotas,
+      mirrorsSchemas: settings.mirrorsSchemas,
+      rateLimitBytesPerSecond: longFromWire(settings.rateLimitBytesPerSecond),
+      startTimestampMs: longFromWire(settings.startTimestampMs),
+      followsTruncation: settings.followsTruncation,
+      compactsMirrors: settings.compactsMirrors,
+      replicationFactor: settings.replicationFactor,
+    };
+  },
+};
+
+/** Converts a MirrorPromotion to and from its protobuf message. `fromWire` throws MalformedInput if it is invalid. */
+export const mirrorPromotionOnWire = {
+  toWire: (promotion: MirrorPromotion): MessageInitShape<typeof MirrorPromotionSchema> => ({
+    ...promotion,
+    requestedAtMs: BigInt(Math.floor(promotion.requestedAtMs)),
+    idleMs: BigInt(Math.ceil(promotion.idleMs)),
+  }),
+  fromWire(message: MessageShape<typeof MirrorPromotionSchema> | undefined): MirrorPromotion {
+    const { id, requestedAtMs, idleMs, traceparent } = required(message, 'promotion');
+    return { id, requestedAtMs: longFromWire(requestedAtMs), idleMs: longFromWire(idleMs), traceparent };
+  },
+};
+
+/** Converts a MirrorStop to and from its protobuf message. `fromWire` throws MalformedInput if it is invalid. */
+export const mirrorStopOnWire = {
+  toWire: ({ reason, offset, endOffset, message }: MirrorStop): MessageInitShape<typeof MirrorStopSchema> => ({
+    reason: stopReasonOnWire.toWire(reason),
+    offset: BigInt(offset),
+    endOffset: BigInt(endOffset),
+    message,
+  }),
+  fromWire: ({ reason, offset, endOffset, message }: MessageShape<typeof MirrorStopSchema>): MirrorStop => ({
+    reason: stopReasonOnWire.fromWire(reason),
+    offset: offsetFromWire(offset),
+    endOffset: offsetFromWire(endOffset),
+    message,
+  }),
+};
+
+/** Converts a MirrorCutover to and from its protobuf message. `fromWire` throws MalformedInput if it is invalid. */
+export const mirrorCutoverOnWire = {
+  toWire: ({ mirrorEndOffset, sourceEndOffset }: MirrorCutover): MessageInitShape<typeof MirrorCutoverSchema> => ({
+    mirrorEndOffset: BigInt(mirrorEndOffset),
+    sourceEndOffset: BigInt(sourceEndOffset),
+  }),
+  fromWire: ({ mirrorEndOffset, sourceEndOffset }: MessageShape<typeof MirrorCutoverSchema>): MirrorCutover => ({
+    mirrorEndOffset: offsetOrNone(mirrorEndOffset),
+    sourceEndOffset: offsetOrNone(sourceEndOffset),
+  }),
+};
+
+function offsetOrNone(value: bigint): Offset {
+  return value === -1n ? NO_OFFSET : offsetFromWire(value);
+}
+
+function mechanismFromWire(name: string): MirrorSasl['mechanism'] {
+  return required(
+    SASL_MECHANISMS.find((each) => each === name),
+    'SASL mechanism',
+  );
+}
+
+function required<Value>(value: Value | undefined, what: string): Value {
+  if (value === undefined) throw new MalformedInput(`missing or unknown ${what} of a mirror link`);
+  return value;
+}
