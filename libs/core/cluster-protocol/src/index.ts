@@ -7,6 +7,7 @@ export {
   brokerNodeRpcs,
   brokerRecordRpcs,
   mirrorFetcherRpcs,
+  mirrorCoordinatorRpcs,
   nodeRelayRpcs,
   nodeRpcs,
   registryRpcs,

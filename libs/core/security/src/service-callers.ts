@@ -22,6 +22,7 @@ const RAFT = 'raft.v1.RaftService';
 const CONTROLLER = 'controller.v1.ControllerService';
 const MIGRATION = 'controller.v1.ZkMigrationService';
 const BROKER = 'broker.v1.BrokerAdminService';
+const MIRROR_COORDINATOR = 'broker.v1.MirrorCoordinatorService';
 
 /** The roles that may call each internal RPC, by method path. */
 export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new Map([
@@ -63,6 +64,8 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows('broker.v1.BrokerBackupService', 'GetBackupStatus BackUp StartRestore ReadRestoreReport', ['gateway']),
   ...rows('broker.v1.BrokerBackupService', 'RestoreOffsets RestoreSchemas', ['broker']),
   ...rows('broker.v1.MirrorFetcherService', 'DescribeMirrorPartitions', ['gateway', 'broker']),
+  ...rows(MIRROR_COORDINATOR, 'TestMirrorSource DescribeMirrorLinks CompareMirrorOffsets', ['gateway']),
+  ...rows(MIRROR_COORDINATOR, 'CommitMirrorOffsets', ['broker']),
   ...rows('broker.v1.BrokerNodeService', 'CallNode', ['gateway']),
   ...rows('controller.v1.NodeRelayService', 'CallNode', ['gateway']),
   ...rows('controller.v1.NodeRelayService', 'ListAttachedNodes', ['gateway', 'broker']),

@@ -1,5 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
-import { parseLogLevel, type Int64, type LogLevel } from '@milena/model';
+import type { MirrorSasl } from '@milena/metadata';
+import { isErrorName, parseLogLevel, type ErrorName, type Int64, type LogLevel } from '@milena/model';
 import { offsetFromWire, offsetOrNoneFromWire, uuidFromWire } from '../wire-values';
 
 /** Limit on the joined roles of a node, because a controller retains them. */
@@ -19,6 +20,15 @@ function logLevel(text: string): LogLevel {
   return level;
 }
 
+function kafkaError(name: string): ErrorName {
+  return isErrorName(name) ? name : 'UNKNOWN_SERVER_ERROR';
+}
+
+function saslMechanism(name: string): MirrorSasl['mechanism'] {
+  if (name === 'PLAIN' || name === 'SCRAM-SHA-256' || name === 'SCRAM-SHA-512') return name;
+  throw new MalformedInput('unknown SASL mechanism');
+}
+
 function roles(names: readonly string[]): readonly string[] {
   if (names.join().length > ROLES_CHARACTERS_MAX) throw new MalformedInput('too many roles');
   return names;
@@ -31,6 +41,7 @@ function roles(names: readonly string[]): readonly string[] {
 export const FIELD_READERS = {
   'milena.broker.v1.AbortedTransaction': { producerId: anyNumber },
   'milena.broker.v1.BatchChecksum': { leaderEpoch: anyNumber },
+  'milena.broker.v1.CommitMirrorOffsetsResponse.Group': { error: kafkaError },
   'milena.broker.v1.CoordinatedTransaction': {
     producerId: anyNumber,
     producerEpoch: anyNumber,
@@ -48,6 +59,7 @@ export const FIELD_READERS = {
   'milena.broker.v1.LogDirectory': { totalBytes: anyNumber, freeBytes: anyNumber },
   'milena.broker.v1.LogOffset': { offset: offsetFromWire },
   'milena.broker.v1.LogRange': { start: offsetFromWire, end: offsetFromWire, atTimestamp: offsetFromWire },
+  'milena.broker.v1.MirrorGroupOffsets.Offset': { topicId: uuidFromWire },
   'milena.broker.v1.PartitionBatch': { batch: buffer },
   'milena.broker.v1.PartitionOffset': { offset: offsetFromWire },
   'milena.broker.v1.PartitionProducer': {
@@ -65,6 +77,7 @@ export const FIELD_READERS = {
     highWatermark: offsetFromWire,
   },
   'milena.broker.v1.StoredBatches': { batches: buffer },
+  'milena.broker.v1.TestMirrorSourceRequest.Sasl': { mechanism: saslMechanism },
   'milena.broker.v1.TopicAccess': { topicId: uuidFromWire },
   'milena.controller.v1.AttachedNode': { roles },
   'milena.node.v1.CallNodeRequest': { nodeId: anyNumber },
@@ -74,4 +87,4 @@ export const FIELD_READERS = {
 };
 
 /** The names of the message-typed fields that may be unset. */
-export const OPTIONAL_FIELDS = ['after', 'failure', 'node', 'viewer'] as const;
+export const OPTIONAL_FIELDS = ['after', 'failure', 'node', 'sasl', 'tls', 'viewer'] as const;

@@ -4,6 +4,7 @@ import { AuthorizerService } from '@milena/proto/broker/authorizer';
 import { BrokerAdminService } from '@milena/proto/broker/broker_admin';
 import { BrokerBackupService } from '@milena/proto/broker/broker_backup';
 import { MirrorFetcherService } from '@milena/proto/broker/broker_mirror';
+import { MirrorCoordinatorService } from '@milena/proto/broker/broker_mirror_coordinator';
 import { BrokerNodeService } from '@milena/proto/broker/broker_node';
 import { BrokerRecordService } from '@milena/proto/broker/broker_records';
 import { TransactionAdminService } from '@milena/proto/broker/transaction_admin';
@@ -47,6 +48,8 @@ export const brokerNodeRpcs = serviceRpcs(BrokerNodeService);
 export const brokerRecordRpcs = serviceRpcs(BrokerRecordService);
 /** The RPCs of `milena.broker.v1.MirrorFetcherService`. */
 export const mirrorFetcherRpcs = serviceRpcs(MirrorFetcherService);
+/** The RPCs of `milena.broker.v1.MirrorCoordinatorService`. */
+export const mirrorCoordinatorRpcs = serviceRpcs(MirrorCoordinatorService);
 /** The RPCs of `milena.broker.v1.TransactionAdminService`. */
 export const transactionAdminRpcs = serviceRpcs(TransactionAdminService);
 /** The RPCs of `milena.controller.v1.NodeRelayService`. */

@@ -47,7 +47,11 @@ const CLAIMS: readonly Claim[] = [
   [
     'a coordinator',
     ['broker'],
-    { TransactionService: 'WriteMarkers', ShareStateService: 'InitializeState DeleteState' },
+    {
+      TransactionService: 'WriteMarkers',
+      ShareStateService: 'InitializeState DeleteState',
+      MirrorCoordinatorService: 'CommitMirrorOffsets',
+    },
   ],
   [
     'the controller of ZooKeeper mode',
@@ -71,6 +75,7 @@ const CLAIMS: readonly Claim[] = [
     {
       ControllerService: 'StartBalance CancelBalance SetBrokerMode',
       BrokerBackupService: 'GetBackupStatus BackUp StartRestore ReadRestoreReport',
+      MirrorCoordinatorService: 'TestMirrorSource DescribeMirrorLinks CompareMirrorOffsets',
     },
   ],
   [
