@@ -80,3 +80,13 @@ export { writeMarkersRpc, type TxnMarkerEntry } from './transaction/write-marker
 export { alterAclsRpc } from './controller/alter-acls-rpc';
 export { restoreTopicsRpc, updateRestoreRpc } from './controller/restore-rpcs';
 export { claimStorageIdRpc, commitRemoteLogsRpc, removeRemoteTombstoneRpc } from './controller/remote-log-rpcs';
+export {
+  changeMirrorStateRpc,
+  completeMirrorPromotionRpc,
+  createMirrorLinkRpc,
+  deleteMirrorLinkRpc,
+  failMirrorTopicsRpc,
+  reportMirrorPartitionsRpc,
+  syncMirrorTopicsRpc,
+  updateMirrorLinkRpc,
+} from './controller/mirror-control-rpcs';

@@ -152,3 +152,32 @@ export { restoreTopics, type RestorableTopic, type RestoreTopicsRequest } from '
 export { updateRestore, type RestoreResponse, type UpdateRestoreRequest } from './restore/update-restore';
 export { claimStorageId, type ClaimStorageIdRequest } from './remote-log/claim-storage-id';
 export { removeRemoteTombstone, type RemoveRemoteTombstoneRequest } from './remote-log/remove-remote-tombstone';
+export { changeMirrorState } from './mirror/change-mirror-state';
+export { completeMirrorPromotion } from './mirror/complete-mirror-promotion';
+export { createMirrorLink } from './mirror/create-mirror-link';
+export { deleteMirrorLink } from './mirror/delete-mirror-link';
+export { failMirrorTopics } from './mirror/fail-mirror-topics';
+export {
+  MIRROR_REPORTS_MAX,
+  MIRROR_SYNC_TOPICS_MAX,
+  type ChangeMirrorStateRequest,
+  type CompleteMirrorPromotionRequest,
+  type CreateMirrorLinkRequest,
+  type DeleteMirrorLinkRequest,
+  type FailMirrorTopicsRequest,
+  type MirrorAdminRequest,
+  type MirrorBatchResponse,
+  type MirrorChange,
+  type MirrorPartitionEvent,
+  type MirrorPartitionReport,
+  type MirrorResponse,
+  type MirrorTopicCutover,
+  type ReportMirrorPartitionsRequest,
+  type SyncedMirrorTopic,
+  type SyncMirrorTopicsRequest,
+  type UpdateMirrorLinkRequest,
+} from './mirror/mirror-requests';
+export { reportMirrorPartitions } from './mirror/report-mirror-partitions';
+export { syncMirrorTopics } from './mirror/sync-mirror-topics';
+export { unfinishedLinkRecords } from './mirror/unfinished-link-records';
+export { updateMirrorLink } from './mirror/update-mirror-link';

@@ -21,6 +21,7 @@ function rows(service: string, methods: string, roles: readonly ServiceRole[]) {
 const RAFT = 'raft.v1.RaftService';
 const CONTROLLER = 'controller.v1.ControllerService';
 const MIGRATION = 'controller.v1.ZkMigrationService';
+const MIRROR = 'controller.v1.MirrorControlService';
 const BROKER = 'broker.v1.BrokerAdminService';
 const MIRROR_COORDINATOR = 'broker.v1.MirrorCoordinatorService';
 
@@ -46,6 +47,8 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(CONTROLLER, 'AlterPartition AssignDirectories AllocateProducerIds', ['broker']),
   ...rows('controller.v1.RestoreService', 'UpdateRestore RestoreTopics', ['broker']),
   ...rows('controller.v1.RemoteLogService', 'CommitRemoteLogs ClaimStorageId RemoveRemoteTombstone', ['broker']),
+  ...rows(MIRROR, 'CreateMirrorLink UpdateMirrorLink DeleteMirrorLink ChangeMirrorState', ['gateway']),
+  ...rows(MIRROR, 'SyncMirrorTopics FailMirrorTopics CompleteMirrorPromotion ReportMirrorPartitions', ['broker']),
   ...rows(CONTROLLER, 'AttachZookeeperSession RenewZookeeperSessions StreamZnodeWrites', ['zookeeper']),
   ...rows(MIGRATION, 'AnnounceZkBroker', ['broker']),
   ...rows(MIGRATION, 'DescribeMigration CheckMigration RollbackMigration FinalizeMigration', ['gateway', 'operator']),

@@ -19,6 +19,7 @@ import { registerBalancingMetrics } from './balancing/balancing-metrics';
 import { registerControllerMetrics } from './controller-metrics';
 import type { ControllerServerOptions } from './controller-server-options';
 import type { ControllerObserver } from './migration/controller-observer';
+import { serveMirrorBrokerApis } from './mirror/serve-mirror-broker-apis';
 import { QuorumController } from './quorum-controller';
 import { ZnodeWriteStreams } from './znodes/znode-write-streams';
 import { registerZookeeperMetrics } from './znodes/zookeeper-metrics';
@@ -81,6 +82,7 @@ export function createControllerServer(options: ControllerServerOptions): Contro
   serveApi(serviceHost, controller, allocateProducerIdsApi);
   serveRemoteLogApis(serviceHost, controller);
   serveRestoreApis(serviceHost, controller);
+  serveMirrorBrokerApis(serviceHost, controller);
   serveApi(serviceHost, controller, registerControllerApi);
   serveApi(serviceHost, controller, attachZookeeperSessionApi);
   serveApi(serviceHost, controller, renewZookeeperSessionsApi);

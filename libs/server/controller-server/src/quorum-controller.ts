@@ -27,6 +27,7 @@ import { LeaderRecovery } from './leader-recovery';
 import { logUncleanElections } from './log-unclean-elections';
 import { imageOfSnapshot, metadataStateMachine } from './metadata-state-machine';
 import { MigrationControlManager } from './migration/migration-control-manager';
+import { LinkChangeDriver } from './mirror/link-change-driver';
 import { NoOpRecordWriter } from './no-op-record-writer';
 import { PartitionSweeper, type SweepOrigin } from './partition-sweeper';
 import { readBootstrapMetadata } from './read-bootstrap-metadata';
@@ -51,6 +52,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
   readonly zookeeper: ZookeeperControlManager;
   readonly migration: MigrationControlManager;
   readonly balances = new BalanceDriver(this);
+  readonly linkChanges = new LinkChangeDriver(this);
   readonly requestFence = new RequestFence();
   readonly #options: ControllerServerOptions;
   readonly #replicated: ReplicatedState<MetadataImage, MetadataRecord>;
@@ -368,6 +370,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
     this.#balancer.start();
     this.recovery.start();
     this.balances.start();
+    this.linkChanges.start();
     this.zookeeper.start(this.#epochStart);
   }
 
@@ -378,6 +381,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
     this.#balancer.stop();
     this.recovery.stop();
     this.balances.stop();
+    this.linkChanges.stop();
     this.zookeeper.stop();
   }
 

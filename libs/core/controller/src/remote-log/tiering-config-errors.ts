@@ -4,7 +4,13 @@ import {
   tieredRetentionError,
   type ServerConfig,
 } from '@milena/config-schema';
-import { isInternalTopic, isTieredTopic, REMOTE_STORAGE_FEATURE, type MetadataImage } from '@milena/metadata';
+import {
+  isInternalTopic,
+  isReadOnlyMirror,
+  isTieredTopic,
+  REMOTE_STORAGE_FEATURE,
+  type MetadataImage,
+} from '@milena/metadata';
 import { hasRemoteRecords, type Failure } from '@milena/model';
 import { isStoredInZookeeper } from '../cluster/feature-levels';
 import { errorOf } from '../decision';
@@ -45,6 +51,9 @@ export function topicTieringError(
     'cleanup.policy',
   );
   const isInternal = isInternalTopic(name) || name === server.string('schema.registry.topic');
+  const topicId = image.topicByName(name)?.id;
+  if (topicId !== undefined && isReadOnlyMirror(image.mirrorTopic(topicId)))
+    return invalid(`The read-only mirror topic '${name}' cannot be tiered until it is promoted or failed over.`);
   return invalid(
     (wasTiered ? undefined : unavailableReason(image)) ??
       (policy.includes('compact') ? COMPACTED : undefined) ??

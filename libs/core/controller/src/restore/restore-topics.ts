@@ -12,7 +12,7 @@ import {
 import type { Decision } from '../decision';
 import { malformedStateError } from '../remote-log/remote-log-change-error';
 import { createTopics, type CreateTopicsContext } from '../topics/create-topics';
-import { placementBrokers } from '../topics/placement-brokers';
+import { reachableReplicationFactor } from '../topics/reachable-replication-factor';
 import type { RestoreResponse } from './update-restore';
 
 /** A topic of a backup. */
@@ -50,7 +50,8 @@ export function restoreTopics(
 ): Decision<RestoreResponse<readonly number[]>> {
   const topics = request.topics.map((topic) => {
     const replicationFactor =
-      image.topicById(topic.topicId)?.replicationFactor ?? reachableFactor(image, topic.replicationFactor, context);
+      image.topicById(topic.topicId)?.replicationFactor ??
+      reachableReplicationFactor(image, topic.replicationFactor, context.defaults);
     return { ...topic, replicationFactor };
   });
   const missing = topics.filter(({ name, topicId }) => image.topicByName(name)?.id !== topicId);
@@ -62,12 +63,6 @@ export function restoreTopics(
       metadataOffset: appended?.lastOffset ?? NO_OFFSET,
     }),
   };
-}
-
-function reachableFactor(image: MetadataImage, wanted: number, { defaults }: Context): number {
-  let factor = Math.max(1, Math.min(wanted, image.brokers().length));
-  while (factor > 1 && !placementBrokers(image, factor, defaults).ok) factor -= 1;
-  return factor;
 }
 
 function topicRecords(

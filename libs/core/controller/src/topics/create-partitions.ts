@@ -1,7 +1,13 @@
-import { isInternalTopic, type MetadataImage, type MetadataRecord, type TopicImage } from '@milena/metadata';
-import { failure, NO_OFFSET, success, type Offset, type Result } from '@milena/model';
+import {
+  isInternalTopic,
+  isReadOnlyMirror,
+  type MetadataImage,
+  type MetadataRecord,
+  type TopicImage,
+} from '@milena/metadata';
+import { failure, NO_OFFSET, success, type Failure, type Offset, type Result } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
-import type { Decision } from '../decision';
+import { errorOf, type Decision } from '../decision';
 import { targetReplicas } from '../partitions/reassignment';
 import { MAX_NEW_PARTITIONS } from './create-topics';
 import { manualAssignmentError } from './manual-assignment';
@@ -43,8 +49,22 @@ export interface CreatePartitionsContext {
 /** Handles CreatePartitions (KIP-195). Topics fail independently; the valid ones are written in one batch. */
 export function createPartitions(
   image: MetadataImage,
+  request: CreatePartitionsRequest,
+  context: CreatePartitionsContext,
+): Decision<CreatePartitionsResponse> {
+  const readOnlyError = ({ id, name }: TopicImage): Failure | undefined =>
+    isReadOnlyMirror(image.mirrorTopic(id))
+      ? errorOf('POLICY_VIOLATION', `topic '${name}' is a read-only mirror; add the partitions in the source cluster`)
+      : undefined;
+  return addPartitions(image, request, context, readOnlyError);
+}
+
+/** Adds partitions to the topics for which `topicError` returns no error. */
+export function addPartitions(
+  image: MetadataImage,
   { topics, validateOnly }: CreatePartitionsRequest,
   context: CreatePartitionsContext,
+  topicError: (topic: TopicImage) => Failure | undefined,
 ): Decision<CreatePartitionsResponse> {
   const named = new Map(topics.map((topic) => [topic.name, topic]));
   const repeated = new Set(topics.filter((topic) => named.get(topic.name) !== topic).map(({ name }) => name));
@@ -55,8 +75,10 @@ export function createPartitions(
       ? failure('INVALID_REQUEST', `duplicate topic '${wanted.name}' in the request`)
       : addedReplicas(image, wanted, left, context);
     if (!added.ok) return { name: wanted.name, result: added };
-    left -= added.value.assignment.length;
     const { topic, assignment } = added.value;
+    const error = topicError(topic);
+    if (error !== undefined) return { name: wanted.name, result: { ok: false, error } as const };
+    left -= assignment.length;
     if (!validateOnly) records.push(...newPartitionRecords(image, topic.id, assignment, topic.partitionCount));
     return { name: wanted.name, result: success(null) };
   });

@@ -33,6 +33,8 @@ export function newPartitionRecords(
   assignment: readonly (readonly number[])[],
   first: number,
 ): readonly MetadataRecord[] {
+  // In a former mirror topic, a batch with a lower epoch counts as mirrored.
+  const leaderEpoch = image.mirrorTopic(topicId)?.firstWritableEpoch ?? 0;
   return assignment.map((replicas, index): MetadataRecord => {
     const isr = replicas.filter((id) => isActiveBroker(image.broker(id)));
     return {
@@ -44,7 +46,7 @@ export function newPartitionRecords(
       addingReplicas: [],
       removingReplicas: [],
       leader: isr.find((id) => image.brokerMode(id)?.mode !== 'MAINTENANCE') ?? isr[0] ?? NO_NODE,
-      leaderEpoch: 0,
+      leaderEpoch,
       partitionEpoch: 0,
       leaderRecoveryState: 'RECOVERED',
       directories: replicas.map((id) => defaultDirectory(image.broker(id))),

@@ -38,6 +38,7 @@ const CLAIMS: readonly Claim[] = [
       ZkMigrationService: 'AnnounceZkBroker',
       ControllerService: 'AlterPartition AssignDirectories AllocateProducerIds',
       RemoteLogService: 'CommitRemoteLogs ClaimStorageId RemoveRemoteTombstone',
+      MirrorControlService: 'SyncMirrorTopics FailMirrorTopics CompleteMirrorPromotion ReportMirrorPartitions',
       ReplicaService: 'Fetch OffsetForLeaderEpoch ReadRange',
       TransactionService: 'AddPartitions',
       ShareStateService: 'ReadState WriteState',
@@ -74,6 +75,7 @@ const CLAIMS: readonly Claim[] = [
     ['gateway'],
     {
       ControllerService: 'StartBalance CancelBalance SetBrokerMode',
+      MirrorControlService: 'CreateMirrorLink UpdateMirrorLink DeleteMirrorLink ChangeMirrorState',
       BrokerBackupService: 'GetBackupStatus BackUp StartRestore ReadRestoreReport',
       MirrorCoordinatorService: 'TestMirrorSource DescribeMirrorLinks CompareMirrorOffsets',
     },
@@ -157,7 +159,9 @@ describe('the RPCs between services', () => {
       expect([serverRole(path, 'kraft'), serverRole(path, 'zookeeper')]).toEqual(['registry', 'registry']);
     for (const path of paths.filter((each) => !isOfRegistry(each))) {
       expect(serverRole(path, 'kraft')).toBe(
-        /\.(Raft|History|RemoteLog|Restore|Controller|NodeRelay|ZkMigration|\w+Lifecycle)Service\//.test(path)
+        /\.(Raft|History|RemoteLog|Restore|MirrorControl|Controller|NodeRelay|ZkMigration|\w+Lifecycle)Service\//.test(
+          path,
+        )
           ? 'controller'
           : 'broker',
       );

@@ -15,6 +15,13 @@ import { unregisterBrokerApi } from '../api/unregister-broker-api';
 import { unregisterControllerApi } from '../api/unregister-controller-api';
 import { updateFeaturesApi } from '../api/update-features-api';
 import { cancelBalanceApi, setBrokerModeApi, startBalanceApi } from '../balancing/balancing-apis';
+import {
+  changeMirrorStateApi,
+  createMirrorLinkApi,
+  deleteMirrorLinkApi,
+  linkKey,
+  updateMirrorLinkApi,
+} from '../mirror/mirror-admin-apis';
 import type { QuorumController } from '../quorum-controller';
 import { adminApi, type Conflicts } from './admin-api';
 import { nodeKey, topicKey } from './request-fence';
@@ -50,6 +57,10 @@ export function serveAdminApis(host: ServiceHost, controller: QuorumController):
   serve(alterUserScramCredentialsApi, ({ deletions, upsertions }) =>
     exclusive([...deletions, ...upsertions].map(({ user }) => `user:${user}`)),
   );
+  serve(createMirrorLinkApi, (request, image) => exclusive([linkKey(request, image)]));
+  serve(updateMirrorLinkApi, (request, image) => exclusive([linkKey(request, image)]));
+  serve(deleteMirrorLinkApi, (request, image) => exclusive([linkKey(request, image)]));
+  serve(changeMirrorStateApi, (request, image) => exclusive([linkKey(request, image)]));
   // A filter can match any ACL, but creations commute with each other, and so do deletions.
   serve(alterAclsApi, ({ creations, deletions }) => {
     const ifCreating = (key: string) => (creations.length > 0 ? [key] : []);

@@ -33,7 +33,8 @@ export const createTopicsApi: ControllerApi<CreateTopicsRequest, CreateTopicsRes
   },
 };
 
-function newTopicId(controller: QuorumController): Uuid {
+/** Draws a topic id that is neither reserved nor in use. */
+export function newTopicId(controller: QuorumController): Uuid {
   for (;;) {
     const id = randomUuid((count) => controller.options.platform.random.bytes(count));
     const taken = id === ZERO_UUID || id === METADATA_TOPIC_ID || controller.latestImage.topicById(id) !== undefined;

@@ -457,7 +457,7 @@ export type SyncMirrorTopicsRequest = Message<"milena.controller.v1.SyncMirrorTo
   linkVersion: bigint;
 
   /**
-   * At most 1,000 topics, with at most 10,000 new partitions together.
+   * At most 250 topics, with at most 10,000 new partitions together.
    *
    * @generated from field: repeated milena.controller.v1.SyncMirrorTopicsRequest.Topic topics = 4;
    */

@@ -1,0 +1,49 @@
+import { decide, unfinishedLinkRecords } from '@milena/controller';
+import type { Timer } from '@milena/platform';
+import type { ActingController } from '../acting-controller';
+
+const RETRY_MS = 1_000;
+
+/**
+ * Carries the pause, promotion or failover of a link to the topics that its request has not reached, one batch at a
+ * time. It runs when the controller becomes active and after such a request has failed, and has no timer otherwise.
+ */
+export class LinkChangeDriver {
+  #isStarted = false;
+  #timer: Timer | undefined;
+
+  constructor(private readonly controller: ActingController) {}
+
+  start(): void {
+    this.#isStarted = true;
+    this.wake();
+  }
+
+  stop(): void {
+    this.#isStarted = false;
+    this.#timer?.cancel();
+  }
+
+  /** Schedules the next batch, if the cluster has links. */
+  wake(delayMs = 0): void {
+    if (!this.#isStarted || this.controller.latestImage.mirrorLinks.isEmpty()) return;
+    const { platform, onFatal } = this.controller.options;
+    this.#timer?.cancel();
+    this.#timer = platform.timers.after(delayMs, () => {
+      this.#step().catch(onFatal);
+    });
+  }
+
+  async #step(): Promise<void> {
+    const wallMs = Math.floor(this.controller.options.platform.clock.wallMs());
+    const changed = await this.controller.submit(
+      (image) => {
+        const records = unfinishedLinkRecords(image, wallMs);
+        return decide(records, records.length > 0);
+      },
+      { operation: 'continue the change of a mirror link' },
+    );
+    if (!changed.ok) this.wake(RETRY_MS);
+    else if (changed.value) this.wake();
+  }
+}
