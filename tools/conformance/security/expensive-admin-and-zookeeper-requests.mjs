@@ -1,3 +1,7 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { loadSource } from '../../generate/load-source.mjs';
 import { startCluster } from '../harness/cluster.mjs';
 import { createStallMeter, slowdown, stallLimitMs, stallTable } from '../harness/event-loop-stalls.mjs';
@@ -58,6 +62,7 @@ export async function run(note) {
   const { SUPPORTED_WORDS } = await loadSource('libs/core/zookeeper/src/protocol/four-letter-word.ts');
   const methods = await adminMethods();
   const meter = createStallMeter();
+  const store = mkdtempSync(join(tmpdir(), 'milena-conformance-'));
   let cluster, zookeeper;
   try {
     // With two shims, `milena dev` runs every service in a process of its own.
@@ -67,7 +72,11 @@ export async function run(note) {
       gateways: 1,
       shims: 2,
       registries: 1,
-      set: settings,
+      set: [
+        ...settings,
+        'remote.log.storage.system.enable=true',
+        `remote.log.storage.url=${pathToFileURL(store).href}`,
+      ],
       env: meter.env,
     });
     const context = { meter, cluster, note };
@@ -81,5 +90,6 @@ export async function run(note) {
     zookeeper?.close();
     await cluster?.stop();
     meter.close();
+    rmSync(store, { recursive: true, force: true });
   }
 }

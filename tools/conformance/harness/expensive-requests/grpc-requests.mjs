@@ -395,7 +395,20 @@ export function grpcRequests(cluster, methods) {
     admin('ClusterService/GetCluster', all, {}),
     admin('ClusterService/GetClusterHealth', all, {}),
     admin('ClusterService/GetRestartCheck', all, { nodeId: brokerId }),
-    admin('ClusterService/GetTieredStorage', all, {}),
+    admin(
+      'ClusterService/GetTieredStorage',
+      '1,000 tiered partitions',
+      {},
+      {
+        async prepare(attempt) {
+          if (attempt > 0) return;
+          const configs = { 'remote.storage.enable': 'true' };
+          await sendAdmin('TopicService/CreateTopic', {
+            topic: { name: 'topics/tiered', partitionCount: 1_000, configs },
+          });
+        },
+      },
+    ),
     admin('ClusterService/GetThroughput', 'with history', { includeHistory: true }),
     admin('ClusterService/ListFeatures', page, { pageSize }),
     admin('ClusterService/GetFeature', 'name of 126 KiB', { name: `features/${long}` }, { code: INVALID_ARGUMENT }),
@@ -413,9 +426,16 @@ export function grpcRequests(cluster, methods) {
     ...['Check', 'Rollback', 'Finalize'].map((verb) =>
       admin(`MigrationService/${verb}Migration`, 'no migration', {}, { code: INVALID_ARGUMENT }),
     ),
-    ...['GetBackup', 'CreateBackup', 'RestoreCluster'].map((method) =>
-      admin(`BackupService/${method}`, 'no tiered storage', {}, { code: INVALID_ARGUMENT }),
+    admin(
+      'BackupService/CreateBackup',
+      `offsets of ${all}`,
+      {},
+      {
+        prepare: () => sendAdmin('GroupService/ResetGroupOffsets', { ...offsets, offset: '1' }),
+      },
     ),
+    admin('BackupService/GetBackup', all, {}),
+    admin('BackupService/RestoreCluster', 'no backup to restore', {}, { code: REJECTED }),
     admin('AclService/CreateAcl', 'name of 1,900 characters', { acl }),
     admin('AclService/ListAcls', page, { pageSize }),
     admin('AclService/DeleteAcl', 'name of 1,900 characters', { acl }),
