@@ -8,6 +8,7 @@ export {
   brokerRecordRpcs,
   mirrorFetcherRpcs,
   mirrorCoordinatorRpcs,
+  mirrorVerificationRpcs,
   nodeRelayRpcs,
   nodeRpcs,
   registryRpcs,

@@ -67,6 +67,7 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows('broker.v1.BrokerBackupService', 'GetBackupStatus BackUp StartRestore ReadRestoreReport', ['gateway']),
   ...rows('broker.v1.BrokerBackupService', 'RestoreOffsets RestoreSchemas', ['broker']),
   ...rows('broker.v1.MirrorFetcherService', 'DescribeMirrorPartitions', ['gateway', 'broker']),
+  ...rows('broker.v1.MirrorVerificationService', 'VerifyMirrorPartition', ['gateway']),
   ...rows(MIRROR_COORDINATOR, 'TestMirrorSource DescribeMirrorLinks CompareMirrorOffsets', ['gateway']),
   ...rows(MIRROR_COORDINATOR, 'CommitMirrorOffsets', ['broker']),
   ...rows('broker.v1.BrokerNodeService', 'CallNode', ['gateway']),

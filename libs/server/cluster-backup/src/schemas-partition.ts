@@ -2,7 +2,7 @@ import { MalformedInput } from '@milena/bytes';
 import { failure, NO_EPOCH, offset, success, type ErrorName, type Result, type TopicPartition } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
 import { batchesOf, decodeRecords, encodeBatch, replaceRecords, type BatchView } from '@milena/record-batch';
-import { loadRecords, openStoredRecords, type AppendOutcome, type FetchOutcome } from '@milena/replica-manager';
+import { openStoredRecords, readCommittedBatches, type AppendOutcome } from '@milena/replica-manager';
 import type { BackupContext } from './backup-context';
 import { findOffset } from './find-offset';
 import { decodeSchemaEntry, encodeSchemaEntry } from './format/schema-entries';
@@ -30,7 +30,8 @@ export class SchemasPartition {
     const entries: Buffer[] = [];
     const slicer = new TimeSlicer(this.context.platform);
     for (let from = start.value; from < endOffset;) {
-      const fetched = await this.#fetch(from);
+      const position = { topicPartition: this.#topicPartition, fetchOffset: offset(from), maxBytes: FETCH_BYTES };
+      const fetched = await readCommittedBatches(this.context.replicas, position);
       if (!fetched.ok) return fetched;
       if (fetched.value.length === 0) return this.#failure('OFFSET_NOT_AVAILABLE');
       for (const batch of batchesOf(fetched.value)) {
@@ -75,22 +76,6 @@ export class SchemasPartition {
       if (error instanceof MalformedInput) return this.#failure('CORRUPT_MESSAGE');
       throw error;
     }
-  }
-
-  #fetch(from: number): Promise<Result<Buffer>> {
-    const entry = {
-      topicPartition: this.#topicPartition,
-      fetchOffset: offset(from),
-      currentLeaderEpoch: NO_EPOCH,
-      lastFetchedEpoch: NO_EPOCH,
-      maxBytes: FETCH_BYTES,
-    };
-    const request = { entries: [entry], maxBytes: FETCH_BYTES, minBytes: 0, maxWaitMs: 0, onResumed: undefined };
-    const load = ([outcome]: readonly FetchOutcome[]) =>
-      outcome?.error === 'NONE' ? loadRecords(outcome) : this.#failure(outcome?.error);
-    return new Promise((resolve) =>
-      this.context.replicas.fetch({ ...request, isolation: 'uncommitted' }, (outcomes) => resolve(load(outcomes))),
-    );
   }
 
   #failure(error: ErrorName = 'UNKNOWN_SERVER_ERROR'): Result<never> {

@@ -1,2 +1,3 @@
 export type { SourceAccess } from './source-access';
 export { SourceClients } from './source-clients';
+export { verifyMirrorPartition } from './verify-partition';

@@ -29,6 +29,7 @@ export type { ReplicaLogs } from './replica-logs';
 export type { ReplicaManager } from './replica-manager';
 export { partitionAttributes } from './tracing/partition-attributes';
 export { loadRecords } from './fetch/load-records';
+export { readCommittedBatches } from './fetch/read-committed-batches';
 export type { AbandonedReplicas } from './partition-assignment';
 export type { UploadBlocker } from './tiering/partition-tiering';
 export type { RemoteLogs, RestartPoint } from './tiering/remote-logs';

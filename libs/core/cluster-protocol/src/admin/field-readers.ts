@@ -79,6 +79,7 @@ export const FIELD_READERS = {
   'milena.broker.v1.StoredBatches': { batches: buffer },
   'milena.broker.v1.TestMirrorSourceRequest.Sasl': { mechanism: saslMechanism },
   'milena.broker.v1.TopicAccess': { topicId: uuidFromWire },
+  'milena.broker.v1.VerifyMirrorPartitionRequest': { topicId: uuidFromWire },
   'milena.controller.v1.AttachedNode': { roles },
   'milena.node.v1.CallNodeRequest': { nodeId: anyNumber },
   'milena.node.v1.CertificateExpiry': { expiresMs: anyNumber },

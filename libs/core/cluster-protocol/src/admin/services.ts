@@ -5,6 +5,7 @@ import { BrokerAdminService } from '@milena/proto/broker/broker_admin';
 import { BrokerBackupService } from '@milena/proto/broker/broker_backup';
 import { MirrorFetcherService } from '@milena/proto/broker/broker_mirror';
 import { MirrorCoordinatorService } from '@milena/proto/broker/broker_mirror_coordinator';
+import { MirrorVerificationService } from '@milena/proto/broker/mirror_verification';
 import { BrokerNodeService } from '@milena/proto/broker/broker_node';
 import { BrokerRecordService } from '@milena/proto/broker/broker_records';
 import { TransactionAdminService } from '@milena/proto/broker/transaction_admin';
@@ -50,6 +51,8 @@ export const brokerRecordRpcs = serviceRpcs(BrokerRecordService);
 export const mirrorFetcherRpcs = serviceRpcs(MirrorFetcherService);
 /** The RPCs of `milena.broker.v1.MirrorCoordinatorService`. */
 export const mirrorCoordinatorRpcs = serviceRpcs(MirrorCoordinatorService);
+/** The RPCs of `milena.broker.v1.MirrorVerificationService`. */
+export const mirrorVerificationRpcs = serviceRpcs(MirrorVerificationService);
 /** The RPCs of `milena.broker.v1.TransactionAdminService`. */
 export const transactionAdminRpcs = serviceRpcs(TransactionAdminService);
 /** The RPCs of `milena.controller.v1.NodeRelayService`. */

@@ -14,18 +14,19 @@ export interface FetchedRange {
 }
 
 /**
- * Pairs the batches of two fetches from the same offset, in offset order, as far as both fetches and `endOffset` reach.
+ * Pairs the batches of both sides from `fromOffset` on, in offset order, as far as both fetches and `endOffset` reach.
  * Compaction retains the first and last offset of a batch, so the base offset identifies it on both sides.
  */
 export function pairBatches(
   sides: { readonly source: FetchedRange; readonly mirror: FetchedRange },
-  endOffset: number,
+  { fromOffset, endOffset }: { readonly fromOffset: number; readonly endOffset: number },
 ): { readonly pairs: readonly BatchPair[]; readonly nextOffset: number } {
   const nextOffset = Math.min(sides.source.nextOffset, sides.mirror.nextOffset, endOffset);
   const byOffset = new Map<number, BatchPair>();
   for (const side of ['source', 'mirror'] as const) {
     for (const batch of sides[side].batches) {
-      const { baseOffset } = batch.header;
+      const { baseOffset, lastOffset } = batch.header;
+      if (lastOffset < fromOffset) continue;
       if (baseOffset >= nextOffset) break;
       byOffset.set(baseOffset, { source: undefined, mirror: undefined, ...byOffset.get(baseOffset), [side]: batch });
     }

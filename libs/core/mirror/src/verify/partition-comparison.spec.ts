@@ -50,7 +50,10 @@ function differences(source: BatchView[], mirror: BatchView[], options: Partial<
       const batches = log.filter(({ header }) => header.nextOffset > from).slice(0, count);
       return { batches, nextOffset: batches.at(-1)?.header.nextOffset ?? endOffset };
     };
-    const { pairs, nextOffset } = pairBatches({ source: fetch(source, 1), mirror: fetch(mirror, 2) }, endOffset);
+    const { pairs, nextOffset } = pairBatches(
+      { source: fetch(source, 1), mirror: fetch(mirror, 2) },
+      { fromOffset: from, endOffset },
+    );
     const comparison = new PartitionComparison({ isCompacted: true, mirrorCleanOffset: 0, unresolved, ...options });
     for (const pair of pairs) {
       const decode = (side?: BatchView) => (side && comparison.needsRecords(pair) ? decodeRecords(side.bytes) : []);

@@ -77,6 +77,7 @@ const CLAIMS: readonly Claim[] = [
       ControllerService: 'StartBalance CancelBalance SetBrokerMode',
       MirrorControlService: 'CreateMirrorLink UpdateMirrorLink DeleteMirrorLink ChangeMirrorState',
       BrokerBackupService: 'GetBackupStatus BackUp StartRestore ReadRestoreReport',
+      MirrorVerificationService: 'VerifyMirrorPartition',
       MirrorCoordinatorService: 'TestMirrorSource DescribeMirrorLinks CompareMirrorOffsets',
     },
   ],

@@ -43,7 +43,7 @@ export type AppendOutcome = 'appended' | 'conflict' | 'unknown';
 /**
  * The requests of a caller that replicates its state through one partition (decision 84). Each call is one attempt with
  * the given leader, so the caller knows which topic id and leader epoch a response is from. After a failure, `leader`
- * refreshes the metadata. Requires topic ids in Fetch and Produce.
+ * refreshes the metadata. A broker whose Fetch and Produce have no topic ids finds the topic by its name.
  */
 export class PartitionClient {
   readonly #confirmation: LeaderConfirmation;
@@ -69,13 +69,18 @@ export class PartitionClient {
     return this.#listOffset(leader, LOG_ENDS.start);
   }
 
+  /** Returns the high watermark. A new leader fails until that is current (KIP-207). */
+  highWatermark(leader: Leader): Promise<Result<number>> {
+    return this.#listOffset(leader, LOG_ENDS.end);
+  }
+
   /**
    * Returns an offset above all records that were acknowledged with acks=all before this call. A new leader does not
    * respond until its high watermark is current (KIP-207), and the replicas expose a deposed leader.
    */
   async committedEnd(leader: Leader): Promise<Result<number>> {
     const confirming = this.#confirmation.confirm(leader);
-    const listing = this.#listOffset(leader, LOG_ENDS.end);
+    const listing = this.highWatermark(leader);
     const confirmed = this.#checked(await confirming);
     return confirmed.ok ? listing : confirmed;
   }

@@ -1,0 +1,155 @@
+import type { Plain } from '@milena/cluster-protocol';
+import { PartitionClient, recordsOf, type KafkaClient } from '@milena/kafka-client';
+import type { MetadataImage, MirrorTopic } from '@milena/metadata';
+import { pairBatches, PartitionComparison, type BatchPair, type FetchedRange } from '@milena/mirror';
+import { failure, NO_EPOCH, offset, success, type Result, type Uuid } from '@milena/model';
+import { TimeSlicer, type Platform } from '@milena/platform';
+import type {
+  VerifyMirrorPartitionRequest,
+  VerifyMirrorPartitionResponse,
+} from '@milena/proto/broker/mirror_verification';
+import { batchesOf, type BatchView } from '@milena/record-batch';
+import { readCommittedBatches, type Partition, type ReplicaManager } from '@milena/replica-manager';
+import type { SourceClients } from './source-clients';
+
+const READ_BYTES = 1024 * 1024;
+/** Time after which a call responds with what it has compared. */
+const STEP_MS = 2_000;
+
+type Request = Plain<VerifyMirrorPartitionRequest>;
+type Response = Plain<VerifyMirrorPartitionResponse>;
+
+/** The parts of a broker that a verification uses. */
+export interface VerificationContext {
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'compressor'>;
+  readonly image: () => MetadataImage;
+  readonly partition: (topicId: Uuid, index: number) => Partition | undefined;
+  readonly replicas: Pick<ReplicaManager, 'fetch'>;
+  readonly sources: SourceClients;
+}
+
+/** Handles VerifyMirrorPartition: compares what one fetch from the source returns with the local log. */
+export async function verifyMirrorPartition(context: VerificationContext, request: Request): Promise<Result<Response>> {
+  const image = context.image();
+  const { topicId } = request;
+  const partition = context.partition(topicId, request.partition);
+  if (partition?.role.kind !== 'leader')
+    return failure('NOT_LEADER_OR_FOLLOWER', 'The broker does not lead the partition.');
+  const topic = image.mirrorTopic(topicId);
+  const link = topic && image.mirrorLink(topic.linkId);
+  if (topic === undefined || link === undefined)
+    return failure('INVALID_REQUEST', `Topic '${partition.topicPartition.topic}' has no mirror link.`);
+  const endOffset = request.endOffset < 0 ? mirroredEnd(partition, topic) : request.endOffset;
+  if (partition.highWatermark < partition.role.state.epochStartOffset)
+    return failure('OFFSET_NOT_AVAILABLE', "The new leader's high watermark is not current yet.");
+  return context.sources.use(link, (client) =>
+    new VerificationStep(context, partition, { ...request, endOffset }).run(client, topic.sourceTopicId),
+  );
+}
+
+/** Returns the end of the committed records that came from the source. */
+function mirroredEnd({ log, highWatermark }: Partition, { firstWritableEpoch }: MirrorTopic): number {
+  if (firstWritableEpoch === undefined) return highWatermark;
+  const { endOffset } = log.endOffsetForEpoch(firstWritableEpoch - 1);
+  return endOffset < 0 ? highWatermark : Math.min(endOffset, highWatermark);
+}
+
+interface SourceRange extends FetchedRange {
+  readonly startOffset: number;
+  readonly sourceStartOffset: number;
+  readonly sourceEndOffset: number;
+}
+
+class VerificationStep {
+  readonly #comparison: PartitionComparison;
+  readonly #slicer: TimeSlicer;
+
+  constructor(
+    private readonly context: VerificationContext,
+    private readonly partition: Partition,
+    private readonly request: Request,
+  ) {
+    const { isCompacted } = partition.settings;
+    const mirrorCleanOffset = isCompacted ? partition.log.cleanOffset : 0;
+    this.#comparison = new PartitionComparison({ isCompacted, mirrorCleanOffset, unresolved: request.unresolved });
+    this.#slicer = new TimeSlicer(context.platform);
+  }
+
+  async run(client: KafkaClient, sourceTopicId: Uuid): Promise<Result<Response>> {
+    const { clock } = this.context.platform;
+    const { endOffset } = this.request;
+    const source = await this.#fetchSource(new PartitionClient(client, this.partition.topicPartition), sourceTopicId);
+    if (!source.ok) return source;
+    const { startOffset, sourceStartOffset, sourceEndOffset } = source.value;
+    const deadlineMs = clock.monotonicMs() + STEP_MS;
+    let nextOffset = startOffset;
+    // One fetch from a compacted source can span many reads of the mirror.
+    while (nextOffset < Math.min(source.value.nextOffset, endOffset) && clock.monotonicMs() < deadlineMs) {
+      const compared = await this.#compareFrom(nextOffset, source.value);
+      if (!compared.ok) return compared;
+      nextOffset = compared.value;
+    }
+    if (nextOffset >= endOffset) this.#comparison.finish();
+    const { equalBatchCount, equalBytes, compactedBatchCount, differences, unresolved } = this.#comparison;
+    const offsets = { startOffset, nextOffset, endOffset, sourceStartOffset, sourceEndOffset };
+    return success({ ...offsets, equalBatchCount, equalBytes, compactedBatchCount, differences, unresolved });
+  }
+
+  async #fetchSource(source: PartitionClient, sourceTopicId: Uuid): Promise<Result<SourceRange>> {
+    const { fromOffset, endOffset } = this.request;
+    const leader = await source.leader();
+    if (!leader.ok) return leader;
+    if (leader.value.topicId !== sourceTopicId)
+      return failure('INCONSISTENT_TOPIC_ID', `Topic '${source.partition.topic}' was re-created at the source.`);
+    const [start, end] = await Promise.all([source.logStartOffset(leader.value), source.highWatermark(leader.value)]);
+    if (!start.ok) return start;
+    if (!end.ok) return end;
+    const startOffset = Math.min(Math.max(fromOffset, start.value, this.partition.log.logStartOffset), endOffset);
+    const offsets = { startOffset, sourceStartOffset: start.value, sourceEndOffset: end.value };
+    if (startOffset >= Math.min(end.value, endOffset))
+      return success({ ...offsets, batches: [], nextOffset: endOffset });
+    const fetched = await source.fetch(leader.value, { offset: startOffset, epoch: NO_EPOCH }, 0);
+    if (!fetched.ok) return retriableIfOutOfRange(fetched);
+    const { batches, nextOffset, highWatermark } = fetched.value;
+    // Without batches, compaction has removed everything up to the high watermark.
+    return success({ ...offsets, batches, nextOffset: batches.length > 0 ? nextOffset : highWatermark });
+  }
+
+  /** Compares one read of the local log, and returns the offset that follows it. */
+  async #compareFrom(from: number, source: FetchedRange): Promise<Result<number>> {
+    const { topicPartition, topicId } = this.partition;
+    const { endOffset } = this.request;
+    const position = { topicPartition, topicId, fetchOffset: offset(from), maxBytes: READ_BYTES };
+    const read = await readCommittedBatches(this.context.replicas, position);
+    if (!read.ok) return retriableIfOutOfRange(read);
+    const batches = [...batchesOf(read.value)];
+    const mirror = { batches, nextOffset: batches.at(-1)?.header.nextOffset ?? endOffset };
+    const { pairs, nextOffset } = pairBatches({ source, mirror }, { fromOffset: from, endOffset });
+    for (const pair of pairs) {
+      const added = await this.#add(pair);
+      if (!added.ok) return added;
+      if (this.#slicer.isDue()) await this.#slicer.pause();
+    }
+    return success(nextOffset);
+  }
+
+  async #add(pair: BatchPair): Promise<Result<void>> {
+    const needsRecords = this.#comparison.needsRecords(pair);
+    const decode = (batch: BatchView | undefined) =>
+      needsRecords && batch !== undefined && batch.header.recordCount > 0
+        ? recordsOf(batch, this.partition.topicPartition, this.context.platform.compressor)
+        : success([]);
+    const source = await decode(pair.source);
+    if (!source.ok) return source;
+    const mirror = await decode(pair.mirror);
+    if (!mirror.ok) return mirror;
+    this.#comparison.add(pair, { source: source.value, mirror: mirror.value });
+    return success(undefined);
+  }
+}
+
+/** Retention may overtake a verification on either side. The next call then begins at the new log start offset. */
+function retriableIfOutOfRange(failed: Result<never>): Result<never> {
+  const isOvertaken = !failed.ok && failed.error.code === 'OFFSET_OUT_OF_RANGE';
+  return isOvertaken ? failure('OFFSET_NOT_AVAILABLE', 'Records were deleted during the verification.') : failed;
+}
