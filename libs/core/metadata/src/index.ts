@@ -112,6 +112,7 @@ export {
   type MirrorTopic,
   type MirrorTopicState,
 } from './mirror/mirror-topic';
+export { isReadOnlyMirrorName } from './mirror/is-read-only-mirror-name';
 export {
   mirrorConnectionOnWire,
   mirrorCutoverOnWire,

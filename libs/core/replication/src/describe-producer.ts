@@ -17,7 +17,7 @@ export function describeProducer(entry: ProducerEntry): DescribedProducer {
     producerEpoch: entry.epoch,
     lastSequence: entry.batches.at(-1)?.lastSequence ?? -1,
     lastTimestamp: entry.lastTimestamp,
-    coordinatorEpoch: entry.coordinatorEpoch,
+    coordinatorEpoch: Math.max(-1, entry.coordinatorEpoch),
     currentTxnStartOffset: entry.currentTxnFirstOffset,
   };
 }

@@ -2,7 +2,7 @@ export { describeProducer } from './describe-producer';
 export type { IsrDecision, IsrProposal } from './isr-state';
 export { LeaderState } from './leader-state';
 export { followerHighWatermark, highWatermarkAfterTruncation } from './follower-high-watermark';
-export { divergenceOf, outOfRangeAction, truncationOffset } from './truncation';
+export { divergenceOf, outOfRangeAction, truncationOffset, type EpochHistory } from './truncation';
 export type {
   EpochEnd,
   ReplicaFetchPartition,
@@ -15,8 +15,11 @@ export type { ReplicaEpochEndRequest, ReplicaEpochEndResponse } from './epoch-en
 export { LeaderEpochCache, type EpochEntry } from './leader-epoch-cache';
 export { validateMarker, type TransactionMarker } from './validate-marker';
 export {
+  ALL_EPOCHS_MIRRORED,
   firstSequence,
+  MIRROR_COORDINATOR_EPOCH,
   ProducerState,
+  type MirroredEpochs,
   type ProducerBatch,
   type ProducerEntry,
   type ProducerVerdict,

@@ -28,6 +28,11 @@ export class OpenTransactions {
     this.#ended.push(transaction);
   }
 
+  /** The producers of the ongoing transactions, oldest first. */
+  get producerIds(): readonly ProducerId[] {
+    return [...this.#open.keys()];
+  }
+
   /** First offset of the oldest ongoing transaction, if any. */
   get firstUndecided(): Offset | undefined {
     const [first] = this.#open.values();

@@ -126,7 +126,7 @@ describe('producer state', () => {
   });
 
   it('retains a bounded number of producers, the most recently active ones', () => {
-    const state = new ProducerState(2);
+    const state = new ProducerState(undefined, 2);
     produce(state, { sequence: 0, id: 1 }, { sequence: 0, id: 2 }, { sequence: 1, id: 1 }, { sequence: 0, id: 3 });
     expect([...state.entries()].map((entry) => entry.producerId)).toEqual([1, 3]);
   });
@@ -171,7 +171,7 @@ describe('producer state with transactions', () => {
   });
 
   it('does not evict a producer with an open transaction', () => {
-    const state = new ProducerState(2);
+    const state = new ProducerState(undefined, 2);
     state.update(transactional({ sequence: 0, id: 1 }));
     produce(state, { sequence: 0, id: 2 }, { sequence: 0, id: 3 });
     expect([...state.entries()].map((entry) => entry.producerId)).toEqual([1, 3]);

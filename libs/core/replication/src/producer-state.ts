@@ -51,6 +51,27 @@ export type ProducerVerdict =
       readonly timestamp: TimestampMs;
     };
 
+/** Which batches of a log were mirrored from another cluster (decision 88). */
+export interface MirroredEpochs {
+  /** The batches with a lower leader epoch are mirrored. Undefined if the log has never been a mirror. */
+  readonly firstLocalEpoch: number | undefined;
+}
+
+/** The `firstLocalEpoch` of a read-only mirror, which is above every leader epoch. */
+export const ALL_EPOCHS_MIRRORED = 2 ** 31;
+
+/**
+ * The coordinator epoch of a mirrored transaction, which no coordinator of this cluster knows, and of the marker that
+ * aborts it. It marks the transaction in producer snapshots too, without a change of their format.
+ */
+export const MIRROR_COORDINATOR_EPOCH = -2;
+
+/** The retriable error of a write for a local producer whose id an open, mirrored transaction has too. */
+export const MIRRORED_TRANSACTION_IS_OPEN = failure(
+  'KAFKA_STORAGE_ERROR',
+  'a mirrored transaction with the same producer id has not been aborted yet',
+);
+
 const APPEND: Result<ProducerVerdict> = success({ kind: 'append' });
 
 /** `sequence` moved forward by `count`, wrapping after 2^31 - 1. */
@@ -68,6 +89,9 @@ export function firstSequence({ lastSequence, offsetDelta }: ProducerBatch): num
  * producer's last five batches and open transaction. `check` validates a batch before the leader appends it; `update`
  * and `endTransaction` apply batches that are in the log. Beyond `producersMax` producers, the least recently active
  * one without an open transaction is evicted as if it had expired.
+ *
+ * The producer of a mirrored batch has an entry only while its transaction is open. Its id comes from another cluster,
+ * so its sequence numbers and epochs must not apply to a local producer with the same id.
  */
 export class ProducerState {
   /** Least recently updated first. */
@@ -75,7 +99,10 @@ export class ProducerState {
   readonly transactions = new OpenTransactions();
   #mayHaveDropped = false;
 
-  constructor(private readonly producersMax = 100_000) {}
+  constructor(
+    private readonly mirrored: MirroredEpochs = { firstLocalEpoch: undefined },
+    private readonly producersMax = 100_000,
+  ) {}
 
   get size(): number {
     return this.#producers.size;
@@ -93,6 +120,13 @@ export class ProducerState {
 
   entry(producerId: ProducerId): ProducerEntry | undefined {
     return this.#producers.get(producerId);
+  }
+
+  /** The producers whose open transaction began in a mirrored batch, oldest first. */
+  mirroredTransactions(): readonly ProducerEntry[] {
+    return this.transactions.producerIds
+      .flatMap((producerId) => this.#producers.get(producerId) ?? [])
+      .filter(({ coordinatorEpoch }) => coordinatorEpoch === MIRROR_COORDINATOR_EPOCH);
   }
 
   /**
@@ -116,6 +150,7 @@ export class ProducerState {
         `the first batch of producer ${header.producerId} in a new partition must have sequence 0, not ${baseSequence}`,
       );
     }
+    if (entry?.coordinatorEpoch === MIRROR_COORDINATOR_EPOCH) return MIRRORED_TRANSACTION_IS_OPEN;
     if (entry === undefined || entry.epoch === NO_EPOCH) return APPEND;
     if (producerEpoch < entry.epoch) {
       return failure(
@@ -154,16 +189,17 @@ export class ProducerState {
   /** Applies an appended data batch with its final offsets. Does not validate it, because the leader already has. */
   update(header: BatchHeader): void {
     const { producerId, producerEpoch, baseOffset, maxTimestamp, isTransactional } = header;
-    if (producerId === NO_PRODUCER_ID) return;
+    const isMirrored = this.#isMirrored(header);
+    if (producerId === NO_PRODUCER_ID || (isMirrored && !isTransactional)) return;
     const known = this.#producers.get(producerId);
     const earlier = known?.epoch === producerEpoch ? known.batches : [];
     const begins = isTransactional && (known === undefined || known.currentTxnFirstOffset === NO_OFFSET);
     this.#put({
       producerId,
       epoch: producerEpoch,
-      batches: header.baseSequence === NO_SEQUENCE ? earlier : withNewest(earlier, of(header)),
+      batches: header.baseSequence === NO_SEQUENCE || isMirrored ? earlier : withNewest(earlier, of(header)),
       lastTimestamp: maxTimestamp,
-      coordinatorEpoch: known?.coordinatorEpoch ?? NO_EPOCH,
+      coordinatorEpoch: isMirrored ? MIRROR_COORDINATOR_EPOCH : (known?.coordinatorEpoch ?? NO_EPOCH),
       currentTxnFirstOffset: begins ? baseOffset : (known?.currentTxnFirstOffset ?? NO_OFFSET),
     });
     if (begins) this.transactions.begun(producerId, baseOffset);
@@ -173,14 +209,17 @@ export class ProducerState {
   endTransaction(header: BatchHeader, { outcome, coordinatorEpoch }: TransactionMarker): EndedTransaction | undefined {
     const { producerId, producerEpoch, lastOffset, maxTimestamp } = header;
     const known = this.#producers.get(producerId);
-    this.#put({
-      producerId,
-      epoch: producerEpoch,
-      batches: known?.epoch === producerEpoch ? known.batches : [],
-      lastTimestamp: maxTimestamp,
-      coordinatorEpoch,
-      currentTxnFirstOffset: NO_OFFSET,
-    });
+    if (this.#isMirrored(header) || coordinatorEpoch === MIRROR_COORDINATOR_EPOCH) this.#producers.delete(producerId);
+    else {
+      this.#put({
+        producerId,
+        epoch: producerEpoch,
+        batches: known?.epoch === producerEpoch ? known.batches : [],
+        lastTimestamp: maxTimestamp,
+        coordinatorEpoch,
+        currentTxnFirstOffset: NO_OFFSET,
+      });
+    }
     if (known === undefined || known.currentTxnFirstOffset === NO_OFFSET) return undefined;
     const firstOffset = known.currentTxnFirstOffset;
     const ended = { producerId, firstOffset, lastOffset, isAborted: outcome === 'abort' };
@@ -211,6 +250,11 @@ export class ProducerState {
     open.sort((left, right) => left.currentTxnFirstOffset - right.currentTxnFirstOffset);
     for (const { producerId, currentTxnFirstOffset } of open)
       this.transactions.begun(producerId, currentTxnFirstOffset);
+  }
+
+  #isMirrored({ partitionLeaderEpoch }: BatchHeader): boolean {
+    const { firstLocalEpoch } = this.mirrored;
+    return firstLocalEpoch !== undefined && partitionLeaderEpoch < firstLocalEpoch;
   }
 
   #put(entry: ProducerEntry): void {

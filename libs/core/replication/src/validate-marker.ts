@@ -1,5 +1,5 @@
 import { failure, NO_OFFSET, success, type Result } from '@milena/model';
-import type { ProducerEntry } from './producer-state';
+import { MIRROR_COORDINATOR_EPOCH, MIRRORED_TRANSACTION_IS_OPEN, type ProducerEntry } from './producer-state';
 
 /** A transaction marker that a coordinator requests to be written (WriteTxnMarkers). */
 export interface TransactionMarker {
@@ -18,6 +18,7 @@ export interface TransactionMarker {
  */
 export function validateMarker(entry: ProducerEntry | undefined, marker: TransactionMarker): Result<void> {
   if (entry === undefined) return success(undefined);
+  if (entry.coordinatorEpoch === MIRROR_COORDINATOR_EPOCH) return MIRRORED_TRANSACTION_IS_OPEN;
   const { producerEpoch, coordinatorEpoch, endsEpoch } = marker;
   const isOpen = entry.currentTxnFirstOffset !== NO_OFFSET;
   if (producerEpoch < entry.epoch || (endsEpoch && isOpen && producerEpoch === entry.epoch)) {

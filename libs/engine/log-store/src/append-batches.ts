@@ -16,6 +16,7 @@ import type { LogState } from './log-state';
 import type { LogAppend } from './partition-log-types';
 import { placeFollowerBatches, placeLeaderBatches, type PlacedBatches } from './place-batches';
 import { addSegment, createPartitionDirectory, rollLog } from './roll-log';
+import { INT32_MAX } from './segments/log-segment';
 import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
 
 /**
@@ -80,7 +81,8 @@ function append(log: LogState, { bytes, headers, appendTimestamp }: PlacedBatche
   const last = headers.at(-1);
   invariant(first !== undefined && last !== undefined, 'an append must contain at least one batch');
   try {
-    if (bytes.length <= log.config.segmentBytes) writeRun(log, bytes, headers);
+    if (bytes.length <= log.config.segmentBytes && last.lastOffset - first.baseOffset <= INT32_MAX)
+      writeRun(log, bytes, headers);
     else writeInRuns(log, bytes, headers);
   } catch (error) {
     if (error instanceof DiskError) undo(log, before, error);
@@ -97,7 +99,8 @@ function writeInRuns(log: LogState, bytes: Buffer, headers: readonly LoggedBatch
   let start = 0;
   let end = 0;
   for (const header of headers) {
-    if (run.length > 0 && end + header.sizeInBytes - start > log.config.segmentBytes) {
+    const isTooWide = header.lastOffset - (run[0] ?? header).baseOffset > INT32_MAX;
+    if (run.length > 0 && (isTooWide || end + header.sizeInBytes - start > log.config.segmentBytes)) {
       writeRun(log, bytes.subarray(start, end), run);
       run = [];
       start = end;
@@ -124,6 +127,11 @@ function writeRun(log: LogState, bytes: Buffer, headers: readonly LoggedBatch[])
   if (log.segments.isEmpty) begin(log);
   else if (log.segments.active.mustRoll(log.config, incoming, log.options.clock.wallMs())) rollLog(log);
   markGaps(log, headers);
+  // Compaction can leave a gap that is too wide for the relative offsets of one segment.
+  if (last.lastOffset - log.segments.active.baseOffset > INT32_MAX) {
+    log.logEndOffset = first.baseOffset;
+    rollLog(log);
+  }
   const { active } = log.segments;
   const atMs = log.options.clock.monotonicMs();
   const mark = {

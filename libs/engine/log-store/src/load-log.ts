@@ -9,9 +9,10 @@ import { LEADER_EPOCH_FILE } from './log-flusher';
 import { rewriteAfterFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
 import { LogStartMarker } from './checkpoints/log-start-marker';
+import { MirrorMarker } from './checkpoints/mirror-marker';
 import { OffsetMarker } from './checkpoints/offset-marker';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
-import { LogSegment } from './segments/log-segment';
+import { INT32_MAX, LogSegment } from './segments/log-segment';
 import { hasMovedUp, type BatchSurroundings } from './segments/moved-base-offset';
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
@@ -32,6 +33,7 @@ export interface LoadedLog {
   readonly unsyncedMarker: UnsyncedMarker;
   readonly gapMarker: OffsetMarker;
   readonly startMarker: LogStartMarker;
+  readonly mirrorMarker: MirrorMarker;
   /** Closed segments whose indexes were rebuilt and are not yet fsynced. */
   readonly rebuilt: readonly LogSegment[];
   readonly logStartOffset: Offset;
@@ -125,6 +127,7 @@ class LogLoader {
   readonly #marker: UnsyncedMarker;
   readonly #gapMarker: OffsetMarker;
   readonly #startMarker: LogStartMarker;
+  readonly #mirrorMarker: MirrorMarker;
   /** The log start offset that was stored. Unless the log is tiered, its first segment may raise it. */
   readonly #storedStart: Offset;
   /** The checkpointed recovery point, or the marker if that is lower: a truncation may be newer than the checkpoint. */
@@ -149,6 +152,7 @@ class LogLoader {
     this.#marker = new UnsyncedMarker(options, names);
     this.#gapMarker = new OffsetMarker(options, 'gaps', names);
     this.#startMarker = new LogStartMarker(options, names);
+    this.#mirrorMarker = new MirrorMarker(options, names);
     this.#storedStart = this.#startMarker.offset ?? options.logStartOffset ?? ZERO_OFFSET;
     this.#recoveryPoint = minOffset(recoveryPoint, this.#marker.offset ?? recoveryPoint);
     const epochs = recoveryRules === undefined ? loadEpochs(disk, dir) : undefined;
@@ -267,7 +271,9 @@ class LogLoader {
     if (baseOffset <= this.#end) return baseOffset === this.#end;
     if (this.#scanned.at(-1) !== this.#segments.active) return true;
     const wasIndexed = this.#lastIndexedOffset >= this.#end && this.#lastIndexedOffset < baseOffset;
-    if (baseOffset > this.#closedSegmentsDurableUpTo() || wasIndexed) return false;
+    // An append leaves an empty segment before a gap that no segment can span.
+    const isTooWide = this.#segments.active.size === 0 && baseOffset - this.#end > INT32_MAX + 1;
+    if (!isTooWide && (baseOffset > this.#closedSegmentsDurableUpTo() || wasIndexed)) return false;
     this.#lastGapEnd = baseOffset;
     return true;
   }
@@ -380,7 +386,7 @@ class LogLoader {
     // In a tiered log without records, only this epoch shows whether the deleted ones were those of the remote log.
     if (this.#startMarker.offset === this.#end && this.#epochAtStart !== NO_EPOCH)
       this.#epochs.assign(this.#epochAtStart, start);
-    const producers = new ProducerState();
+    const producers = new ProducerState(this.#mirrorMarker);
     snapshots.removeWhere((at) => at > this.#end);
     const unindexed = this.#scanned.filter((segment) => this.#segments.all.includes(segment));
     rewriteAfterFailedSync(
@@ -401,6 +407,7 @@ class LogLoader {
       unsyncedMarker: this.#marker,
       gapMarker: this.#gapMarker,
       startMarker: this.#startMarker,
+      mirrorMarker: this.#mirrorMarker,
       rebuilt,
       logStartOffset: start,
       logEndOffset: this.#end,

@@ -9,6 +9,7 @@ import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import type { PartitionMetadata } from './checkpoints/partition-metadata';
 import type { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import type { LogStartMarker } from './checkpoints/log-start-marker';
+import type { MirrorMarker } from './checkpoints/mirror-marker';
 import type { OffsetMarker } from './checkpoints/offset-marker';
 import type { StaleStateMarker } from './checkpoints/stale-state-marker';
 import type { UnsyncedMarker } from './checkpoints/unsynced-marker';
@@ -27,6 +28,7 @@ export interface LogState {
   /** Covers every offset gap that compaction or replication has left, so that recovery accepts it (`hasMovedUp`). */
   readonly gapMarker: OffsetMarker;
   readonly startMarker: LogStartMarker;
+  readonly mirrorMarker: MirrorMarker;
   readonly staleState: StaleStateMarker;
   readonly metadata: PartitionMetadata;
   readonly flusher: LogFlusher;

@@ -3,6 +3,7 @@ import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import { LogStartMarker } from './checkpoints/log-start-marker';
+import { MirrorMarker } from './checkpoints/mirror-marker';
 import { OffsetMarker } from './checkpoints/offset-marker';
 import { parentDirectory } from './checkpoints/small-file';
 import { StaleStateMarker } from './checkpoints/stale-state-marker';
@@ -24,6 +25,7 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
   const segments = new SegmentList();
   const epochs = new LeaderEpochCache();
   const metadata = new PartitionMetadata(disk, dir, { topicId, isDurable: false });
+  const mirrorMarker = new MirrorMarker(options, []);
   const flushed = { disk, dir, segments, epochs, metadata, logEndOffset: () => state.logEndOffset };
   const state: LogState = {
     options,
@@ -31,12 +33,13 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     segments,
     epochs,
     metadata,
-    producers: new ProducerState(),
+    producers: new ProducerState(mirrorMarker),
     snapshots: new ProducerSnapshots(disk, dir, logger),
     unsyncedMarker: new UnsyncedMarker(options, []),
     purgeMarker: new OffsetMarker(options, 'purged', []),
     gapMarker: new OffsetMarker(options, 'gaps', []),
     startMarker: new LogStartMarker(options, []),
+    mirrorMarker,
     staleState: new StaleStateMarker(disk, dir),
     flusher: new LogFlusher(flushed, ZERO_OFFSET, { parents: [parentDirectory(dir)], isAsLeft: false }),
     recovery: { scannedSegments: 0, truncatedBytes: 0, lostDurableData: false },

@@ -24,6 +24,7 @@ import { fetchRecords, type FetchAttempt } from './fetch-records';
 import type { LogConfig } from './log-config';
 import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
+import { markMirrored } from './mark-mirrored';
 import type {
   LogAppend,
   LogFetch,
@@ -171,6 +172,24 @@ export class PartitionLog {
 
   producer(producerId: ProducerId): ProducerEntry | undefined {
     return this.log.producers.entry(producerId);
+  }
+
+  /** The producers whose open transaction began in a mirrored batch, oldest first. */
+  mirroredTransactions(): readonly ProducerEntry[] {
+    return this.log.producers.mirroredTransactions();
+  }
+
+  /** The batches with a lower leader epoch are mirrored. Undefined if the log has never been a mirror. */
+  get firstLocalEpoch(): number | undefined {
+    return this.log.mirrorMarker.firstLocalEpoch;
+  }
+
+  /**
+   * Stores that the batches below leader epoch `firstLocalEpoch` come from another cluster (decision 88), so that they
+   * leave no producer state except for open transactions. Call it before they are appended. Throws DiskError.
+   */
+  markMirrored(firstLocalEpoch: number): void {
+    markMirrored(this.#working(), firstLocalEpoch);
   }
 
   /**
@@ -339,7 +358,7 @@ export class PartitionLog {
 
   /**
    * Removes all batches that contain offsets from `to` on, and updates the leader epoch cache and producer state.
-   * Returns true if data was removed.
+   * Returns true if data was removed. A mirrored log then ends with a batch, and never inside an offset gap.
    */
   truncateTo(to: Offset): boolean {
     return truncateTo(this.#working(), to);

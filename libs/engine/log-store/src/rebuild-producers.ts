@@ -2,6 +2,8 @@ import { MalformedInput } from '@milena/bytes';
 import { maxOffset, NO_PRODUCER_ID, type Offset } from '@milena/model';
 import { verifyCrc } from '@milena/record-batch';
 import type { ProducerState } from '@milena/replication';
+import { localLogStartOffset } from './log-start';
+import type { LogState } from './log-state';
 import { loggedBatch, updateProducerState } from './logged-batch';
 import type { ScannedBatch } from './segments/batch-scan';
 import { FileWindow } from './segments/file-window';
@@ -45,6 +47,12 @@ export function rebuildProducers(rebuild: ProducerRebuild): ReadonlySet<LogSegme
     }
   }
   return corrupt;
+}
+
+/** Rebuilds the producer state of an open log that has a segment. */
+export function rebuildProducersOf(log: LogState): void {
+  const { producers, snapshots, segments } = log;
+  rebuildProducers({ producers, snapshots, segments, localStart: localLogStartOffset(log) });
 }
 
 /**

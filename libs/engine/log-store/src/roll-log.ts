@@ -5,10 +5,11 @@ import type { LogState } from './log-state';
 import { segmentFileName } from './segments/segment-files';
 
 /** Creates the partition directory and its partition.metadata. A log has no directory before its first write. */
-export function createPartitionDirectory({ options, metadata, startMarker }: LogState): void {
+export function createPartitionDirectory({ options, metadata, startMarker, mirrorMarker }: LogState): void {
   options.disk.makeDirectory(options.dir);
   metadata.write();
   startMarker.set(startMarker.offset);
+  mirrorMarker.set(mirrorMarker.firstLocalEpoch);
 }
 
 /** Adds an empty active segment at `base`. */

@@ -1,11 +1,11 @@
 import { MalformedInput } from '@milena/bytes';
 import { maxOffset, minOffset, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import type { ScannedBatch } from './segments/batch-scan';
+import { scanHeaders, type ScannedBatch } from './segments/batch-scan';
 import type { LogSegment } from './segments/log-segment';
-import { localLogStartOffset, setLogStartOffset } from './log-start';
+import { setLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
-import { rebuildProducers } from './rebuild-producers';
+import { rebuildProducersOf } from './rebuild-producers';
 import { addSegment, createPartitionDirectory } from './roll-log';
 
 /**
@@ -31,7 +31,22 @@ export function removeSegments(log: LogState, removed: readonly LogSegment[]): v
 
 /** Implements `PartitionLog.truncateTo`: removes all batches that contain offsets from `to` on. */
 export function truncateTo(log: LogState, to: Offset): boolean {
-  return failLogOnError(log, () => truncateSegments(log, to));
+  const isMirrored = log.mirrorMarker.firstLocalEpoch !== undefined && to < log.logEndOffset;
+  return failLogOnError(log, () => truncateSegments(log, isMirrored ? endOfBatchesBelow(log, to) : to));
+}
+
+/**
+ * Returns the end of the last batch below `to`, or the log start offset if that is between them. The log of a mirror must
+ * not end inside an offset gap: no batch would take its followers there, and its last epoch may end earlier at the source.
+ */
+function endOfBatchesBelow({ segments, logStartOffset }: LogState, to: Offset): Offset {
+  const start = minOffset(logStartOffset, to);
+  for (const segment of segments.all.filter(({ baseOffset }) => baseOffset < to).reverse()) {
+    const cut = segment.find(to)?.position ?? segment.size;
+    const last = cut === 0 ? undefined : [...scanHeaders(segment.file, segment.batchStartBefore(cut - 1), cut)].at(-1);
+    if (last !== undefined) return maxOffset(start, last.header.nextOffset);
+  }
+  return start;
 }
 
 /** Implements `PartitionLog.truncateFullyAndStartAt`: removes all data and starts an empty log at `startOffset`. */
@@ -78,8 +93,8 @@ function truncateSegments(log: LogState, to: Offset): boolean {
   if (cut !== undefined) active.truncate(cut.position, end);
   settle(log, end);
   log.snapshots.removeWhere((at) => at > end);
-  const { producers, snapshots, segments } = log;
-  if (producers.size > 0) rebuildProducers({ producers, snapshots, segments, localStart: localLogStartOffset(log) });
+  // A mirrored marker leaves no producer state, but without it its transaction is open again.
+  if (log.producers.size > 0 || log.mirrorMarker.firstLocalEpoch !== undefined) rebuildProducersOf(log);
   return true;
 }
 

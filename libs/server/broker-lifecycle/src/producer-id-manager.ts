@@ -1,5 +1,7 @@
 import { allocateProducerIdsRpc } from '@milena/cluster-protocol';
 import type { ActiveControllerChannel } from '@milena/controller-client';
+import type { MetadataImage } from '@milena/metadata';
+import { MIRROR_PRODUCER_IDS_FROM } from '@milena/mirror';
 import { failure, producerId, success, type ProducerId, type Result } from '@milena/model';
 import { callController } from './call-controller';
 import type { ProducerIds } from './producer-ids';
@@ -11,6 +13,7 @@ export interface ProducerIdManagerOptions {
   readonly principal: string;
   readonly brokerEpoch: () => number;
   readonly controllerChannel: ActiveControllerChannel;
+  readonly image: () => Pick<MetadataImage, 'nextProducerId'>;
 }
 
 interface Block {
@@ -29,6 +32,9 @@ export class ProducerIdManager implements ProducerIds {
   constructor(private readonly options: ProducerIdManagerOptions) {}
 
   async next(): Promise<Result<ProducerId>> {
+    // Since the first link, the low ids are left to producers that come from its source without a restart.
+    const hasMoved = this.options.image().nextProducerId >= MIRROR_PRODUCER_IDS_FROM;
+    if (hasMoved && this.#block.end < MIRROR_PRODUCER_IDS_FROM) this.#block.next = this.#block.end;
     while (this.#block.next === this.#block.end) {
       this.#allocation ??= this.#allocate();
       const allocated = await this.#allocation;

@@ -143,7 +143,7 @@ export class BrokerServer {
     this.#lifecycle = this.#createLifecycle(principal);
     const waitForMetadata: BrokerContext['waitForMetadata'] = (offset, timeoutMs) =>
       this.#follower.waitFor(this.#ownOffset(offset), timeoutMs);
-    const producerIds = new ProducerIdManager({ nodeId, principal, brokerEpoch, controllerChannel });
+    const producerIds = new ProducerIdManager({ nodeId, principal, brokerEpoch, controllerChannel, image });
     const replicas = (): BrokerReplicas => this.#replicas;
     const coordinated = { ...options, image, waitForMetadata, logDirectoryPath: options.stateDir, replicas };
     this.#groups = new GroupCoordinators(coordinated);

@@ -70,7 +70,7 @@ export class LogMaintenance {
     this.#timers.set(name, timer);
   }
 
-  /** Deletes the segments that exceed their retention limits, and expires producer ids. */
+  /** Deletes the segments that exceed their retention limits, expires producer ids, and retries aborts. */
   expire(): void {
     const { clock, hosted, logger } = this.options;
     const now = clock.wallMs();
@@ -86,6 +86,7 @@ export class LogMaintenance {
             logStart: log.logStartOffset,
           });
         log.expireProducers(now);
+        partition.asLeader.abortMirroredTransactions();
       } catch (error) {
         logger.error('failed to apply log retention; retrying at the next retention check', {
           ...topicPartition,

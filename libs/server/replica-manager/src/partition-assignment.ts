@@ -127,6 +127,8 @@ export class PartitionAssignment {
     for (const topicId of delta.deletedTopics.keys()) {
       for (const partition of [...hosted.ofTopic(topicId)]) this.#remove(partition);
     }
+    // A leader must know whether its topic is read-only before it begins the epoch of a promotion.
+    this.#reconfigureMirrors(delta, image);
     const changed: Partition[] = [];
     const added: AssignedPartition[] = [];
     for (const assigned of this.#changedPartitions(delta, image)) {
@@ -186,7 +188,10 @@ export class PartitionAssignment {
     const remoteLog = image.remoteLog(partition.topicId, partition.topicPartition.partition);
     // A log that was tiered must also learn that it no longer is.
     if (remoteLog !== partition.tiering.committed || partition.log.isTiered) partition.applyRemoteLog(remoteLog, state);
-    partition.applyState(state);
+    partition.applyState(
+      state,
+      image.mirrorPartition(partition.topicId, partition.topicPartition.partition)?.truncation,
+    );
     if (assignedDirectory(state, nodeId) !== partition.directory.id) places?.enqueue(partition);
     if (before.leaderEpoch !== state.leaderEpoch) this.#leaderChanges.push(partition);
   }
@@ -371,6 +376,21 @@ export class PartitionAssignment {
         const partition = topic && hosted.byId(topic.id, topicPartition.partition);
         if (partition?.directory === directory) continue;
         this.#removeLog(directory, topicPartition, hasAllOf(partition, log) ? 'delete' : 'stray');
+      }
+    }
+  }
+
+  /** Applies the changes of mirror topics and links that affect the settings of replicas. */
+  #reconfigureMirrors(delta: MetadataDelta, image: MetadataImage): void {
+    const { hosted, settingsOf } = this.options;
+    for (const topicId of delta.hasChanged('mirrorLinks') ? image.mirrorTopics.keys() : delta.changedMirrorTopics) {
+      let settings: TopicSettings | undefined;
+      for (const partition of hosted.ofTopic(topicId)) {
+        settings ??= settingsOf(image, partition.topicPartition.topic);
+        const isChanged =
+          settings.firstLocalEpoch !== partition.settings.firstLocalEpoch ||
+          settings.compaction.isSuspended !== partition.settings.compaction.isSuspended;
+        if (isChanged) partition.reconfigure(settings);
       }
     }
   }

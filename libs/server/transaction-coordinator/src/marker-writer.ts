@@ -1,6 +1,6 @@
 import type { BrokerPeers } from '@milena/broker-lifecycle';
 import { writeMarkersRpc, type TxnMarkerEntry } from '@milena/cluster-protocol';
-import type { MetadataImage } from '@milena/metadata';
+import { isReadOnlyMirrorName, type MetadataImage } from '@milena/metadata';
 import { NO_NODE, type ErrorName, type TopicPartition } from '@milena/model';
 import { sleep, withClientSpan, type Logger, type Timers } from '@milena/platform';
 import type { DecidedTransaction } from './active-transactions';
@@ -78,9 +78,10 @@ export class MarkerWriter {
   async #end(decided: DecidedTransaction, place: TopicPartition, isOver: () => boolean): Promise<boolean> {
     const end = endOf(decided, place);
     while (!isOver()) {
-      const state = this.options.image().topicByName(place.topic)?.partition(place.partition);
-      // The partition was deleted and needs no marker.
-      if (state === undefined) return true;
+      const image = this.options.image();
+      const state = image.topicByName(place.topic)?.partition(place.partition);
+      // The partition was deleted and needs no marker, also if a mirror has taken its name since.
+      if (state === undefined || isReadOnlyMirrorName(image, place.topic)) return true;
       const error =
         state.leader === NO_NODE ? 'LEADER_NOT_AVAILABLE' : await this.#to(state.leader).write(end, decided.trace);
       if (error === 'NONE') return true;

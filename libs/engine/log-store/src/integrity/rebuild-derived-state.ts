@@ -35,7 +35,7 @@ export async function rebuildDerivedState(
   const snapshot = isCompacted ? { offset: start, entries: [] } : snapshots.loadNewest(start, staleFrom);
   if (segments.from(snapshot.offset).some(({ corruptRanges }) => corruptRanges.length > 0))
     throw new ScanInterrupted('the log still has a corrupt range');
-  const producers = new ProducerState();
+  const producers = new ProducerState(log.mirrorMarker);
   producers.restore(snapshot.entries);
   const replay = { log, request, producers, from: snapshot.offset };
   const rewritten = new Set<Offset>();

@@ -15,7 +15,7 @@ export async function producersAt(log: LogState, at: Offset, isOpen: () => boole
   const { segments, snapshots, truncations } = log;
   const snapshot = snapshots.loadNewest(segments.first.baseOffset, at);
   if (snapshot.offset === at) return withoutPurgedTransactions(log, at, snapshot.entries);
-  const producers = new ProducerState();
+  const producers = new ProducerState(log.mirrorMarker);
   producers.restore(snapshot.entries);
   const pause: Pause = () => Promise.resolve(isOpen());
   for (const segment of segments.from(snapshot.offset).filter(({ baseOffset }) => baseOffset < at)) {

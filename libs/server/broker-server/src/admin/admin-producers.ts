@@ -1,5 +1,6 @@
 import type { Plain } from '@milena/cluster-protocol';
 import type { BrokerContext } from '@milena/kafka-apis';
+import { isReadOnlyMirrorName } from '@milena/metadata';
 import {
   errorInfo,
   failure,
@@ -40,14 +41,16 @@ export function listProducers(
 }
 
 export async function listOpenTransactions(
-  { replicaManager, replicaLogs, config, platform }: BrokerContext,
+  { replicaManager, replicaLogs, config, platform, image }: BrokerContext,
   { topic, limit, minIdleMs = config.server.number('transaction.max.timeout.ms') }: Plain<ListOpenTransactionsRequest>,
 ): Promise<Result<Plain<ListOpenTransactionsResponse>>> {
   // Clients choose timestamps, so 0 must also find a transaction whose records are in the future.
   const newestMs = minIdleMs === 0 ? Infinity : platform.clock.wallMs() - minIdleMs;
   const led = replicaLogs
     .list(undefined, Infinity)
-    .filter(({ isLeader, topicPartition }) => isLeader && (topic === '' || topicPartition.topic === topic));
+    .filter(({ isLeader, topicPartition }) => isLeader && (topic === '' || topicPartition.topic === topic))
+    // The transactions of a mirror belong to the coordinators of its source, and are old while it catches up.
+    .filter(({ topicPartition }) => !isReadOnlyMirrorName(image(), topicPartition.topic));
   const open: Plain<PartitionProducer>[] = [];
   for (const [index, { topicPartition }] of led.entries()) {
     if ((index + 1) % SLICE_PARTITIONS === 0) await sleep(platform.timers, 0);

@@ -1,7 +1,8 @@
 import { serverConfigLayers, type BrokerConfig } from '@milena/broker-lifecycle';
 import { layeredServerConfig, resolveTopicConfig } from '@milena/config-schema';
 import { deleteRecords, type ResponseInputOf } from '@milena/kafka-protocol';
-import { isInternalTopic, type MetadataImage } from '@milena/metadata';
+import { isInternalTopic, isReadOnlyMirrorName, type MetadataImage } from '@milena/metadata';
+import { readOnlyMirrorError } from '@milena/mirror';
 import { errorCode, failure, success, type Result } from '@milena/model';
 import type { RecordDeletion } from '@milena/replica-manager';
 import type { ApiHandler } from '../api-handler';
@@ -45,7 +46,7 @@ export const deleteRecordsApi: ApiHandler<typeof deleteRecords> = {
   },
 };
 
-/** Validates a deletion. The topic must not be internal, and its `cleanup.policy` must include `delete`. */
+/** Validates a deletion. The topic must not be internal or a read-only mirror, and its `cleanup.policy` must include `delete`. */
 export function checkedDeletion(
   image: MetadataImage,
   config: BrokerConfig,
@@ -57,6 +58,7 @@ export function checkedDeletion(
   if (!found.ok) return found;
   if (isInternalTopic(topic))
     return failure('INVALID_TOPIC_EXCEPTION', `cannot delete records of internal topic '${topic}'`);
+  if (isReadOnlyMirrorName(image, topic)) return readOnlyMirrorError(topic);
   const own = image.config({ type: 'TOPIC', name: topic });
   const policy = resolveTopicConfig(own, layeredServerConfig(serverConfigLayers(image, config))).list('cleanup.policy');
   if (!policy.includes('delete'))

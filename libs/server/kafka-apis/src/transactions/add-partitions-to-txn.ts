@@ -1,4 +1,5 @@
 import { addPartitionsToTxn, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import { isReadOnlyMirrorName } from '@milena/metadata';
 import { errorCode, producerId, type ErrorName } from '@milena/model';
 import type { BrokerContext } from '../broker-context';
 import type { ApiHandler } from '../api-handler';
@@ -15,7 +16,7 @@ const KNOWN_ERRORS = { fencedSince: 2, abortableSince: 5 };
 
 /**
  * AddPartitionsToTxn: older clients send it before they produce. Either all partitions are added or none: if one does
- * not exist, the others get OPERATION_NOT_ATTEMPTED.
+ * not exist or is a read-only mirror, the others get OPERATION_NOT_ATTEMPTED.
  */
 export const addPartitionsToTxnApi: ApiHandler<typeof addPartitionsToTxn> = {
   api: addPartitionsToTxn,
@@ -41,15 +42,16 @@ export const addPartitionsToTxnApi: ApiHandler<typeof addPartitionsToTxn> = {
 async function add(transaction: Transaction, broker: BrokerContext, version: number): Promise<readonly TopicResult[]> {
   const { topics, transactionalId, producerEpoch, verifyOnly } = transaction;
   const image = broker.image();
-  const missing = (name: string, partition: number): ErrorName | undefined => {
+  const rejection = (name: string, partition: number): ErrorName | undefined => {
     const found = requestedPartition(image, { name }, partition);
-    return found.ok ? undefined : found.error.code;
+    if (!found.ok) return found.error.code;
+    return isReadOnlyMirrorName(image, name) ? 'POLICY_VIOLATION' : undefined;
   };
-  const allExist = topics.every(({ name, partitions }) =>
-    partitions.every((each) => missing(name, each) === undefined),
+  const areWritable = topics.every(({ name, partitions }) =>
+    partitions.every((each) => rejection(name, each) === undefined),
   );
   const outcome = async (): Promise<ErrorName> => {
-    if (!allExist) return 'OPERATION_NOT_ATTEMPTED';
+    if (!areWritable) return 'OPERATION_NOT_ATTEMPTED';
     if (transactionalId === '' || transaction.producerId < 0) return 'INVALID_REQUEST';
     return broker.transactions.addPartitions({
       transactionalId,
@@ -64,7 +66,7 @@ async function add(transaction: Transaction, broker: BrokerContext, version: num
     name,
     resultsByPartition: partitions.map((partitionIndex) => ({
       partitionIndex,
-      partitionErrorCode: errorCode((allExist ? undefined : missing(name, partitionIndex)) ?? error),
+      partitionErrorCode: errorCode((areWritable ? undefined : rejection(name, partitionIndex)) ?? error),
     })),
   }));
 }

@@ -120,7 +120,7 @@ export class StoreOwnership {
     const before = image();
     let stored = await store.get(OWNER_KEY, OWNER_BYTES_MAX, signal);
     if (!stored.ok && stored.error.kind === 'not-found') {
-      if (hasRemoteRecords(before)) return this.#missing(self.value);
+      if (hasAnyRemoteRecords(before)) return this.#missing(self.value);
       const claimed = await this.#claimIfUnused(self.value);
       if (!claimed.ok && claimed.error.kind !== 'exists') return unverified(claimed.error.message);
       stored = await store.get(OWNER_KEY, OWNER_BYTES_MAX, signal);
@@ -191,7 +191,7 @@ function unverified(message: string): Verdict {
   return { ownership: 'unverified', message };
 }
 
-function hasRemoteRecords(image: MetadataImage): boolean {
+function hasAnyRemoteRecords(image: MetadataImage): boolean {
   for (const { state } of image.remoteLogs()) if (hasRemoteRecords(state)) return true;
   return false;
 }

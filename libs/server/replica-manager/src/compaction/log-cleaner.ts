@@ -99,7 +99,7 @@ export class LogCleaner {
     return [...hosted.all()].flatMap((partition) => {
       const { settings, role, log } = partition;
       const isServed = role.kind === 'leader' || role.kind === 'follower';
-      if (!settings.isCompacted || !isServed || log.failure !== undefined) return [];
+      if (!settings.isCompacted || settings.compaction.isSuspended || !isServed || log.failure !== undefined) return [];
       if (this.#uncleanable.has(partition) || log.integrity.corruptRanges().length > 0) return [];
       if (log.integrity.hasStaleState) return [];
       try {

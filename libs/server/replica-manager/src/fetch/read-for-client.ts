@@ -3,6 +3,7 @@ import type { ErrorName } from '@milena/model';
 import { divergenceOf } from '@milena/replication';
 import type { DiskFetch } from './disk-fetch';
 import type { FetchEntry, FetchOutcome } from './fetch-request';
+import { epochHistory } from '../partition/epoch-history';
 import type { Isolation } from '../partition/isolation';
 import type { Partition } from '../partition/partition';
 import { toRead, type LazyReadBudget } from '../partition/read-records';
@@ -31,7 +32,7 @@ export function readForClient(
   const leaderError = partition.leaderError(entry.currentLeaderEpoch);
   const isFollowerRead = leaderError === 'NOT_LEADER_OR_FOLLOWER' && mayReadFollower;
   if (leaderError !== undefined && !isFollowerRead) return failedFetch(entry, leaderError, partition);
-  const divergence = divergenceOf(partition.log, entry);
+  const divergence = divergenceOf(epochHistory(partition), entry);
   if (divergence === 'out-of-range') return failedFetch(entry, 'OFFSET_OUT_OF_RANGE', partition);
   if (divergence !== undefined) return { ...fetchOutcome(partition, entry), divergingEpoch: divergence };
   const { fetchOffset } = entry;

@@ -18,6 +18,7 @@ export async function copySlice(from: PartitionLog, to: PartitionLog, maxBytes: 
 
 /** Returns the read that continues the copy, or undefined if `to` has caught up. Empties a copy that has diverged. */
 function nextRead(from: PartitionLog, to: PartitionLog, maxBytes: number): LogRead | undefined {
+  if (from.firstLocalEpoch !== undefined) to.markMirrored(from.firstLocalEpoch);
   if (isPrefix(to, from)) to.raisePurgeOffset(from.purgeOffset);
   else if (from.localLogStartOffset === from.logStartOffset) to.startCopyOf(from);
   else {

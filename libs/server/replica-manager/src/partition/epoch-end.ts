@@ -1,3 +1,4 @@
+import { epochHistory } from './epoch-history';
 import type { EpochEndResult, EpochEndQuery } from './offset-query';
 import type { Partition } from './partition';
 
@@ -10,6 +11,6 @@ export function epochEnd(partition: Partition, query: EpochEndQuery): EpochEndRe
   if (error !== undefined) {
     return { topicPartition, error, leaderEpoch: -1, endOffset: -1, currentLeader: partition.leader };
   }
-  const { epoch, endOffset } = partition.log.endOffsetForEpoch(query.leaderEpoch);
+  const { epoch, endOffset } = epochHistory(partition).endOffsetForEpoch(query.leaderEpoch);
   return { topicPartition, error: 'NONE', leaderEpoch: epoch, endOffset };
 }

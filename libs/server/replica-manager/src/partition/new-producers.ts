@@ -34,6 +34,11 @@ export class NewProducers {
     this.#firstId = firstId;
   }
 
+  /** Forgets the id: a producer of a mirror's source may continue its sequence here after a failover. */
+  clear(): void {
+    this.#firstId = undefined;
+  }
+
   /** Applies the first state that this replica sees of a leader epoch. */
   epochBegan({ leader, isr, elr, leaderRecoveryState }: PartitionState, logEndOffset: Offset): void {
     const { nodeId } = this.options;

@@ -1,9 +1,16 @@
 import type { LogAppend } from '@milena/log-store';
 import type { PartitionState } from '@milena/metadata';
+import { readOnlyMirrorError } from '@milena/mirror';
 import { invariant, maxOffset, success, type ErrorName, type Offset, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import type { BatchHeader } from '@milena/record-batch';
-import { LeaderState, type FollowerFetch, type IsrDecision, type IsrProposal } from '@milena/replication';
+import { encodeTransactionMarker, type BatchHeader } from '@milena/record-batch';
+import {
+  LeaderState,
+  MIRROR_COORDINATOR_EPOCH,
+  type FollowerFetch,
+  type IsrDecision,
+  type IsrProposal,
+} from '@milena/replication';
 import { AckQueue } from './ack-queue';
 import type { LocalReplica, ReplicaOwner } from './local-replica';
 
@@ -76,6 +83,7 @@ export class PartitionLeader<Partition extends ReplicaOwner> {
   append(batches: Buffer, header?: BatchHeader): Result<LogAppend> {
     const { replica } = this;
     const { log, leader, newProducers, options } = replica;
+    if (replica.settings.isReadOnlyMirror) return readOnlyMirrorError(options.topicPartition.topic);
     const before = log.logEndOffset;
     const isLeader = replica.leaderState?.leaderEpoch === leader.leaderEpoch;
     invariant(isLeader, 'only the leader of the latest leader epoch may assign offsets', options.topicPartition);
@@ -88,6 +96,28 @@ export class PartitionLeader<Partition extends ReplicaOwner> {
     if (!appended.ok || appended.value.isDuplicate || log.logEndOffset === before) return appended;
     this.#appended(batches.length);
     return appended;
+  }
+
+  /**
+   * Aborts the transactions that were open when a mirror became writable, if this broker leads it: no coordinator will end
+   * them. A later call completes what a full disk or corruption has prevented.
+   */
+  abortMirroredTransactions(): void {
+    const { log, settings, leaderState, options } = this.replica;
+    if (leaderState === undefined || log.firstLocalEpoch === undefined || settings.isReadOnlyMirror) return;
+    const open = log.mirroredTransactions();
+    // A corrupt range may hold the commit marker.
+    if (open.length === 0 || log.integrity.hasStaleState || log.integrity.corruptRanges().length > 0) return;
+    const timestamp = options.clock.wallMs();
+    const marker = { outcome: 'abort', coordinatorEpoch: MIRROR_COORDINATOR_EPOCH, timestamp } as const;
+    for (const { producerId, epoch: producerEpoch, currentTxnFirstOffset: firstOffset } of open) {
+      if (!this.append(encodeTransactionMarker({ ...marker, producerId, producerEpoch })).ok) return;
+      options.logger.info('aborted open transaction of a former mirror', {
+        ...options.topicPartition,
+        producerId,
+        firstOffset,
+      });
+    }
   }
 
   /** Appends a mirror's batches with the source's offsets and epochs, as `PartitionLog.appendAsFollower`. */

@@ -14,9 +14,9 @@ import {
   type Uuid,
 } from '@milena/model';
 import type { PartitionLog } from '@milena/log-store';
-import type { PartitionState } from '@milena/metadata';
+import type { MirrorPartition, PartitionState } from '@milena/metadata';
 import { DiskError } from '@milena/platform';
-import type { LeaderState } from '@milena/replication';
+import { ALL_EPOCHS_MIRRORED, type LeaderState } from '@milena/replication';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
 import { PartitionTiering } from '../tiering/partition-tiering';
 import type { CurrentLeader } from './current-leader';
@@ -146,22 +146,45 @@ export class Partition {
 
   /**
    * Applies the partition's state from the metadata log, becoming leader or follower. This broker must be a replica.
+   * `truncation` is that of the partition's mirror state, if it has one.
    */
-  applyState(state: PartitionState): void {
+  applyState(state: PartitionState, truncation: MirrorPartition['truncation']): void {
+    this.#markMirrored(state);
     if (this.role.kind === 'offline' || state.leaderEpoch < this.leader.leaderEpoch) return;
     const isSameEpoch = state.leaderEpoch === this.leader.leaderEpoch;
     this.#replica.leader = { leaderId: state.leader, leaderEpoch: state.leaderEpoch };
     this.#assignment = { isr: state.isr, addingReplicas: state.addingReplicas };
     this.asFollower.leaderIs(state.leader);
     if (!isSameEpoch) this.#replica.newProducers.epochBegan(state, this.log.logEndOffset);
+    if (this.settings.isReadOnlyMirror) this.#replica.newProducers.clear();
     if (isSameEpoch && this.role.kind === 'leader') {
       this.asLeader.update(state);
     } else if (state.leader === this.#options.nodeId) {
+      if (!isSameEpoch && truncation?.leaderEpoch === state.leaderEpoch && !this.#followSource(truncation.offset))
+        return;
       this.#makeLeader(state);
     } else if (!isSameEpoch) {
       this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
       this.#options.events.onRoleChanged(this);
     }
+  }
+
+  /** Stores in the log which of its batches are mirrored. A topic becomes writable only together with a new leader epoch. */
+  #markMirrored({ leaderEpoch }: PartitionState): void {
+    const { log } = this;
+    // Metadata that was restored may have a former mirror as an ordinary topic.
+    const isOrphan = log.firstLocalEpoch === ALL_EPOCHS_MIRRORED;
+    const epoch = this.settings.firstLocalEpoch ?? (isOrphan ? leaderEpoch : undefined);
+    if (epoch === undefined || this.role.kind === 'offline') return;
+    void this.#replica.onLog(() => success(log.markMirrored(epoch)));
+  }
+
+  /** Truncates the log of a mirror like that of its source. Returns false if the partition has gone offline. */
+  #followSource(to: Offset): boolean {
+    const facts = { ...this.topicPartition, offset: to, logEndOffset: this.log.logEndOffset };
+    this.#options.logger.warn('truncating mirror partition to follow its source', facts);
+    this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
+    return this.asFollower.truncateTo(to).ok;
   }
 
   /**
@@ -181,6 +204,7 @@ export class Partition {
     else if (!this.tiering.isReadyToLead) this.#awaitRestart(state);
     else if (!this.asLeader.begin(state)) return;
     this.#options.events.onRoleChanged(this);
+    this.asLeader.abortMirroredTransactions();
     this.#replica.tieringIsDue();
   }
 
@@ -205,6 +229,7 @@ export class Partition {
     }
     this.#election = undefined;
     this.#options.events.onRoleChanged(this);
+    this.asLeader.abortMirroredTransactions();
     this.#replica.tieringIsDue();
     return success(undefined);
   }
@@ -268,6 +293,7 @@ export class Partition {
 
   /** Wakes the readers that wait for the last stable offset, after the log has rebuilt its producer state. */
   stableOffsetChanged(): void {
+    this.asLeader.abortMirroredTransactions();
     this.#replica.highWatermarkAdvanced();
   }
 

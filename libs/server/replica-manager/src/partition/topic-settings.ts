@@ -6,9 +6,10 @@ import {
   type TopicConfig,
 } from '@milena/config-schema';
 import type { LogConfig } from '@milena/log-store';
-import { isTieredTopic, type MetadataImage } from '@milena/metadata';
+import { isReadOnlyMirror, isTieredTopic, type MetadataImage } from '@milena/metadata';
 import type { RecordPart } from '@milena/model';
 import { STORED_RECORDS_BYTES_MAX, type Compression } from '@milena/record-batch';
+import { ALL_EPOCHS_MIRRORED } from '@milena/replication';
 import { throttleSettings, type ThrottleSettings } from '../throttle/throttle-settings';
 import { tieringSettings, type TieringSettings } from '../tiering/tiering-settings';
 
@@ -46,9 +47,13 @@ export interface TopicSettings {
   readonly tiering: TieringSettings | undefined;
   /** Whether the topic is a mirror, to which only the mirror fetcher writes. */
   readonly isReadOnlyMirror: boolean;
+  /** The batches with a lower leader epoch are mirrored. Undefined if the topic has never been a mirror. */
+  readonly firstLocalEpoch: number | undefined;
 }
 
 export interface CompactionSettings {
+  /** Whether the topic is a read-only mirror of a link that does not compact its mirrors. */
+  readonly isSuspended: boolean;
   /** `min.cleanable.dirty.ratio`: the fraction of uncompacted bytes above which a log is compacted. */
   readonly minDirtyRatio: number;
   /** `min.compaction.lag.ms`: minimum time for which a record stays uncompacted. `maxLagMs` is the maximum. */
@@ -73,7 +78,11 @@ export function topicSettings(
 ): TopicSettings {
   const server = layeredServerConfig(layers);
   const config = resolveTopicConfig(image.config({ type: 'TOPIC', name: topic }), server);
-  const log = logConfig(config, server);
+  const topicId = image.topicByName(topic)?.id;
+  const mirror = topicId === undefined ? undefined : image.mirrorTopic(topicId);
+  const link = mirror && image.mirrorLink(mirror.linkId);
+  const isReadOnly = isReadOnlyMirror(mirror);
+  const log = logConfig(config, server, isReadOnly);
   return {
     log,
     minInsyncReplicas: config.number('min.insync.replicas'),
@@ -83,6 +92,7 @@ export function topicSettings(
     isCompacted: config.list('cleanup.policy').includes('compact'),
     validatedParts: (['key', 'value'] as const).filter((part) => config.boolean(`confluent.${part}.schema.validation`)),
     compaction: {
+      isSuspended: isReadOnly && link?.settings.compactsMirrors !== true,
       minDirtyRatio: config.number('min.cleanable.dirty.ratio'),
       minLagMs: config.number('min.compaction.lag.ms'),
       maxLagMs: config.number('max.compaction.lag.ms'),
@@ -96,7 +106,8 @@ export function topicSettings(
     fileDeleteDelayMs: config.number('file.delete.delay.ms'),
     throttle: throttleSettings(config, nodeId),
     tiering: isTieredTopic(image, topic) ? tieringSettings(config, server, log) : undefined,
-    isReadOnlyMirror: false,
+    isReadOnlyMirror: isReadOnly,
+    firstLocalEpoch: mirror && (mirror.firstWritableEpoch ?? ALL_EPOCHS_MIRRORED),
   };
 }
 
@@ -123,9 +134,10 @@ function topicCompression(config: TopicConfig): TopicCompression {
   }
 }
 
-function logConfig(config: TopicConfig, server: EffectiveServerConfig): LogConfig {
+function logConfig(config: TopicConfig, server: EffectiveServerConfig, isMirror: boolean): LogConfig {
   const policy = config.list('cleanup.policy');
-  const isDeleted = policy.includes('delete');
+  // The log start offset of a read-only mirror follows that of its source.
+  const isDeleted = policy.includes('delete') && !isMirror;
   // The active segment is never compacted, so it must roll within `max.compaction.lag.ms`.
   const segmentMsMax = policy.includes('compact') ? config.number('max.compaction.lag.ms') : Infinity;
   return {

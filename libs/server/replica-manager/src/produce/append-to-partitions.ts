@@ -1,4 +1,5 @@
 import type { LogAppend } from '@milena/log-store';
+import { readOnlyMirrorError } from '@milena/mirror';
 import { addOffset, errorInfo, failure, type ErrorName } from '@milena/model';
 import type { Tracer } from '@milena/platform';
 import type { BatchResult, BatchView, RejectedBatch } from '@milena/record-batch';
@@ -85,6 +86,8 @@ function appendEntry(
   const { topicPartition } = entry;
   if (!lookup.found) {
     const { error, currentLeader } = lookup;
+    if (error === 'POLICY_VIOLATION')
+      return failedOutcome(topicPartition, error, { message: readOnlyMirrorError(topicPartition.topic).error.message });
     return failedOutcome(topicPartition, error, currentLeader && { currentLeader });
   }
   const { partition } = lookup;

@@ -7,7 +7,7 @@ import type { SchemaCheck } from './schema-check';
 
 /** One entry of a produce request on its way to the log. Transaction verification and validation fill in their results. */
 export class PendingAppend {
-  /** The partition when the request arrived. One that has been removed since is no longer a leader. */
+  /** The partition when the request arrived. One that has been removed since is no longer a leader. A read-only mirror counts as not found. */
   readonly lookup: PartitionLookup;
   /** Set for a transactional batch. */
   guard: TransactionGuard | undefined;
@@ -22,6 +22,10 @@ export class PendingAppend {
     readonly entry: AppendEntry,
     hosted: HostedPartitions,
   ) {
-    this.lookup = hosted.find(entry.topicPartition, entry.topicId);
+    const lookup = hosted.find(entry.topicPartition, entry.topicId);
+    // A broker that is not the leader may not have seen a promotion yet, so it returns its usual, retriable error.
+    const isReadOnly =
+      lookup.found && lookup.partition.settings.isReadOnlyMirror && lookup.partition.role.kind === 'leader';
+    this.lookup = isReadOnly ? { found: false, error: 'POLICY_VIOLATION' } : lookup;
   }
 }

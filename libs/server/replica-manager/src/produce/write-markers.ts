@@ -1,5 +1,6 @@
 import { addOffset, failure, NO_EPOCH, timestampMs, type Result, type TopicPartition, type Uuid } from '@milena/model';
 import type { LogAppend } from '@milena/log-store';
+import { readOnlyMirrorError } from '@milena/mirror';
 import type { Clock } from '@milena/platform';
 import { encodeTransactionMarker, type NewTransactionMarker } from '@milena/record-batch';
 import { validateMarker, type TransactionMarker } from '@milena/replication';
@@ -55,6 +56,7 @@ export function writeMarkers(
 function writeMarker(partition: Partition, { marker }: MarkerEntry, clock: Clock): Result<LogAppend> {
   const error = partition.leaderError(NO_EPOCH);
   if (error !== undefined) return failure(error, 'This broker cannot serve as the leader of the partition.');
+  if (partition.settings.isReadOnlyMirror) return readOnlyMirrorError(partition.topicPartition.topic);
   if (partition.leaderState?.hasMinIsr !== true)
     return failure('NOT_ENOUGH_REPLICAS', 'The ISR is smaller than min.insync.replicas.');
   const accepted = validateMarker(partition.log.producer(marker.producerId), marker);

@@ -1,7 +1,8 @@
 import { isDeferred, type LogRead } from '@milena/log-store';
-import { success, ZERO_OFFSET, type Result } from '@milena/model';
+import { NO_OFFSET, success, ZERO_OFFSET, type Result } from '@milena/model';
 import { readBatchExtent } from '@milena/record-batch';
-import { divergenceOf, type ReplicaFetchPartition, type ReplicaFetchResult } from '@milena/replication';
+import { divergenceOf, type EpochEnd, type ReplicaFetchPartition, type ReplicaFetchResult } from '@milena/replication';
+import { epochHistory } from '../partition/epoch-history';
 import type { Partition } from '../partition/partition';
 import { toRead, type CopyingBudget } from '../partition/read-records';
 import type { CatchUpReads } from './catch-up-reads';
@@ -24,7 +25,7 @@ export function validateFollowerPosition(
     return replicaResult(fetch, { error: 'UNKNOWN_LEADER_EPOCH' });
   }
   const { logStartOffset, localLogStartOffset, logEndOffset } = partition.log;
-  const divergence = divergenceOf(partition.log, fetch);
+  const divergence = divergenceOf(epochHistory(partition), fetch) ?? tailOfFormerLeader(partition, replicaId, fetch);
   const isOutside =
     fetch.fetchOffset < logStartOffset || (divergence === undefined && fetch.fetchOffset > logEndOffset);
   if (isOutside || divergence === 'out-of-range') {
@@ -36,6 +37,20 @@ export function validateFollowerPosition(
     return replicaResult(fetch, { error: 'OFFSET_MOVED_TO_TIERED_STORAGE', highWatermark });
   }
   return replicaResult(fetch, { highWatermark, logStartOffset, logEndOffset, divergingEpoch: divergence });
+}
+
+/**
+ * Makes the follower of a read-only mirror discard what only an earlier leader gave it. The leader may have fetched the same
+ * offsets of the same source epoch meanwhile, but after a compaction or a truncation of the source, which no epoch shows.
+ */
+function tailOfFormerLeader(
+  { leaderState, settings }: Partition,
+  replicaId: number,
+  { fetchOffset, lastFetchedEpoch: epoch }: ReplicaFetchPartition,
+): EpochEnd | undefined {
+  if (!settings.isReadOnlyMirror || leaderState?.follower(replicaId)?.logEndOffset !== NO_OFFSET) return undefined;
+  const { epochStartOffset: endOffset } = leaderState;
+  return epoch >= 0 && fetchOffset > endOffset ? { epoch, endOffset } : undefined;
 }
 
 /** Reads records for a follower whose fetch position has passed `validateFollowerPosition`. */

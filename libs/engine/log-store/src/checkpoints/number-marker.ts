@@ -1,0 +1,48 @@
+import type { PartitionLogOptions } from '../partition-log-types';
+
+/**
+ * The empty file `<kind>-<number>` in a partition directory, which stores a number that may be absent. Like an
+ * `OffsetMarker`, the file needs no free space and is not synced.
+ */
+export class NumberMarker<Value extends number> {
+  #value: Value | undefined;
+  /** The name of the file, if there is one. */
+  #name: string | undefined;
+
+  /** `names` are the files in the partition directory. */
+  constructor(
+    private readonly options: Pick<PartitionLogOptions, 'disk' | 'dir'>,
+    private readonly kind: 'tiered' | 'mirrored',
+    names: readonly string[],
+  ) {
+    // A directory that was copied over another may have several markers. The lowest log start offset deletes nothing.
+    const [lowest, ...others] = names
+      .filter((name) => name.startsWith(`${kind}-`))
+      .map((name) => ({ name, at: Number(/^\w+-(\d{1,16})$/.exec(name)?.[1]) }))
+      .filter(({ at }) => Number.isSafeInteger(at))
+      .sort((left, right) => left.at - right.at);
+    for (const { name } of others) options.disk.removeFile(`${options.dir}/${name}`);
+    this.#name = lowest?.name;
+    this.#value = lowest?.at as Value | undefined;
+  }
+
+  protected get value(): Value | undefined {
+    return this.#value;
+  }
+
+  /**
+   * Stores the number, or removes the marker. For a log without a directory, call it again once there is one. Throws
+   * DiskError.
+   */
+  set(value: Value | undefined): void {
+    const { disk, dir } = this.options;
+    const hasFile = value !== undefined && (this.#name !== undefined || disk.exists(dir));
+    const name = hasFile ? `${this.kind}-${value}` : undefined;
+    if (name === undefined) {
+      if (this.#name !== undefined) disk.removeFile(`${dir}/${this.#name}`);
+    } else if (this.#name === undefined) disk.open(`${dir}/${name}`, { create: true }).close();
+    else if (this.#name !== name) disk.rename(`${dir}/${this.#name}`, `${dir}/${name}`);
+    this.#name = name;
+    this.#value = value;
+  }
+}
