@@ -6,3 +6,6 @@ export { linkCoordinator } from './link-coordinator';
 export { nextLinkState, nextTopicState, type MirrorAction } from './state-transitions';
 export { MIRROR_PRODUCER_IDS_FROM } from './mirror-producer-ids';
 export { readOnlyMirrorError } from './read-only-mirror-error';
+export { committedPrefix } from './fetch/committed-prefix';
+export { MirrorLag } from './fetch/mirror-lag';
+export { positionBeforeDivergence, type FetchPosition } from './fetch/position-before-divergence';

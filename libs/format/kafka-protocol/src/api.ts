@@ -45,8 +45,12 @@ export interface Api<Q extends Fields = Fields, S extends Fields = Fields> {
   encodeResponse(version: number, correlationId: number, body: MessageInput<S>): Frame;
   /** The bytes of `encodeResponse`, encoded lazily in parts; undefined if the response is small enough to encode at once. */
   encodeResponseInParts(version: number, correlationId: number, body: MessageInput<S>): Iterable<Frame> | undefined;
-  /** Decodes a response, including its header. Throws MalformedInput. */
-  decodeResponse(version: number, frame: Buffer): { readonly correlationId: number; readonly body: Message<S> };
+  /** Decodes a response, including its header. Throws MalformedInput, also if it exceeds `limit`. */
+  decodeResponse(
+    version: number,
+    frame: Buffer,
+    limit?: ElementLimit,
+  ): { readonly correlationId: number; readonly body: Message<S> };
 }
 
 /** The decoded request of an API. */
@@ -115,11 +119,11 @@ export function defineApi<Q extends Fields, S extends Fields>(definition: ApiDef
       const parts = (responseParts[version] ??= compileMessageParts(definition.response, version, isFlexible(version)));
       return parts(body, () => responseWriter(version, correlationId));
     },
-    decodeResponse(version, frame) {
+    decodeResponse(version, frame, limit) {
       const reader = new ByteReader(frame);
       const correlationId = reader.int32();
       if (hasTaggedHeader(version)) skipTaggedFields(reader);
-      return { correlationId, body: responseCodec(version).reader.read(reader) };
+      return { correlationId, body: responseCodec(version).reader.read(reader, limit) };
     },
   };
 }

@@ -31,7 +31,8 @@ const NO_LIMIT: ElementLimit = { name: 'message', elementsMax: Infinity };
 interface Reading {
   readonly version: number;
   readonly flexible: boolean;
-  readonly limit: ElementLimit;
+  /** The limit of the current message. */
+  limit: ElementLimit;
   /** How many more elements the current message may contain. */
   elementsLeft: number;
 }
@@ -44,7 +45,8 @@ interface ValueReader {
 
 /** Decodes one version of a message. Throws MalformedInput. Allocations are bounded by the size of the input. */
 export interface MessageReader<F extends Fields> {
-  read(reader: ByteReader): Message<F>;
+  /** `limit` replaces the one that the reader was compiled with. */
+  read(reader: ByteReader, limit?: ElementLimit): Message<F>;
 }
 
 /**
@@ -60,8 +62,9 @@ export function compileMessageReader<F extends Fields>(
   const reading = { version, flexible, limit, elementsLeft: 0 };
   const message = fieldsReader(fields, reading);
   return {
-    read(reader) {
-      reading.elementsLeft = limit.elementsMax;
+    read(reader, current = limit) {
+      reading.limit = current;
+      reading.elementsLeft = current.elementsMax;
       return message.read(reader) as Message<F>;
     },
   };

@@ -9,6 +9,7 @@ import { LOG_CLEANER_KEYS } from './keys/log-cleaner-keys';
 import { LOG_SCRUBBER_KEYS } from './keys/log-scrubber-keys';
 import { LOG_KEYS } from './keys/log-keys';
 import { METADATA_KEYS } from './keys/metadata-keys';
+import { MIRROR_FETCHER_KEYS } from './keys/mirror-fetcher-keys';
 import { QUOTA_KEYS } from './keys/quota-keys';
 import { REMOTE_LOG_KEYS } from './keys/remote-log-keys';
 import { REPLICATION_KEYS } from './keys/replication-keys';
@@ -50,6 +51,7 @@ export const SERVER_KEYS = {
   ...LOG_SCRUBBER_KEYS,
   ...QUOTA_KEYS,
   ...REMOTE_LOG_KEYS,
+  ...MIRROR_FETCHER_KEYS,
   ...SCHEMA_VALIDATION_KEYS,
   ...SECURITY_KEYS,
   ...SECURITY_IDLE_KEYS,

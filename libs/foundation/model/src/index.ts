@@ -31,6 +31,7 @@ export {
   topicPartitionName,
   type TopicPartition,
 } from './topic-partition';
+export { isOffsetInRange, OFFSET_MAX } from './offset-range';
 export { compareLogEnds, type OffsetAndEpoch } from './offset-and-epoch';
 export { CLUSTER_ID_CHARACTERS_MAX, isClusterId } from './cluster-id';
 export { MACHINE_ID_FORM } from './machine-id';

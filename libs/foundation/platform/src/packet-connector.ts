@@ -4,7 +4,7 @@ import type { Endpoint } from '@milena/model';
 export interface PacketHandlers {
   /** The connection is established and packets can be sent. */
   onOpen(): void;
-  /** Receives one packet without its length prefix. The buffer is valid only during the call. */
+  /** Receives one packet without its length prefix. The receiver may retain the buffer. */
   onPacket(packet: Buffer): void;
   /**
    * The connection closed or could not be established. Called exactly once, whichever side closed it, and no callback

@@ -10,6 +10,7 @@ import {
   type Registrar,
 } from '@milena/broker-lifecycle';
 import { ClusterBackup } from '@milena/cluster-backup';
+import { mirrorFetcherRpcs } from '@milena/cluster-protocol';
 import { layeredServerConfig, withoutDynamicConfigs, type EffectiveServerConfig } from '@milena/config-schema';
 import { createQuorumLeaderChannel, RemoteLogClient, type ActiveControllerChannel } from '@milena/controller-client';
 import { GroupCoordinators } from '@milena/group-coordinator';
@@ -22,8 +23,8 @@ import {
 import { LogScrubber } from '@milena/log-scrubber';
 import { SUPPORTED_FEATURES, type MetadataDelta, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { MetadataFollower } from '@milena/metadata-follower';
-import { SourceClients, type SourceAccess } from '@milena/mirror-fetcher';
-import { randomUuid, type Endpoint, type Steps, type Uuid } from '@milena/model';
+import { MirrorFetchers, SourceClients, type SourceAccess } from '@milena/mirror-fetcher';
+import { randomUuid, success, type Endpoint, type Steps, type Uuid } from '@milena/model';
 import type { Cipher, Connector, ObjectStore, Platform, ServiceHost } from '@milena/platform';
 import { removeMetadataLog, snapshotTriggers, type MetadataLog } from '@milena/raft-driver';
 import type { RemoteLogReader } from '@milena/remote-log';
@@ -43,6 +44,7 @@ import { addOrVerifyPartitions, serveTransactions, TransactionCoordinators } fro
 import { serveBrokerAdmin } from './admin/broker-admin-service';
 import { serveBrokerBackup } from './admin/broker-backup-service';
 import { serveBrokerRecords } from './admin/broker-record-service';
+import { serveService } from './admin/serve-service';
 import { createTieringReports } from './admin/tiering/create-tiering-reports';
 import type { TieringReports } from './admin/tiering/tiering-reports';
 import { serveTransactionAdmin } from './admin/transaction-admin-service';
@@ -111,6 +113,7 @@ export class BrokerServer {
   /** Undefined on a broker without tiered storage. */
   readonly backup: ClusterBackup | undefined;
   readonly sourceClients: SourceClients;
+  readonly mirrorFetchers: MirrorFetchers;
   readonly #incarnationId: Uuid;
   readonly #follower: MetadataFollower;
   readonly #lifecycle: BrokerLifecycle;
@@ -172,6 +175,7 @@ export class BrokerServer {
     });
     this.scrubber = new LogScrubber({ ...options, principal, image, brokerEpoch, replicas: this.#replicas });
     this.sourceClients = new SourceClients({ platform, access: options.sourceAccess });
+    this.mirrorFetchers = this.#createMirrorFetchers(principal);
     this.#tieringReports = this.#createTieringReports();
     this.context = {
       nodeId,
@@ -283,6 +287,7 @@ export class BrokerServer {
     this.#subjectIds.close();
     this.backup?.close();
     this.remoteLogs?.close();
+    this.mirrorFetchers.close();
     this.sourceClients.close();
     this.#follower.close();
     await isGone;
@@ -314,6 +319,9 @@ export class BrokerServer {
     serveDeadLetters(serviceHost, () => this.#replicas);
     serveBrokerRecords(serviceHost, this.context);
     serveBrokerBackup(serviceHost, this.backup);
+    serveService(serviceHost, mirrorFetcherRpcs, {
+      describeMirrorPartitions: (request) => success({ partitions: this.mirrorFetchers.describe(request) }),
+    });
     serveBrokerAdmin(serviceHost, {
       broker: this.context,
       replicaLogs: this.#replicas.logs,
@@ -355,6 +363,16 @@ export class BrokerServer {
       controller: new RemoteLogClient({ channel, nodeId: config.nodeId, principal, brokerEpoch }),
       image: () => this.#follower.image,
       hosted: () => this.#replicas.hosted,
+    });
+  }
+
+  #createMirrorFetchers(principal: string): MirrorFetchers {
+    return new MirrorFetchers({
+      ...this.options,
+      principal,
+      brokerEpoch: () => this.#lifecycle.brokerEpoch,
+      leaders: this.#replicas.mirrors,
+      sources: this.sourceClients,
     });
   }
 
@@ -475,6 +493,7 @@ export class BrokerServer {
     yield* this.#replicas.apply(delta, image);
     this.scrubber.apply(delta, image);
     this.remoteLogs?.apply(delta, image);
+    this.mirrorFetchers.apply(delta, image);
     this.#groups.apply(delta);
     this.#transactions.replicasKnown();
     this.#shares.apply(delta);

@@ -1,3 +1,4 @@
+export { MirrorFetchers } from './mirror-fetchers';
 export type { SourceAccess } from './source-access';
 export { SourceClients } from './source-clients';
 export { verifyMirrorPartition } from './verify-partition';

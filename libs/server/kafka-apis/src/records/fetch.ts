@@ -1,13 +1,12 @@
 import { MalformedInput } from '@milena/bytes';
 import { fetch, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
 import type { MetadataImage } from '@milena/metadata';
-import { errorCode, failure, offset, success, type ErrorName, type Result } from '@milena/model';
+import { OFFSET_MAX, errorCode, failure, offset, success, type ErrorName, type Result } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
 import { batchesOf } from '@milena/record-batch';
 import { loadRecords, type FetchEntry, type FetchOutcome, type Isolation } from '@milena/replica-manager';
 import type { ApiHandler, RequestContext } from '../api-handler';
 import { mapInSlices } from '../map-in-slices';
-import { OFFSET_MAX } from '../offset-range';
 import { DEBUGGING_REPLICA_ID } from './debugging-replica-id';
 import { isolationOf } from './isolation-level';
 import { LeaderHints } from './leader-hints';

@@ -1,6 +1,6 @@
 import { alterShareGroupOffsets } from '@milena/kafka-protocol';
+import { isOffsetInRange } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
-import { isOffsetInRange } from '../offset-range';
 import { requestedPartition } from '../requested-topic';
 import { topicIdOf } from './describe-share-group-offsets';
 import { areShareGroupsEnabled, SHARE_GROUPS_DISABLED } from './are-share-groups-enabled';

@@ -1,6 +1,6 @@
 import { writeShareGroupState } from '@milena/kafka-protocol';
+import { isOffsetInRange } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
-import { isOffsetInRange } from '../offset-range';
 import { errorWithText } from './share-session-request';
 import { mapSharePartitions } from './map-share-partitions';
 

@@ -17,6 +17,8 @@ import { authenticate, type SaslCredentials } from './authenticate';
 const REQUEST_TIMEOUT_MS = 10_000;
 /** The part of a SASL session's lifetime after which the next request re-authenticates, as in the Java client. */
 const SESSION_SHARE = 0.85;
+/** An element of a few bytes takes a hundred in the heap. This allows the metadata of 500,000 partitions. */
+const RESPONSE_LIMIT = { name: 'response', elementsMax: 4_000_000 };
 const CLUSTER_ID_CHARACTERS_MAX = 64;
 
 export interface ConnectionOptions {
@@ -70,7 +72,7 @@ export class BrokerConnection {
         this.#isConnected = true;
         this.#deliver(Buffer.alloc(0));
       },
-      onPacket: (packet) => this.#deliver(Buffer.from(packet)),
+      onPacket: (packet) => this.#deliver(packet),
       onClosed: (reason) => {
         const detail = reason === 'closed' ? '' : ` (${reason})`;
         this.#fail('NETWORK_EXCEPTION', this.#isConnected ? `closed the connection${detail}` : reason);
@@ -209,7 +211,7 @@ export class BrokerConnection {
     if (!frame.ok) return frame;
     let problem = 'sent a response with an unexpected correlation id';
     try {
-      const response = api.decodeResponse(version, frame.value);
+      const response = api.decodeResponse(version, frame.value, RESPONSE_LIMIT);
       if (response.correlationId === this.#correlationId) return success(response.body);
     } catch (error) {
       if (!(error instanceof MalformedInput)) throw error;

@@ -7,7 +7,7 @@ import { BrokerConnection, type ConnectionOptions } from './broker-connection';
  * A broker responds to the requests of a connection in order, so each kind of request that may wait has its own
  * connection. Requests without a lane share one.
  */
-export type Lane = 'shared' | 'fetch' | 'offsets' | 'produce' | 'group' | 'mirror';
+export type Lane = 'shared' | 'fetch' | 'offsets' | 'produce' | 'group' | 'mirror-fetch' | 'mirror-offsets';
 
 const UNREACHABLE: readonly ErrorName[] = ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT'];
 
@@ -69,6 +69,11 @@ export class ConnectionPool {
   /** Makes `requestAny` begin with a random broker. The current one may be isolated, and report old metadata. */
   rotate(): void {
     this.#rotation = this.options.platform.random.uint32();
+  }
+
+  /** Makes `requestAny` begin with the broker after the current one, which is slow to respond. */
+  skip(): void {
+    this.#rotation += 1;
   }
 
   async #tryEach<T>(attempt: (endpoint: Endpoint) => Promise<Result<T>>): Promise<Result<T>> {

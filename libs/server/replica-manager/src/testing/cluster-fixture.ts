@@ -50,6 +50,9 @@ export function testUuid(last: number): Uuid {
 
 /** Options of `ClusterFixture`. */
 export interface ClusterFixtureOptions {
+  /** The time of another fixture, for specs with two clusters. */
+  readonly time?: VirtualTime;
+  readonly clusterId?: Uuid;
   /** Meter with which all brokers register their metrics. */
   readonly meter?: Meter;
   /** Returns the tracer of a broker. */
@@ -82,11 +85,11 @@ const DATA = '/data';
 export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
   /** Compressor for the brokers that are started from now on. */
   compressor = memoryCompressor;
-  readonly time: VirtualTime = createVirtualTime();
-  readonly network: MemoryNetwork = createMemoryNetwork(this.time);
-  readonly log = new ScriptedMetadataLog(this.time.timers);
+  readonly time: VirtualTime;
+  readonly network: MemoryNetwork;
+  readonly log: ScriptedMetadataLog;
   /** The service behind `remote.log.storage.url` and `remote.log.restore.url`. */
-  readonly objectService: MemoryObjectService = createMemoryObjectService(this.time.timers);
+  readonly objectService: MemoryObjectService;
   readonly server: ServerConfig;
   readonly controller: ScriptedController;
   readonly #disks = new Map<number, FixtureDisk>();
@@ -97,6 +100,10 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
     private readonly createServer: (options: FixtureServerOptions) => Server,
     private readonly options: ClusterFixtureOptions = {},
   ) {
+    this.time = options.time ?? createVirtualTime();
+    this.network = createMemoryNetwork(this.time);
+    this.log = new ScriptedMetadataLog(this.time.timers);
+    this.objectService = createMemoryObjectService(this.time.timers);
     const entries = Object.entries({
       'node.id': '1',
       'process.roles': 'broker',
@@ -107,7 +114,7 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
     const resolved = resolveServerConfig(entries.map(([key, text]) => ({ key, text, origin })));
     if (!resolved.ok) throw new Error(JSON.stringify(resolved.problems));
     this.server = resolved.config;
-    this.controller = new ScriptedController(this.log, this.time.timers, CLUSTER_ID, this.server);
+    this.controller = new ScriptedController(this.log, this.time.timers, options.clusterId ?? CLUSTER_ID, this.server);
   }
 
   broker(id: number): FixtureBroker<Server> {
@@ -174,7 +181,7 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
       config: {
         nodeId: id,
         ...(rack !== undefined && { rack }),
-        clusterId: CLUSTER_ID,
+        clusterId: this.options.clusterId ?? CLUSTER_ID,
         listeners: [
           { name: 'PLAINTEXT', host: hostName, port: 9092, securityProtocol: 'PLAINTEXT' },
           { name: 'INTERNAL', host: hostName, port: 9094, securityProtocol: 'PLAINTEXT' },
@@ -260,12 +267,17 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
   }
 
   /** Creates `TOPIC` with one partition. */
-  createTopic(
+  createTopic(...args: Parameters<ClusterFixture['topicRecords']>): void {
+    this.log.append(this.topicRecords(...args));
+  }
+
+  /** The records that create `TOPIC` with one partition. */
+  topicRecords(
     replicas: readonly number[],
     state: Partial<PartitionState> = {},
     config: Record<string, string> = {},
-  ): void {
-    this.log.append([
+  ): readonly MetadataRecord[] {
+    return [
       { type: 'TopicRecord', name: TOPIC.name, topicId: TOPIC.id },
       {
         type: 'PartitionRecord',
@@ -289,7 +301,7 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
         name,
         value,
       })),
-    ]);
+    ];
   }
 
   /** Changes the partition's leader or ISR, as the controller would. */

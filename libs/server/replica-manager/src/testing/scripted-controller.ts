@@ -12,6 +12,7 @@ import {
   incrementalAlterConfigsRpc,
   registerBrokerRpc,
   removeRemoteTombstoneRpc,
+  reportMirrorPartitionsRpc,
   restoreTopicsRpc,
   updateRestoreRpc,
   type Rpc,
@@ -34,6 +35,7 @@ import {
   incrementalAlterConfigs,
   registerBroker,
   removeRemoteTombstone,
+  reportMirrorPartitions,
   restoreTopics,
   topicConfigRules,
   updateRestore,
@@ -185,6 +187,8 @@ export class ScriptedController {
         return this.#call(alterAclsRpc, bytes, (request) => alterAcls(image, request));
       case alterUserScramCredentialsRpc.method:
         return this.#call(alterUserScramCredentialsRpc, bytes, (request) => alterUserScramCredentials(image, request));
+      case reportMirrorPartitionsRpc.method:
+        return this.#call(reportMirrorPartitionsRpc, bytes, (request) => reportMirrorPartitions(image, request, 0));
       default:
         throw new Error(`the scripted controller does not serve ${method}`);
     }

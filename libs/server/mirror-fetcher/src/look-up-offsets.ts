@@ -1,0 +1,117 @@
+import { byTopic, LOG_ENDS, responseResult, type BrokerConnection } from '@milena/kafka-client';
+import { listOffsets, metadata, type ResponseOf } from '@milena/kafka-protocol';
+import { failure, offset, OFFSET_MAX, success, type Endpoint, type Offset, type Result } from '@milena/model';
+import { outOfRangeAction } from '@milena/replication';
+import type { LinkContext } from './link-context';
+import type { MirroredPartition, SourceLeader } from './mirrored-partition';
+import { reportToController, reportTruncation } from './report-to-controller';
+import { metadataRequest, SourceMetadata } from './source-metadata';
+
+const CONSUMER_REPLICA_ID = -1;
+
+interface Lookup {
+  readonly topic: string;
+  readonly mirrored: MirroredPartition;
+  readonly source: SourceLeader;
+  /** The link's start timestamp, or `LOG_ENDS.start`. */
+  readonly timestamp: number;
+}
+
+/** The offsets from the log start, or from the start timestamp, to the high watermark. */
+interface SourceRange {
+  readonly logStartOffset: Offset;
+  readonly logEndOffset: Offset;
+}
+
+/** Lists the offsets that these partitions of one source broker need (`lookup`), and moves each to where it continues. */
+export async function lookUpOffsets(
+  link: LinkContext,
+  endpoint: Endpoint,
+  partitions: readonly MirroredPartition[],
+): Promise<void> {
+  const lookups = partitions.flatMap((mirrored): Lookup[] => {
+    const { topic, source, lookup } = mirrored;
+    const timestamp = lookup === 'range' ? LOG_ENDS.start : link.link.settings.startTimestampMs;
+    mirrored.lookup = undefined;
+    mirrored.heldUntilMs = Infinity;
+    return source === undefined ? [] : [{ topic, mirrored, source, timestamp }];
+  });
+  const { timeoutMs } = link.context.settings;
+  const listed = await link.withBroker(endpoint, 'mirror-offsets', (connection) =>
+    listRanges(connection, lookups, timeoutMs),
+  );
+  for (const lookup of lookups) {
+    if (lookup.mirrored.source !== lookup.source) continue;
+    const range = listed.ok ? listed.value(lookup) : listed;
+    if (!range.ok) link.fail(lookup.mirrored, range.error);
+    else if (lookup.timestamp === LOG_ENDS.start) continueInRange(link, lookup.mirrored, range.value);
+    else restart(link, lookup.mirrored, range.value.logStartOffset);
+  }
+}
+
+async function listRanges(connection: BrokerConnection, lookups: readonly Lookup[], timeoutMs: number) {
+  const list = async (timestampOf: (lookup: Lookup) => number) => {
+    const topics = byTopic(lookups, (lookup) => ({
+      partitionIndex: lookup.mirrored.partition,
+      currentLeaderEpoch: lookup.source.epoch,
+      timestamp: timestampOf(lookup),
+    }));
+    const body = { replicaId: CONSUMER_REPLICA_ID, topics, timeoutMs };
+    const response = await connection.request(listOffsets, body, { timeoutMs });
+    const parts = new Map<string, ResponseOf<typeof listOffsets>['topics'][number]['partitions'][number]>(
+      (response.ok ? response.value.topics : []).flatMap(({ name, partitions }) =>
+        partitions.map((part) => [`${name}-${part.partitionIndex}`, part] as const),
+      ),
+    );
+    return ({ name }: MirroredPartition) => {
+      const part = parts.get(name);
+      if (part !== undefined) return responseResult(part);
+      return response.ok ? failure('UNKNOWN_SERVER_ERROR', `the ListOffsets response lacks ${name}`) : response;
+    };
+  };
+  // The end comes first: if no record has the timestamp, a later end would skip the records that arrive in between.
+  const endOf = await list(() => LOG_ENDS.end);
+  const startOf = await list(({ timestamp }) => timestamp);
+  // ListOffsets names topics, so it may have described a re-created one.
+  const response = await connection.request(metadata, metadataRequest(lookups.map(({ mirrored }) => mirrored)));
+  if (!response.ok) return response;
+  const topics = new SourceMetadata(response.value);
+  return success(({ mirrored, timestamp }: Lookup): Result<SourceRange> => {
+    const [topic, start, end] = [topics.topicOf(mirrored), startOf(mirrored), endOf(mirrored)];
+    if (!topic.ok) return topic;
+    if (!end.ok) return end;
+    if (!start.ok) return start;
+    const last = end.value.offset;
+    const first = start.value.offset === -1 && timestamp !== LOG_ENDS.start ? last : start.value.offset;
+    if (Math.min(first, last) < 0 || Math.max(first, last) > OFFSET_MAX)
+      return failure('UNKNOWN_SERVER_ERROR', `the source reported the invalid offsets ${first} and ${last}`);
+    return success({ logStartOffset: offset(first), logEndOffset: offset(Math.max(first, last)) });
+  });
+}
+
+/** Handles OFFSET_OUT_OF_RANGE. Whatever the mirror loses or skips is in the metadata log before it happens. */
+function continueInRange(link: LinkContext, mirrored: MirroredPartition, range: SourceRange): void {
+  const { logEndOffset, topicPartition } = mirrored.leader;
+  const action = outOfRangeAction(mirrored.leader, range);
+  if (action.kind === 'truncate-to') return reportTruncation(link, mirrored, action.offset);
+  if (action.kind === 'continue') {
+    const message = `the source rejects a fetch from offset ${logEndOffset}, although it has the offsets ${range.logStartOffset} to ${range.logEndOffset}`;
+    return link.fail(mirrored, { code: 'OFFSET_OUT_OF_RANGE', message });
+  }
+  if (logEndOffset === 0) return restart(link, mirrored, action.offset);
+  const missed = { startOffset: logEndOffset, endOffset: action.offset };
+  void reportToController(link, mirrored, { kind: 'missed', ...missed }).then((isCommitted) => {
+    if (!isCommitted) return;
+    const facts = { link: link.link.name, ...topicPartition, ...missed };
+    link.context.platform.logger.warn('source deleted records before they were mirrored', facts);
+    restart(link, mirrored, action.offset);
+  });
+}
+
+function restart(link: LinkContext, mirrored: MirroredPartition, startOffset: Offset): void {
+  const restarted = startOffset > mirrored.leader.logEndOffset ? mirrored.leader.restartAt(startOffset) : undefined;
+  if (restarted?.ok === false) return link.fail(mirrored, restarted.error);
+  mirrored.hasStart = true;
+  mirrored.probe = undefined;
+  mirrored.heldUntilMs = 0;
+}

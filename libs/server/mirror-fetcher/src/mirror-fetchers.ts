@@ -1,0 +1,118 @@
+import type { BrokerConfig } from '@milena/broker-lifecycle';
+import type { MetadataDelta, MetadataImage } from '@milena/metadata';
+import type { Uuid } from '@milena/model';
+import { RateLimitedWarning, type Platform } from '@milena/platform';
+import type { MirrorLeader, MirrorLeaders } from '@milena/replica-manager';
+import { fetchSettings, type FetcherContext } from './fetcher-context';
+import { LinkFetcher } from './link-fetcher';
+import { registerMirrorMetrics } from './mirror-metrics';
+import { MirrorReporter, type MirrorReporterOptions } from './mirror-reporter';
+import { MirroredPartition, type MirrorPartitionStatus } from './mirrored-partition';
+import type { SourceClients } from './source-clients';
+
+export interface MirrorFetchersOptions extends MirrorReporterOptions {
+  readonly platform: Platform;
+  readonly config: BrokerConfig;
+  readonly leaders: MirrorLeaders;
+  readonly sources: SourceClients;
+}
+
+/** Fetches the partitions of read-only mirror topics that a broker leads from their source clusters (decision 88). */
+export class MirrorFetchers {
+  readonly #context: FetcherContext;
+  readonly #links = new Map<Uuid, LinkFetcher>();
+  readonly #partitions = new Map<MirrorLeader, MirroredPartition>();
+  /** The image of the last `apply`; undefined before the first one and after `close`. */
+  #image: MetadataImage | undefined;
+  #isClosed = false;
+
+  constructor(private readonly options: MirrorFetchersOptions) {
+    const { platform, config, sources, leaders } = options;
+    const failureWarning = new RateLimitedWarning({
+      logger: platform.logger,
+      monotonicMs: () => platform.clock.monotonicMs(),
+      message: 'failed to fetch mirror partition',
+      linesMax: 5,
+      intervalMs: 60_000,
+    });
+    const reporter = new MirrorReporter(options);
+    this.#context = { platform, settings: fetchSettings(config.server), sources, reporter, failureWarning };
+    leaders.watch({ began: (leader) => this.#update(leader), ended: (leader) => this.#remove(leader), committed() {} });
+    registerMirrorMetrics(platform.meter, {
+      image: () => this.#image,
+      links: this.#links,
+      partitions: () => this.#partitions.values(),
+    });
+  }
+
+  /** Applies a metadata change. Call it after the replica manager has applied the change. */
+  apply(delta: MetadataDelta, image: MetadataImage): void {
+    if (this.#isClosed) return;
+    const before = this.#image;
+    this.#image = image;
+    if (delta.hasChanged('mirrorLinks')) this.#updateLinks(image);
+    const changed = delta.changedMirrorTopics;
+    if (changed.size === 0) return;
+    for (const leader of this.options.leaders.all()) {
+      if (!changed.has(leader.topicId)) continue;
+      this.#update(leader);
+      if (before !== undefined) this.#countLosses(leader, before, image);
+    }
+  }
+
+  /** Returns the state of the partitions that this broker leads. An empty `linkId` or `topicIds` selects all. */
+  describe(filter: { readonly linkId: string; readonly topicIds: readonly string[] }): MirrorPartitionStatus[] {
+    const topicIds = new Set(filter.topicIds);
+    const isSelected = ({ linkId, leader }: MirroredPartition): boolean =>
+      (filter.linkId === '' || filter.linkId === linkId) && (topicIds.size === 0 || topicIds.has(leader.topicId));
+    return [...this.#partitions.values()].filter(isSelected).map((mirrored) => mirrored.status());
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#image = undefined;
+    for (const fetcher of this.#links.values()) fetcher.close();
+    this.#context.reporter.close();
+  }
+
+  #updateLinks(image: MetadataImage): void {
+    this.options.sources.update((id) => image.mirrorLink(id));
+    for (const [id, fetcher] of this.#links) {
+      if (image.mirrorLink(id) !== undefined) continue;
+      fetcher.close();
+      this.#links.delete(id);
+    }
+    for (const link of image.mirrorLinks.values()) {
+      const fetcher = this.#links.get(link.id) ?? new LinkFetcher(this.#context, link);
+      fetcher.link = link;
+      this.#links.set(link.id, fetcher);
+    }
+  }
+
+  /** A leader may begin before `apply` has seen its topic. That call then updates it again. */
+  #update(leader: MirrorLeader): void {
+    const topic = this.#image?.mirrorTopic(leader.topicId);
+    if (topic === undefined) return;
+    const mirrored = this.#partitions.get(leader) ?? new MirroredPartition(leader, topic, this.#context);
+    this.#partitions.set(leader, mirrored);
+    const isStopped = this.#image?.mirrorPartition(leader.topicId, mirrored.partition)?.stop !== undefined;
+    const fetcher = this.#links.get(topic.linkId);
+    if ((topic.state === 'mirroring' || topic.state === 'promoting') && !isStopped) return fetcher?.add(mirrored);
+    fetcher?.remove(mirrored);
+    mirrored.error = '';
+  }
+
+  #remove(leader: MirrorLeader): void {
+    const mirrored = this.#partitions.get(leader);
+    this.#partitions.delete(leader);
+    if (mirrored !== undefined) this.#links.get(mirrored.linkId)?.remove(mirrored);
+  }
+
+  #countLosses({ topicId, topicPartition }: MirrorLeader, before: MetadataImage, after: MetadataImage): void {
+    const [was, is] = [before, after].map((image) => image.mirrorPartition(topicId, topicPartition.partition));
+    const totals = this.#links.get(after.mirrorTopic(topicId)?.linkId ?? '')?.totals;
+    if (is === undefined || totals === undefined) return;
+    totals.missedOffsets += is.missedOffsetCount - (was?.missedOffsetCount ?? 0);
+    totals.truncatedOffsets += is.truncatedOffsetCount - (was?.truncatedOffsetCount ?? 0);
+  }
+}

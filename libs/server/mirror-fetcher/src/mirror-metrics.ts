@@ -1,0 +1,71 @@
+import type { MetadataImage } from '@milena/metadata';
+import type { Meter, MetricSample } from '@milena/platform';
+import type { LinkFetcher } from './link-fetcher';
+import type { MirroredPartition } from './mirrored-partition';
+
+interface MetricSources {
+  readonly image: () => MetadataImage | undefined;
+  readonly links: ReadonlyMap<string, LinkFetcher>;
+  readonly partitions: () => Iterable<MirroredPartition>;
+}
+
+/** Registers the metrics of the mirror partitions that a broker leads. They have no series without a link. */
+export function registerMirrorMetrics(meter: Meter, { image, links, partitions }: MetricSources): void {
+  const byLink = (read: (totals: LinkFetcher['totals']) => number) => () =>
+    Array.from(links.values(), ({ link, totals }) => ({ labels: { link: link.name }, value: read(totals) }));
+  const byTopic = (add: (total: number, mirrored: MirroredPartition) => number | undefined) => () => {
+    const samples = new Map<string, MetricSample>();
+    for (const mirrored of partitions()) {
+      const { topic, linkId } = mirrored;
+      const value = add(samples.get(topic)?.value ?? 0, mirrored);
+      if (value !== undefined)
+        samples.set(topic, { labels: { link: links.get(linkId)?.link.name ?? '', topic }, value });
+    }
+    return [...samples.values()];
+  };
+  meter.gauge(
+    'milena_mirror_lag_records',
+    'Offsets that the source had at its last response and the mirror has not committed, in the partitions that this broker leads.',
+    byTopic((total, { sourceEndOffset, leader }) =>
+      sourceEndOffset < 0 ? undefined : total + Math.max(0, sourceEndOffset - leader.highWatermark),
+    ),
+  );
+  meter.gauge(
+    'milena_mirror_lag_seconds',
+    'Time since the mirror last had all records of the source, in the most lagging partition that this broker leads.',
+    byTopic((most, mirrored) => Math.max(most, mirrored.status().lagMs / 1000)),
+  );
+  meter.gauge(
+    'milena_mirror_stopped_partitions',
+    'Mirror partitions that this broker leads, and that a truncation of the source or an invalid batch has stopped.',
+    byTopic(
+      (total, { leader, partition }) =>
+        total + Number(image()?.mirrorPartition(leader.topicId, partition)?.stop !== undefined),
+    ),
+  );
+  meter.total(
+    'milena_mirror_fetched_bytes_total',
+    'Bytes of record batches fetched from the source.',
+    byLink(({ fetchedBytes }) => fetchedBytes),
+  );
+  meter.total(
+    'milena_mirror_fetch_errors_total',
+    'Failed attempts to fetch or append, counted per partition.',
+    byLink(({ errors }) => errors),
+  );
+  meter.total(
+    'milena_mirror_throttled_seconds_total',
+    "Time for which the link's rate limit or a quota of the source delayed fetches, summed over the source brokers.",
+    byLink(({ throttledMs }) => throttledMs / 1000),
+  );
+  meter.total(
+    'milena_mirror_missed_offsets_total',
+    'Offsets that the source deleted before they were mirrored.',
+    byLink(({ missedOffsets }) => missedOffsets),
+  );
+  meter.total(
+    'milena_mirror_truncated_offsets_total',
+    'Mirrored offsets that were deleted to follow a truncation of the source.',
+    byLink(({ truncatedOffsets }) => truncatedOffsets),
+  );
+}

@@ -1,0 +1,47 @@
+import type { MirrorPartitionReport } from '@milena/controller';
+import type { MirrorStop } from '@milena/metadata';
+import type { Offset } from '@milena/model';
+import type { LinkContext } from './link-context';
+import type { MirroredPartition } from './mirrored-partition';
+
+/** Time for an accepted report to reach this broker's metadata. A fetch before that would only repeat the report. */
+const METADATA_DELAY_MS = 1_000;
+
+/**
+ * Reports an event of a partition, which is not fetched meanwhile. Resolves to true if the controller has committed the
+ * event and the partition still has the same source leader.
+ */
+export async function reportToController(
+  link: LinkContext,
+  mirrored: MirroredPartition,
+  event: MirrorPartitionReport['event'],
+): Promise<boolean> {
+  const { source, leader } = mirrored;
+  const { reporter, platform } = link.context;
+  mirrored.heldUntilMs = Infinity;
+  const reported = await reporter.report(leader, event);
+  if (mirrored.source !== source) return false;
+  if (reported.ok) mirrored.heldUntilMs = platform.clock.monotonicMs() + METADATA_DELAY_MS;
+  else
+    link.fail(mirrored, {
+      ...reported.error,
+      message: `failed to report to the controller: ${reported.error.message}`,
+    });
+  return reported.ok;
+}
+
+/** Has the controller stop a partition. With `followsTruncation`, the controller has it truncated instead. */
+export function reportStop(link: LinkContext, mirrored: MirroredPartition, stop: Omit<MirrorStop, 'endOffset'>): void {
+  const event = { kind: 'stop', stop: { ...stop, endOffset: mirrored.leader.logEndOffset } } as const;
+  void reportToController(link, mirrored, event).then((isCommitted) => {
+    if (!isCommitted) return;
+    const facts = { link: link.link.name, ...mirrored.leader.topicPartition, ...event.stop };
+    link.context.platform.logger.warn('mirror partition cannot continue the log of its source', facts);
+  });
+}
+
+/** Reports that the source no longer has the mirrored records from `offset` on. */
+export function reportTruncation(link: LinkContext, mirrored: MirroredPartition, offset: Offset): void {
+  const message = `The source no longer has the mirrored offsets ${offset} to ${mirrored.leader.logEndOffset - 1}.`;
+  reportStop(link, mirrored, { reason: 'source-truncated', offset, message });
+}
