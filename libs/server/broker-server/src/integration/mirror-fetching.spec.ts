@@ -187,14 +187,15 @@ describe('fetching a mirror partition', () => {
 
   it('follows a truncation if the link has followsTruncation', async () => {
     const started = await start({ followsTruncation: true });
-    const { fixture, source, time, write, mirror, state } = started;
+    const { fixture, time, write, mirror, state, status } = started;
     await write('a');
     await mirror();
     await loseAtSource(started, ['b', 'c']);
     await write('x');
     await time.advance(5_000);
     expect(state()).toMatchObject({ stop: undefined, truncatedOffsetCount: 2 });
-    for (const id of [1, 2]) expect(logBytes(fixture, id)).toBe(logBytes(source, 2));
+    expect(status()).toMatchObject({ highWatermark: 2, logEndOffset: 2, error: '' });
+    expect(await fixture.readable(1)).toEqual(['a', 'x']);
   });
 
   it('does not mistake a leader with an older epoch than its records for a truncation', async () => {
