@@ -1,4 +1,5 @@
 import { MIRROR_FEATURE, type MetadataImage, type MetadataRecord } from '@milena/metadata';
+import { MIRROR_PRODUCER_IDS_FROM } from '@milena/mirror';
 import { producerId, success, ZERO_OFFSET, type Failure, type Uuid } from '@milena/model';
 import { isStoredInZookeeper } from '../cluster/feature-levels';
 import { errorOf, type Decision } from '../decision';
@@ -10,8 +11,6 @@ import type { CreateMirrorLinkRequest, MirrorResponse } from './mirror-requests'
 const LINKS_MAX = 100;
 const LINK_NAME = /^[a-zA-Z0-9._-]{1,249}$/;
 
-/** No cluster without a link issues producer ids as high as this. */
-const LINKED_PRODUCER_ID_MIN = 2 ** 48;
 /** Clusters with links draw one of these ranges, which all lie within the safe integers. */
 const PRODUCER_ID_RANGES = { count: 2 ** 20, size: 2 ** 32 };
 
@@ -40,9 +39,9 @@ export function createMirrorLink(
   const records: MetadataRecord[] = [
     { type: 'MirrorLinkRecord', name, id: context.newLinkId, version: 1, sourceClusterId, state: 'active', settings },
   ];
-  if (image.nextProducerId < LINKED_PRODUCER_ID_MIN) {
+  if (image.nextProducerId < MIRROR_PRODUCER_IDS_FROM) {
     const { count, size } = PRODUCER_ID_RANGES;
-    const nextProducerId = producerId(LINKED_PRODUCER_ID_MIN + context.draw(count) * size);
+    const nextProducerId = producerId(MIRROR_PRODUCER_IDS_FROM + context.draw(count) * size);
     records.push({ type: 'ProducerIdsRecord', brokerId: 0, brokerEpoch: ZERO_OFFSET, nextProducerId });
   }
   return singleDecision(success(records), validateOnly);

@@ -1,0 +1,74 @@
+import { producerId, timestampMs } from '@milena/model';
+import { createMemoryDisk } from '@milena/platform/testing';
+import { ALL_EPOCHS_MIRRORED } from '@milena/replication';
+import { at, batch, contents, DIR, idempotent, NOW, open, SMALL, valueOf } from './testing/log-fixture';
+
+const FAR = 2 ** 32;
+
+function mirroredLog(config = SMALL) {
+  const disk = createMemoryDisk({ clock: { wallMs: () => NOW } });
+  const log = open(disk, { config });
+  log.markMirrored(ALL_EPOCHS_MIRRORED);
+  return { disk, log };
+}
+
+function batchesAt(...offsets: readonly number[]): Buffer {
+  return Buffer.concat(offsets.map((each) => batch(1, { baseOffset: at(each) })));
+}
+
+describe('a mirrored log', () => {
+  it('stores and recovers offset gaps that no segment can span', () => {
+    const { disk, log } = mirroredLog();
+    const offsets = [FAR, FAR + 1, 2 * FAR, 2 * FAR + 7];
+    valueOf(log.appendAsFollower(batchesAt(...offsets)));
+    const expected = offsets.map((each) => `${each}..${each}@0`);
+    expect(contents(log)).toEqual(expected);
+    disk.crash('keep');
+    expect(contents(open(disk))).toEqual(expected);
+  });
+
+  it.each([
+    [2 * FAR, FAR + 1],
+    [FAR, 41],
+    [30, 21],
+    [21, 21],
+    [20, 15],
+    [14, 14],
+  ])('ends with a batch or at its start after a truncation to %d', (to, end) => {
+    const { log } = mirroredLog();
+    valueOf(log.appendAsFollower(batchesAt(10, 20, 40, FAR, 2 * FAR)));
+    valueOf(log.deleteRecordsBefore(at(15)));
+    log.truncateTo(at(to));
+    expect(log.logEndOffset).toBe(end);
+  });
+
+  it('rolls by the timestamps of the source, however old they are', () => {
+    const { log } = mirroredLog({ ...SMALL, segmentMs: 100 });
+    for (const [index, timestamp] of [1_000, 1_050, 900, 1_100, 1_101, 1_150].entries())
+      valueOf(log.appendAsFollower(batch(1, { baseOffset: at(index), timestamp: timestampMs(timestamp) })));
+    expect(log.segmentCount).toBe(2);
+  });
+
+  it('regains its local producers if a power failure has undone the promotion in its marker', () => {
+    const { disk, log } = mirroredLog();
+    valueOf(log.appendAsFollower(idempotent(1, 0, 0, 1)));
+    log.markMirrored(5);
+    valueOf(log.appendAsLeader(idempotent(1, 0, 0, 2), 5));
+    disk.crash('keep');
+    disk.rename(`${DIR}/mirrored-5`, `${DIR}/mirrored-${ALL_EPOCHS_MIRRORED}`);
+    const recovered = open(disk);
+    recovered.markMirrored(5);
+    expect([...recovered.producers()].map((each) => each.producerId)).toEqual([2]);
+  });
+
+  it('keeps a local producer out of an open, mirrored transaction with its id, also after a restart', async () => {
+    const { disk, log } = mirroredLog();
+    const producer = { producerId: producerId(1), producerEpoch: 0, baseSequence: 0, isTransactional: true };
+    valueOf(log.appendAsFollower(batch(1, producer)));
+    log.markMirrored(5);
+    await log.close();
+    const reopened = open(disk, { cleanShutdown: true, recoveryPoint: at(1) });
+    expect(reopened.mirroredTransactions()).toMatchObject([{ producerId: 1, currentTxnFirstOffset: 0 }]);
+    expect(reopened.appendAsLeader(batch(1, producer), 5)).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
+  });
+});
