@@ -13,7 +13,7 @@ export const title =
   'no ZooKeeper or admin request holds an event loop for longer than docs/reference/request-costs.md allows';
 export const needs = ['grpcurl', 'kcat'];
 export const tier = 'full';
-export const timeoutMs = 300_000;
+export const timeoutMs = 420_000;
 export const covers = [
   'libs/core/zookeeper/',
   'libs/server/zookeeper-server/',
@@ -63,7 +63,7 @@ export async function run(note) {
   const methods = await adminMethods();
   const meter = createStallMeter();
   const store = mkdtempSync(join(tmpdir(), 'milena-conformance-'));
-  let cluster, zookeeper;
+  let cluster, source, zookeeper;
   try {
     // With two shims, `milena dev` runs every service in a process of its own.
     cluster = await startCluster({
@@ -79,16 +79,18 @@ export async function run(note) {
       ],
       env: meter.env,
     });
+    source = await startCluster({ controllers: 1, brokers: 1 });
     const context = { meter, cluster, note };
     zookeeper = await zookeeperRequests(cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER'));
     const tooLong = [
       ...(await measureAll(context, [...Object.keys(OPERATION_IDS), ...SUPPORTED_WORDS], zookeeper.requests)),
-      ...(await measureAll(context, [...methods.keys()], grpcRequests(cluster, methods))),
+      ...(await measureAll(context, [...methods.keys()], grpcRequests(cluster, methods, source))),
     ];
     expect(tooLong.length === 0, `requests hold an event loop for too long:\n${tooLong.join('\n')}`);
   } finally {
     zookeeper?.close();
     await cluster?.stop();
+    await source?.stop();
     meter.close();
     rmSync(store, { recursive: true, force: true });
   }

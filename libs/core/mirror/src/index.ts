@@ -1,4 +1,5 @@
 export { compileSelector } from './compile-selector';
+export { selectorProblem } from './selector-problem';
 export { pairBatches, type BatchPair, type FetchedRange } from './verify/pair-batches';
 export { PartitionComparison } from './verify/partition-comparison';
 export { selectBatches, type BatchObstacle, type SelectedBatches } from './select-batches';

@@ -11,3 +11,11 @@ it.each([
   expect(text.length).toBeLessThan(2 * AUDITED_CHARACTERS_MAX);
   expect(text.slice(0, AUDITED_CHARACTERS_MAX)).toBe(JSON.stringify(request).slice(0, AUDITED_CHARACTERS_MAX));
 });
+
+it("omits a mirror link's password and PEM text, which would also push its other settings out of the record", () => {
+  const tls = { caCertificatesPem: 'CA', certificatePem: 'CERTIFICATE', privateKeyPem: 'KEY' };
+  const connection = { bootstrapServers: ['kafka:9093'], tls, sasl: { username: 'link', password: 'secret' } };
+  expect(withoutSecrets({ connection })).toEqual({
+    connection: { bootstrapServers: ['kafka:9093'], tls: {}, sasl: { username: 'link' } },
+  });
+});

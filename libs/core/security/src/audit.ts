@@ -15,7 +15,7 @@ export type Audit = (event: AuditEvent) => void;
 export type AdmitChange = (change: AuditEvent) => boolean;
 
 /** Request fields that are omitted from the audit log, because they may contain a secret or are irrelevant. */
-const OMITTED_FIELDS = /^(value|password|salt|saltedPassword|hmac|timeoutMs|\$typeName|\$unknown)$/;
+const OMITTED_FIELDS = /^(value|password|\w+Pem|salt|saltedPassword|hmac|timeoutMs|\$typeName|\$unknown)$/;
 
 /** Characters of a change's request, as JSON, after which the audit log cuts it off. */
 export const AUDITED_CHARACTERS_MAX = 8_192;

@@ -20,6 +20,7 @@ export {
   brokerName,
   featureName,
   groupName,
+  mirrorLinkName,
   nodeIdIn,
   nodeName,
   partitionIn,

@@ -30,6 +30,7 @@ import { groupService } from './groups/group-service';
 import { createCallHistory } from './metadata/history-calls';
 import { metadataService } from './metadata/metadata-service';
 import { TopicNames } from './metadata/topic-names';
+import { mirrorService } from './mirror/mirror-service';
 import { NodeCalls } from './nodes/node-calls';
 import { nodeService } from './nodes/node-service';
 import { readMetadata } from './read-metadata';
@@ -61,6 +62,7 @@ const SERVICES = [
   znodeService,
   // Topics and their clients
   topicService,
+  mirrorService,
   recordService,
   groupService,
   transactionService,

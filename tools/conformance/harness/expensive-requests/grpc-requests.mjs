@@ -8,6 +8,7 @@ import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { loadSource } from '../../../generate/load-source.mjs';
 import { adminPackage, runGrpcurl } from '../clients/admin-callers.mjs';
 import { expect, until } from '../process.mjs';
+import { mirrorRequests } from './mirror-requests.mjs';
 import { schemaRequests } from './schema-requests.mjs';
 
 const KIB = 1024;
@@ -196,8 +197,8 @@ function balancingRequests(admin, brokerId) {
   ];
 }
 
-/** Returns the requests, which must be sent in order. */
-export function grpcRequests(cluster, methods) {
+/** Returns the requests, which must be sent in order. `source` is a second cluster, which a link may mirror. */
+export function grpcRequests(cluster, methods, source) {
   const listener = (role, name) => cluster.listener(role, cluster.ids(role)[0], name);
   const gateway = listener('gateway', 'GRPC');
   const [brokerId] = cluster.ids('broker');
@@ -445,6 +446,7 @@ export function grpcRequests(cluster, methods) {
     ...balancingRequests(admin, brokerId),
     admin('TopicService/DeleteTopic', all, { name }, manyLogs),
     ...schemaRequests(admin, cluster),
+    ...mirrorRequests(admin, { gateway, source }),
     {
       api: 'any RPC of a registry',
       request: '2,000 KiB of empty elements',

@@ -50,6 +50,11 @@ export function subjectName(subject: string): string {
   return `subjects/${subject}`;
 }
 
+/** Formats the resource name `mirrorLinks/<link>`. */
+export function mirrorLinkName(link: string): string {
+  return `mirrorLinks/${link}`;
+}
+
 // The functions below take a name that has passed its rule in validation.proto.
 
 /** Returns the id in a name such as `topics/orders` or `groups/billing`: everything after the first slash. */

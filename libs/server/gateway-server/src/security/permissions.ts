@@ -77,6 +77,11 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('CreateBackup', cluster('ALTER')),
   // A restore creates topics, configs, quotas, users and ACLs. Its dry run names all topics of another cluster.
   ...all('RestoreCluster', both(cluster('ALTER'), both(cluster('ALTER_CONFIGS'), cluster('CREATE')))),
+  // The handlers list only the topics that the caller may describe. As in Kafka, cluster DESCRIBE reveals their names.
+  ...all('GetMirrorLink ListMirrorLinks ListMirrorTopics ListMirrorPartitions', cluster('DESCRIBE')),
+  // A link makes brokers connect to an address that the caller chooses.
+  ...all('CreateMirrorLink UpdateMirrorLink DeleteMirrorLink', cluster('ALTER')),
+  ...all('PauseMirror ResumeMirror PromoteMirror FailoverMirror VerifyMirror', cluster('ALTER')),
   ...all('GetMigration', cluster('DESCRIBE')),
   // A check changes nothing, but it makes the active controller read all znodes of the cluster.
   ...all('CheckMigration RollbackMigration FinalizeMigration', cluster('ALTER')),

@@ -1,5 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { resourceId, topicName } from '@milena/admin-api';
+import { mirrorLinkName, resourceId, topicName } from '@milena/admin-api';
 import {
   isInternalTopic,
   isTieredTopic,
@@ -10,6 +10,7 @@ import {
 import { failure, success, type Failure, type Result } from '@milena/model';
 import type { TopicSchema } from '@milena/proto/admin/topic';
 import type { Access } from '@milena/security';
+import { TOPIC_STATES } from '../mirror/mirror-states';
 
 /** The fields of the admin API's Topic message. */
 export type TopicMessage = MessageInitShape<typeof TopicSchema>;
@@ -17,6 +18,8 @@ export type TopicMessage = MessageInitShape<typeof TopicSchema>;
 /** Converts a topic of a metadata image to an admin API message. Its configs need DESCRIBE_CONFIGS on the topic. */
 export function topicMessage(image: MetadataImage, topic: TopicImage, access: Access): TopicMessage {
   const { id, name, partitionCount } = topic;
+  const mirror = image.mirrorTopic(id);
+  const link = mirror && image.mirrorLink(mirror.linkId);
   return {
     name: topicName(name),
     uid: id,
@@ -27,6 +30,7 @@ export function topicMessage(image: MetadataImage, topic: TopicImage, access: Ac
       : {},
     internal: isInternalTopic(name),
     tiered: isTieredTopic(image, name),
+    mirror: mirror && { mirrorLink: link ? mirrorLinkName(link.name) : '', state: TOPIC_STATES[mirror.state] },
   };
 }
 

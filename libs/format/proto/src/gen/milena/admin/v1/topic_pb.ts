@@ -11,6 +11,8 @@ import type { ConfigAlteration, ConfigSource } from "./config_pb";
 import { file_milena_admin_v1_config } from "./config_pb";
 import type { ReadConsistency } from "./consistency_pb";
 import { file_milena_admin_v1_consistency } from "./consistency_pb";
+import type { MirrorTopic_State } from "./mirror_pb";
+import { file_milena_admin_v1_mirror } from "./mirror_pb";
 import type { CancelReassignmentsRequestSchema, CancelReassignmentsResponseSchema, ElectLeadersRequestSchema, ElectLeadersResponseSchema, ListReassignmentsRequestSchema, ListReassignmentsResponseSchema, ReassignPartitionsRequestSchema, ReassignPartitionsResponseSchema, SetReplicationFactorRequestSchema, SetReplicationFactorResponseSchema } from "./placement_pb";
 import { file_milena_admin_v1_placement } from "./placement_pb";
 import type { Throughput } from "./throughput_pb";
@@ -26,7 +28,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/topic.proto.
  */
 export const file_milena_admin_v1_topic: GenFile = /*@__PURE__*/
-  fileDesc("ChttaWxlbmEvYWRtaW4vdjEvdG9waWMucHJvdG8SD21pbGVuYS5hZG1pbi52MSKUBQoFVG9waWMSFgoEbmFtZRgBIAEoCUIIukgFcgPIPgESCwoDdWlkGAIgASgJEiAKD3BhcnRpdGlvbl9jb3VudBgDIAEoBUIHukgEGgIoABIjChJyZXBsaWNhdGlvbl9mYWN0b3IYBCABKAVCB7pIBBoCKAASNAoHY29uZmlncxgFIAMoCzIjLm1pbGVuYS5hZG1pbi52MS5Ub3BpYy5Db25maWdzRW50cnkSEAoIaW50ZXJuYWwYBiABKAgSFwoKc2l6ZV9ieXRlcxgHIAEoA0gAiAEBEhcKCmRpc2tfYnl0ZXMYCCABKANIAYgBARIvCgp0aHJvdWdocHV0GAkgASgLMhsubWlsZW5hLmFkbWluLnYxLlRocm91Z2hwdXQSEAoDbGFnGAogASgDSAKIAQESLQoGaGVhbHRoGAsgASgOMh0ubWlsZW5hLmFkbWluLnYxLlRvcGljLkhlYWx0aBIgChhhZmZlY3RlZF9wYXJ0aXRpb25fY291bnQYDCABKAUSDgoGdGllcmVkGA0gASgIEhkKDHJlbW90ZV9ieXRlcxgOIAEoA0gDiAEBGi4KDENvbmZpZ3NFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIn8KBkhlYWx0aBIWChJIRUFMVEhfVU5TUEVDSUZJRUQQABISCg5IRUFMVEhfSEVBTFRIWRABEhsKF0hFQUxUSF9VTkRFUl9SRVBMSUNBVEVEEAISGAoUSEVBTFRIX1VOREVSX01JTl9JU1IQAxISCg5IRUFMVEhfT0ZGTElORRAEQg0KC19zaXplX2J5dGVzQg0KC19kaXNrX2J5dGVzQgYKBF9sYWdCDwoNX3JlbW90ZV9ieXRlcyIoChFSZXBsaWNhQXNzaWdubWVudBITCgtyZXBsaWNhX2lkcxgBIAMoBSLpAgoSQ3JlYXRlVG9waWNSZXF1ZXN0Ei0KBXRvcGljGAEgASgLMhYubWlsZW5hLmFkbWluLnYxLlRvcGljQga6SAPIAQESQgoLYXNzaWdubWVudHMYAiADKAsyIi5taWxlbmEuYWRtaW4udjEuUmVwbGljYUFzc2lnbm1lbnRCCbpIBpIBAxCQThIVCg12YWxpZGF0ZV9vbmx5GAMgASgIOsgBukjEARrBAQoLYXNzaWdubWVudHMSSWNhbm5vdCBiZSBjb21iaW5lZCB3aXRoIHRvcGljLnBhcnRpdGlvbl9jb3VudCBvciB0b3BpYy5yZXBsaWNhdGlvbl9mYWN0b3IaZ3RoaXMuYXNzaWdubWVudHMuc2l6ZSgpID09IDAgfHwgKHRoaXMudG9waWMucGFydGl0aW9uX2NvdW50ID09IDAgJiYgdGhpcy50b3BpYy5yZXBsaWNhdGlvbl9mYWN0b3IgPT0gMCkigAEKE0NyZWF0ZVRvcGljUmVzcG9uc2USJQoFdG9waWMYASABKAsyFi5taWxlbmEuYWRtaW4udjEuVG9waWMSHAoPbWV0YWRhdGFfb2Zmc2V0GAIgASgDSACIAQESEAoId2FybmluZ3MYAyADKAlCEgoQX21ldGFkYXRhX29mZnNldCJvCg9HZXRUb3BpY1JlcXVlc3QSFgoEbmFtZRgBIAEoCUIIukgFcgPIPgESRAoQcmVhZF9jb25zaXN0ZW5jeRgCIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5SZWFkQ29uc2lzdGVuY3lCCLpIBYIBAhABIjkKEEdldFRvcGljUmVzcG9uc2USJQoFdG9waWMYASABKAsyFi5taWxlbmEuYWRtaW4udjEuVG9waWMirwIKEUxpc3RUb3BpY3NSZXF1ZXN0EhoKCXBhZ2Vfc2l6ZRgBIAEoBUIHukgEGgIoABISCgpwYWdlX3Rva2VuGAIgASgJEhgKEGluY2x1ZGVfaW50ZXJuYWwYAyABKAgSRAoQcmVhZF9jb25zaXN0ZW5jeRgEIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5SZWFkQ29uc2lzdGVuY3lCCLpIBYIBAhABEhgKBmZpbHRlchgFIAEoCUIIukgFcgMYgAgSEAoIb3JkZXJfYnkYBiABKAkSFQoNaW5jbHVkZV9zaXplcxgHIAEoCBIaChJpbmNsdWRlX3Rocm91Z2hwdXQYCCABKAgSEwoLaW5jbHVkZV9sYWcYCSABKAgSFgoOaW5jbHVkZV9oZWFsdGgYCiABKAgikgEKEkxpc3RUb3BpY3NSZXNwb25zZRImCgZ0b3BpY3MYASADKAsyFi5taWxlbmEuYWRtaW4udjEuVG9waWMSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJEhcKCnRvdGFsX3NpemUYBCABKAVIAIgBAUINCgtfdG90YWxfc2l6ZSJDChJEZWxldGVUb3BpY1JlcXVlc3QSFgoEbmFtZRgBIAEoCUIIukgFcgPIPgESFQoNdmFsaWRhdGVfb25seRgCIAEoCCJHChNEZWxldGVUb3BpY1Jlc3BvbnNlEhwKD21ldGFkYXRhX29mZnNldBgBIAEoA0gAiAEBQhIKEF9tZXRhZGF0YV9vZmZzZXQiqwEKFEFkZFBhcnRpdGlvbnNSZXF1ZXN0EhYKBG5hbWUYASABKAlCCLpIBXIDyD4BEiAKD3BhcnRpdGlvbl9jb3VudBgCIAEoBUIHukgEGgIoARJCCgthc3NpZ25tZW50cxgDIAMoCzIiLm1pbGVuYS5hZG1pbi52MS5SZXBsaWNhQXNzaWdubWVudEIJukgGkgEDEJBOEhUKDXZhbGlkYXRlX29ubHkYBCABKAgicAoVQWRkUGFydGl0aW9uc1Jlc3BvbnNlEiUKBXRvcGljGAEgASgLMhYubWlsZW5hLmFkbWluLnYxLlRvcGljEhwKD21ldGFkYXRhX29mZnNldBgCIAEoA0gAiAEBQhIKEF9tZXRhZGF0YV9vZmZzZXQi6QEKFUxpc3RQYXJ0aXRpb25zUmVxdWVzdBIYCgZwYXJlbnQYASABKAlCCLpIBXIDyD4BEhoKCXBhZ2Vfc2l6ZRgCIAEoBUIHukgEGgIoABISCgpwYWdlX3Rva2VuGAMgASgJEhQKDGluY2x1ZGVfbG9ncxgEIAEoCBJEChByZWFkX2NvbnNpc3RlbmN5GAUgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeUIIukgFggECEAESGAoGZmlsdGVyGAYgASgJQgi6SAVyAxiACBIQCghvcmRlcl9ieRgHIAEoCSKeAQoWTGlzdFBhcnRpdGlvbnNSZXNwb25zZRIuCgpwYXJ0aXRpb25zGAEgAygLMhoubWlsZW5hLmFkbWluLnYxLlBhcnRpdGlvbhIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSEwoLdW5yZWFjaGFibGUYAyADKAkSFwoKdG90YWxfc2l6ZRgEIAEoBUgAiAEBQg0KC190b3RhbF9zaXplIqADCglQYXJ0aXRpb24SDAoEbmFtZRgBIAEoCRIcCg9wYXJ0aXRpb25faW5kZXgYAiABKAVIAIgBARIWCglsZWFkZXJfaWQYAyABKAVIAYgBARIZCgxsZWFkZXJfZXBvY2gYBCABKAVIAogBARIcCg9wYXJ0aXRpb25fZXBvY2gYBSABKAVIA4gBARITCgtyZXBsaWNhX2lkcxgGIAMoBRIPCgdpc3JfaWRzGAcgAygFEhoKEmFkZGluZ19yZXBsaWNhX2lkcxgIIAMoBRIcChRyZW1vdmluZ19yZXBsaWNhX2lkcxgJIAMoBRIPCgdlbHJfaWRzGAsgAygFEioKA2xvZxgKIAEoCzIdLm1pbGVuYS5hZG1pbi52MS5QYXJ0aXRpb25Mb2cSMgoHdGllcmluZxgMIAEoCzIhLm1pbGVuYS5hZG1pbi52MS5QYXJ0aXRpb25UaWVyaW5nQhIKEF9wYXJ0aXRpb25faW5kZXhCDAoKX2xlYWRlcl9pZEIPCg1fbGVhZGVyX2Vwb2NoQhIKEF9wYXJ0aXRpb25fZXBvY2gitgEKDFBhcnRpdGlvbkxvZxIdChBsb2dfc3RhcnRfb2Zmc2V0GAEgASgDSACIAQESGwoOaGlnaF93YXRlcm1hcmsYAiABKANIAYgBARIbCg5sb2dfZW5kX29mZnNldBgDIAEoA0gCiAEBEhIKCnNpemVfYnl0ZXMYBCABKANCEwoRX2xvZ19zdGFydF9vZmZzZXRCEQoPX2hpZ2hfd2F0ZXJtYXJrQhEKD19sb2dfZW5kX29mZnNldCK/AwoZVXBkYXRlVG9waWNDb25maWdzUmVxdWVzdBIWCgRuYW1lGAEgASgJQgi6SAVyA8g+ARJACgNzZXQYBCADKAsyMy5taWxlbmEuYWRtaW4udjEuVXBkYXRlVG9waWNDb25maWdzUmVxdWVzdC5TZXRFbnRyeRIZCgZkZWxldGUYBSADKAlCCbpIBpIBAxCQThJBCgthbHRlcmF0aW9ucxgCIAMoCzIhLm1pbGVuYS5hZG1pbi52MS5Db25maWdBbHRlcmF0aW9uQgm6SAaSAQMQkE4SFQoNdmFsaWRhdGVfb25seRgDIAEoCBoqCghTZXRFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBOqYBukiiARqfAQoDc2V0ElR0aGUgcmVxdWVzdCBjaGFuZ2VzIG5vdGhpbmc7IHNlbmQgInNldCI6IHsiPGtleT4iOiAiPHZhbHVlPiJ9IG9yICJkZWxldGUiOiBbIjxrZXk+Il0aQnRoaXMuc2V0LnNpemUoKSArIHRoaXMuZGVsZXRlLnNpemUoKSArIHRoaXMuYWx0ZXJhdGlvbnMuc2l6ZSgpID4gMCLbAQoaVXBkYXRlVG9waWNDb25maWdzUmVzcG9uc2USSQoHY29uZmlncxgBIAMoCzI4Lm1pbGVuYS5hZG1pbi52MS5VcGRhdGVUb3BpY0NvbmZpZ3NSZXNwb25zZS5Db25maWdzRW50cnkSHAoPbWV0YWRhdGFfb2Zmc2V0GAIgASgDSACIAQESEAoId2FybmluZ3MYAyADKAkaLgoMQ29uZmlnc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAFCEgoQX21ldGFkYXRhX29mZnNldCJ1ChVHZXRUb3BpY0NvbmZpZ1JlcXVlc3QSFgoEbmFtZRgBIAEoCUIIukgFcgPYPgESRAoQcmVhZF9jb25zaXN0ZW5jeRgCIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5SZWFkQ29uc2lzdGVuY3lCCLpIBYIBAhABIkYKFkdldFRvcGljQ29uZmlnUmVzcG9uc2USLAoGY29uZmlnGAEgASgLMhwubWlsZW5hLmFkbWluLnYxLlRvcGljQ29uZmlnItUBChdMaXN0VG9waWNDb25maWdzUmVxdWVzdBIYCgZwYXJlbnQYASABKAlCCLpIBXIDyD4BEhoKCXBhZ2Vfc2l6ZRgCIAEoBUIHukgEGgIoABISCgpwYWdlX3Rva2VuGAMgASgJEkQKEHJlYWRfY29uc2lzdGVuY3kYBCABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Qgi6SAWCAQIQARIYCgZmaWx0ZXIYBSABKAlCCLpIBXIDGIAIEhAKCG9yZGVyX2J5GAYgASgJIooBChhMaXN0VG9waWNDb25maWdzUmVzcG9uc2USLQoHY29uZmlncxgBIAMoCzIcLm1pbGVuYS5hZG1pbi52MS5Ub3BpY0NvbmZpZxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSFwoKdG90YWxfc2l6ZRgDIAEoBUgAiAEBQg0KC190b3RhbF9zaXplIp0BCgtUb3BpY0NvbmZpZxIMCgRuYW1lGAEgASgJEgsKA2tleRgCIAEoCRISCgV2YWx1ZRgDIAEoCUgAiAEBEi0KBnNvdXJjZRgEIAEoDjIdLm1pbGVuYS5hZG1pbi52MS5Db25maWdTb3VyY2USDwoHYWNjZXB0cxgFIAEoCRIVCg1kb2N1bWVudGF0aW9uGAYgASgJQggKBl92YWx1ZTL5DAoMVG9waWNTZXJ2aWNlElgKC0NyZWF0ZVRvcGljEiMubWlsZW5hLmFkbWluLnYxLkNyZWF0ZVRvcGljUmVxdWVzdBokLm1pbGVuYS5hZG1pbi52MS5DcmVhdGVUb3BpY1Jlc3BvbnNlElQKCEdldFRvcGljEiAubWlsZW5hLmFkbWluLnYxLkdldFRvcGljUmVxdWVzdBohLm1pbGVuYS5hZG1pbi52MS5HZXRUb3BpY1Jlc3BvbnNlIgOQAgESWgoKTGlzdFRvcGljcxIiLm1pbGVuYS5hZG1pbi52MS5MaXN0VG9waWNzUmVxdWVzdBojLm1pbGVuYS5hZG1pbi52MS5MaXN0VG9waWNzUmVzcG9uc2UiA5ACARJYCgtEZWxldGVUb3BpYxIjLm1pbGVuYS5hZG1pbi52MS5EZWxldGVUb3BpY1JlcXVlc3QaJC5taWxlbmEuYWRtaW4udjEuRGVsZXRlVG9waWNSZXNwb25zZRJeCg1BZGRQYXJ0aXRpb25zEiUubWlsZW5hLmFkbWluLnYxLkFkZFBhcnRpdGlvbnNSZXF1ZXN0GiYubWlsZW5hLmFkbWluLnYxLkFkZFBhcnRpdGlvbnNSZXNwb25zZRJmCg5MaXN0UGFydGl0aW9ucxImLm1pbGVuYS5hZG1pbi52MS5MaXN0UGFydGl0aW9uc1JlcXVlc3QaJy5taWxlbmEuYWRtaW4udjEuTGlzdFBhcnRpdGlvbnNSZXNwb25zZSIDkAIBEm0KElJlYXNzaWduUGFydGl0aW9ucxIqLm1pbGVuYS5hZG1pbi52MS5SZWFzc2lnblBhcnRpdGlvbnNSZXF1ZXN0GisubWlsZW5hLmFkbWluLnYxLlJlYXNzaWduUGFydGl0aW9uc1Jlc3BvbnNlEnAKE0NhbmNlbFJlYXNzaWdubWVudHMSKy5taWxlbmEuYWRtaW4udjEuQ2FuY2VsUmVhc3NpZ25tZW50c1JlcXVlc3QaLC5taWxlbmEuYWRtaW4udjEuQ2FuY2VsUmVhc3NpZ25tZW50c1Jlc3BvbnNlEm8KEUxpc3RSZWFzc2lnbm1lbnRzEikubWlsZW5hLmFkbWluLnYxLkxpc3RSZWFzc2lnbm1lbnRzUmVxdWVzdBoqLm1pbGVuYS5hZG1pbi52MS5MaXN0UmVhc3NpZ25tZW50c1Jlc3BvbnNlIgOQAgEScwoUU2V0UmVwbGljYXRpb25GYWN0b3ISLC5taWxlbmEuYWRtaW4udjEuU2V0UmVwbGljYXRpb25GYWN0b3JSZXF1ZXN0Gi0ubWlsZW5hLmFkbWluLnYxLlNldFJlcGxpY2F0aW9uRmFjdG9yUmVzcG9uc2USWwoMRWxlY3RMZWFkZXJzEiQubWlsZW5hLmFkbWluLnYxLkVsZWN0TGVhZGVyc1JlcXVlc3QaJS5taWxlbmEuYWRtaW4udjEuRWxlY3RMZWFkZXJzUmVzcG9uc2USWgoLVmVyaWZ5VG9waWMSIy5taWxlbmEuYWRtaW4udjEuVmVyaWZ5VG9waWNSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLlZlcmlmeVRvcGljUmVzcG9uc2UwARJ2ChVEaXNjYXJkQ29ycnVwdFJlY29yZHMSLS5taWxlbmEuYWRtaW4udjEuRGlzY2FyZENvcnJ1cHRSZWNvcmRzUmVxdWVzdBouLm1pbGVuYS5hZG1pbi52MS5EaXNjYXJkQ29ycnVwdFJlY29yZHNSZXNwb25zZRJtChJVcGRhdGVUb3BpY0NvbmZpZ3MSKi5taWxlbmEuYWRtaW4udjEuVXBkYXRlVG9waWNDb25maWdzUmVxdWVzdBorLm1pbGVuYS5hZG1pbi52MS5VcGRhdGVUb3BpY0NvbmZpZ3NSZXNwb25zZRJmCg5HZXRUb3BpY0NvbmZpZxImLm1pbGVuYS5hZG1pbi52MS5HZXRUb3BpY0NvbmZpZ1JlcXVlc3QaJy5taWxlbmEuYWRtaW4udjEuR2V0VG9waWNDb25maWdSZXNwb25zZSIDkAIBEmwKEExpc3RUb3BpY0NvbmZpZ3MSKC5taWxlbmEuYWRtaW4udjEuTGlzdFRvcGljQ29uZmlnc1JlcXVlc3QaKS5taWxlbmEuYWRtaW4udjEuTGlzdFRvcGljQ29uZmlnc1Jlc3BvbnNlIgOQAgFiBnByb3RvMw", [file_buf_validate_validate, file_milena_admin_v1_config, file_milena_admin_v1_consistency, file_milena_admin_v1_placement, file_milena_admin_v1_throughput, file_milena_admin_v1_tiered_storage, file_milena_admin_v1_validation, file_milena_admin_v1_verification]);
+  fileDesc("ChttaWxlbmEvYWRtaW4vdjEvdG9waWMucHJvdG8SD21pbGVuYS5hZG1pbi52MSLCBQoFVG9waWMSFgoEbmFtZRgBIAEoCUIIukgFcgPIPgESCwoDdWlkGAIgASgJEiAKD3BhcnRpdGlvbl9jb3VudBgDIAEoBUIHukgEGgIoABIjChJyZXBsaWNhdGlvbl9mYWN0b3IYBCABKAVCB7pIBBoCKAASNAoHY29uZmlncxgFIAMoCzIjLm1pbGVuYS5hZG1pbi52MS5Ub3BpYy5Db25maWdzRW50cnkSEAoIaW50ZXJuYWwYBiABKAgSFwoKc2l6ZV9ieXRlcxgHIAEoA0gAiAEBEhcKCmRpc2tfYnl0ZXMYCCABKANIAYgBARIvCgp0aHJvdWdocHV0GAkgASgLMhsubWlsZW5hLmFkbWluLnYxLlRocm91Z2hwdXQSEAoDbGFnGAogASgDSAKIAQESLQoGaGVhbHRoGAsgASgOMh0ubWlsZW5hLmFkbWluLnYxLlRvcGljLkhlYWx0aBIgChhhZmZlY3RlZF9wYXJ0aXRpb25fY291bnQYDCABKAUSDgoGdGllcmVkGA0gASgIEhkKDHJlbW90ZV9ieXRlcxgOIAEoA0gDiAEBEiwKBm1pcnJvchgPIAEoCzIcLm1pbGVuYS5hZG1pbi52MS5Ub3BpY01pcnJvchouCgxDb25maWdzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASJ/CgZIZWFsdGgSFgoSSEVBTFRIX1VOU1BFQ0lGSUVEEAASEgoOSEVBTFRIX0hFQUxUSFkQARIbChdIRUFMVEhfVU5ERVJfUkVQTElDQVRFRBACEhgKFEhFQUxUSF9VTkRFUl9NSU5fSVNSEAMSEgoOSEVBTFRIX09GRkxJTkUQBEINCgtfc2l6ZV9ieXRlc0INCgtfZGlza19ieXRlc0IGCgRfbGFnQg8KDV9yZW1vdGVfYnl0ZXMiVQoLVG9waWNNaXJyb3ISEwoLbWlycm9yX2xpbmsYASABKAkSMQoFc3RhdGUYAiABKA4yIi5taWxlbmEuYWRtaW4udjEuTWlycm9yVG9waWMuU3RhdGUiKAoRUmVwbGljYUFzc2lnbm1lbnQSEwoLcmVwbGljYV9pZHMYASADKAUi6QIKEkNyZWF0ZVRvcGljUmVxdWVzdBItCgV0b3BpYxgBIAEoCzIWLm1pbGVuYS5hZG1pbi52MS5Ub3BpY0IGukgDyAEBEkIKC2Fzc2lnbm1lbnRzGAIgAygLMiIubWlsZW5hLmFkbWluLnYxLlJlcGxpY2FBc3NpZ25tZW50Qgm6SAaSAQMQkE4SFQoNdmFsaWRhdGVfb25seRgDIAEoCDrIAbpIxAEawQEKC2Fzc2lnbm1lbnRzEkljYW5ub3QgYmUgY29tYmluZWQgd2l0aCB0b3BpYy5wYXJ0aXRpb25fY291bnQgb3IgdG9waWMucmVwbGljYXRpb25fZmFjdG9yGmd0aGlzLmFzc2lnbm1lbnRzLnNpemUoKSA9PSAwIHx8ICh0aGlzLnRvcGljLnBhcnRpdGlvbl9jb3VudCA9PSAwICYmIHRoaXMudG9waWMucmVwbGljYXRpb25fZmFjdG9yID09IDApIoABChNDcmVhdGVUb3BpY1Jlc3BvbnNlEiUKBXRvcGljGAEgASgLMhYubWlsZW5hLmFkbWluLnYxLlRvcGljEhwKD21ldGFkYXRhX29mZnNldBgCIAEoA0gAiAEBEhAKCHdhcm5pbmdzGAMgAygJQhIKEF9tZXRhZGF0YV9vZmZzZXQibwoPR2V0VG9waWNSZXF1ZXN0EhYKBG5hbWUYASABKAlCCLpIBXIDyD4BEkQKEHJlYWRfY29uc2lzdGVuY3kYAiABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Qgi6SAWCAQIQASI5ChBHZXRUb3BpY1Jlc3BvbnNlEiUKBXRvcGljGAEgASgLMhYubWlsZW5hLmFkbWluLnYxLlRvcGljIq8CChFMaXN0VG9waWNzUmVxdWVzdBIaCglwYWdlX3NpemUYASABKAVCB7pIBBoCKAASEgoKcGFnZV90b2tlbhgCIAEoCRIYChBpbmNsdWRlX2ludGVybmFsGAMgASgIEkQKEHJlYWRfY29uc2lzdGVuY3kYBCABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Qgi6SAWCAQIQARIYCgZmaWx0ZXIYBSABKAlCCLpIBXIDGIAIEhAKCG9yZGVyX2J5GAYgASgJEhUKDWluY2x1ZGVfc2l6ZXMYByABKAgSGgoSaW5jbHVkZV90aHJvdWdocHV0GAggASgIEhMKC2luY2x1ZGVfbGFnGAkgASgIEhYKDmluY2x1ZGVfaGVhbHRoGAogASgIIpIBChJMaXN0VG9waWNzUmVzcG9uc2USJgoGdG9waWNzGAEgAygLMhYubWlsZW5hLmFkbWluLnYxLlRvcGljEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRITCgt1bnJlYWNoYWJsZRgDIAMoCRIXCgp0b3RhbF9zaXplGAQgASgFSACIAQFCDQoLX3RvdGFsX3NpemUiQwoSRGVsZXRlVG9waWNSZXF1ZXN0EhYKBG5hbWUYASABKAlCCLpIBXIDyD4BEhUKDXZhbGlkYXRlX29ubHkYAiABKAgiRwoTRGVsZXRlVG9waWNSZXNwb25zZRIcCg9tZXRhZGF0YV9vZmZzZXQYASABKANIAIgBAUISChBfbWV0YWRhdGFfb2Zmc2V0IqsBChRBZGRQYXJ0aXRpb25zUmVxdWVzdBIWCgRuYW1lGAEgASgJQgi6SAVyA8g+ARIgCg9wYXJ0aXRpb25fY291bnQYAiABKAVCB7pIBBoCKAESQgoLYXNzaWdubWVudHMYAyADKAsyIi5taWxlbmEuYWRtaW4udjEuUmVwbGljYUFzc2lnbm1lbnRCCbpIBpIBAxCQThIVCg12YWxpZGF0ZV9vbmx5GAQgASgIInAKFUFkZFBhcnRpdGlvbnNSZXNwb25zZRIlCgV0b3BpYxgBIAEoCzIWLm1pbGVuYS5hZG1pbi52MS5Ub3BpYxIcCg9tZXRhZGF0YV9vZmZzZXQYAiABKANIAIgBAUISChBfbWV0YWRhdGFfb2Zmc2V0IukBChVMaXN0UGFydGl0aW9uc1JlcXVlc3QSGAoGcGFyZW50GAEgASgJQgi6SAVyA8g+ARIaCglwYWdlX3NpemUYAiABKAVCB7pIBBoCKAASEgoKcGFnZV90b2tlbhgDIAEoCRIUCgxpbmNsdWRlX2xvZ3MYBCABKAgSRAoQcmVhZF9jb25zaXN0ZW5jeRgFIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5SZWFkQ29uc2lzdGVuY3lCCLpIBYIBAhABEhgKBmZpbHRlchgGIAEoCUIIukgFcgMYgAgSEAoIb3JkZXJfYnkYByABKAkingEKFkxpc3RQYXJ0aXRpb25zUmVzcG9uc2USLgoKcGFydGl0aW9ucxgBIAMoCzIaLm1pbGVuYS5hZG1pbi52MS5QYXJ0aXRpb24SFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJEhcKCnRvdGFsX3NpemUYBCABKAVIAIgBAUINCgtfdG90YWxfc2l6ZSKgAwoJUGFydGl0aW9uEgwKBG5hbWUYASABKAkSHAoPcGFydGl0aW9uX2luZGV4GAIgASgFSACIAQESFgoJbGVhZGVyX2lkGAMgASgFSAGIAQESGQoMbGVhZGVyX2Vwb2NoGAQgASgFSAKIAQESHAoPcGFydGl0aW9uX2Vwb2NoGAUgASgFSAOIAQESEwoLcmVwbGljYV9pZHMYBiADKAUSDwoHaXNyX2lkcxgHIAMoBRIaChJhZGRpbmdfcmVwbGljYV9pZHMYCCADKAUSHAoUcmVtb3ZpbmdfcmVwbGljYV9pZHMYCSADKAUSDwoHZWxyX2lkcxgLIAMoBRIqCgNsb2cYCiABKAsyHS5taWxlbmEuYWRtaW4udjEuUGFydGl0aW9uTG9nEjIKB3RpZXJpbmcYDCABKAsyIS5taWxlbmEuYWRtaW4udjEuUGFydGl0aW9uVGllcmluZ0ISChBfcGFydGl0aW9uX2luZGV4QgwKCl9sZWFkZXJfaWRCDwoNX2xlYWRlcl9lcG9jaEISChBfcGFydGl0aW9uX2Vwb2NoIrYBCgxQYXJ0aXRpb25Mb2cSHQoQbG9nX3N0YXJ0X29mZnNldBgBIAEoA0gAiAEBEhsKDmhpZ2hfd2F0ZXJtYXJrGAIgASgDSAGIAQESGwoObG9nX2VuZF9vZmZzZXQYAyABKANIAogBARISCgpzaXplX2J5dGVzGAQgASgDQhMKEV9sb2dfc3RhcnRfb2Zmc2V0QhEKD19oaWdoX3dhdGVybWFya0IRCg9fbG9nX2VuZF9vZmZzZXQivwMKGVVwZGF0ZVRvcGljQ29uZmlnc1JlcXVlc3QSFgoEbmFtZRgBIAEoCUIIukgFcgPIPgESQAoDc2V0GAQgAygLMjMubWlsZW5hLmFkbWluLnYxLlVwZGF0ZVRvcGljQ29uZmlnc1JlcXVlc3QuU2V0RW50cnkSGQoGZGVsZXRlGAUgAygJQgm6SAaSAQMQkE4SQQoLYWx0ZXJhdGlvbnMYAiADKAsyIS5taWxlbmEuYWRtaW4udjEuQ29uZmlnQWx0ZXJhdGlvbkIJukgGkgEDEJBOEhUKDXZhbGlkYXRlX29ubHkYAyABKAgaKgoIU2V0RW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ATqmAbpIogEanwEKA3NldBJUdGhlIHJlcXVlc3QgY2hhbmdlcyBub3RoaW5nOyBzZW5kICJzZXQiOiB7IjxrZXk+IjogIjx2YWx1ZT4ifSBvciAiZGVsZXRlIjogWyI8a2V5PiJdGkJ0aGlzLnNldC5zaXplKCkgKyB0aGlzLmRlbGV0ZS5zaXplKCkgKyB0aGlzLmFsdGVyYXRpb25zLnNpemUoKSA+IDAi2wEKGlVwZGF0ZVRvcGljQ29uZmlnc1Jlc3BvbnNlEkkKB2NvbmZpZ3MYASADKAsyOC5taWxlbmEuYWRtaW4udjEuVXBkYXRlVG9waWNDb25maWdzUmVzcG9uc2UuQ29uZmlnc0VudHJ5EhwKD21ldGFkYXRhX29mZnNldBgCIAEoA0gAiAEBEhAKCHdhcm5pbmdzGAMgAygJGi4KDENvbmZpZ3NFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBQhIKEF9tZXRhZGF0YV9vZmZzZXQidQoVR2V0VG9waWNDb25maWdSZXF1ZXN0EhYKBG5hbWUYASABKAlCCLpIBXID2D4BEkQKEHJlYWRfY29uc2lzdGVuY3kYAiABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Qgi6SAWCAQIQASJGChZHZXRUb3BpY0NvbmZpZ1Jlc3BvbnNlEiwKBmNvbmZpZxgBIAEoCzIcLm1pbGVuYS5hZG1pbi52MS5Ub3BpY0NvbmZpZyLVAQoXTGlzdFRvcGljQ29uZmlnc1JlcXVlc3QSGAoGcGFyZW50GAEgASgJQgi6SAVyA8g+ARIaCglwYWdlX3NpemUYAiABKAVCB7pIBBoCKAASEgoKcGFnZV90b2tlbhgDIAEoCRJEChByZWFkX2NvbnNpc3RlbmN5GAQgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeUIIukgFggECEAESGAoGZmlsdGVyGAUgASgJQgi6SAVyAxiACBIQCghvcmRlcl9ieRgGIAEoCSKKAQoYTGlzdFRvcGljQ29uZmlnc1Jlc3BvbnNlEi0KB2NvbmZpZ3MYASADKAsyHC5taWxlbmEuYWRtaW4udjEuVG9waWNDb25maWcSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhcKCnRvdGFsX3NpemUYAyABKAVIAIgBAUINCgtfdG90YWxfc2l6ZSKdAQoLVG9waWNDb25maWcSDAoEbmFtZRgBIAEoCRILCgNrZXkYAiABKAkSEgoFdmFsdWUYAyABKAlIAIgBARItCgZzb3VyY2UYBCABKA4yHS5taWxlbmEuYWRtaW4udjEuQ29uZmlnU291cmNlEg8KB2FjY2VwdHMYBSABKAkSFQoNZG9jdW1lbnRhdGlvbhgGIAEoCUIICgZfdmFsdWUy+QwKDFRvcGljU2VydmljZRJYCgtDcmVhdGVUb3BpYxIjLm1pbGVuYS5hZG1pbi52MS5DcmVhdGVUb3BpY1JlcXVlc3QaJC5taWxlbmEuYWRtaW4udjEuQ3JlYXRlVG9waWNSZXNwb25zZRJUCghHZXRUb3BpYxIgLm1pbGVuYS5hZG1pbi52MS5HZXRUb3BpY1JlcXVlc3QaIS5taWxlbmEuYWRtaW4udjEuR2V0VG9waWNSZXNwb25zZSIDkAIBEloKCkxpc3RUb3BpY3MSIi5taWxlbmEuYWRtaW4udjEuTGlzdFRvcGljc1JlcXVlc3QaIy5taWxlbmEuYWRtaW4udjEuTGlzdFRvcGljc1Jlc3BvbnNlIgOQAgESWAoLRGVsZXRlVG9waWMSIy5taWxlbmEuYWRtaW4udjEuRGVsZXRlVG9waWNSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLkRlbGV0ZVRvcGljUmVzcG9uc2USXgoNQWRkUGFydGl0aW9ucxIlLm1pbGVuYS5hZG1pbi52MS5BZGRQYXJ0aXRpb25zUmVxdWVzdBomLm1pbGVuYS5hZG1pbi52MS5BZGRQYXJ0aXRpb25zUmVzcG9uc2USZgoOTGlzdFBhcnRpdGlvbnMSJi5taWxlbmEuYWRtaW4udjEuTGlzdFBhcnRpdGlvbnNSZXF1ZXN0GicubWlsZW5hLmFkbWluLnYxLkxpc3RQYXJ0aXRpb25zUmVzcG9uc2UiA5ACARJtChJSZWFzc2lnblBhcnRpdGlvbnMSKi5taWxlbmEuYWRtaW4udjEuUmVhc3NpZ25QYXJ0aXRpb25zUmVxdWVzdBorLm1pbGVuYS5hZG1pbi52MS5SZWFzc2lnblBhcnRpdGlvbnNSZXNwb25zZRJwChNDYW5jZWxSZWFzc2lnbm1lbnRzEisubWlsZW5hLmFkbWluLnYxLkNhbmNlbFJlYXNzaWdubWVudHNSZXF1ZXN0GiwubWlsZW5hLmFkbWluLnYxLkNhbmNlbFJlYXNzaWdubWVudHNSZXNwb25zZRJvChFMaXN0UmVhc3NpZ25tZW50cxIpLm1pbGVuYS5hZG1pbi52MS5MaXN0UmVhc3NpZ25tZW50c1JlcXVlc3QaKi5taWxlbmEuYWRtaW4udjEuTGlzdFJlYXNzaWdubWVudHNSZXNwb25zZSIDkAIBEnMKFFNldFJlcGxpY2F0aW9uRmFjdG9yEiwubWlsZW5hLmFkbWluLnYxLlNldFJlcGxpY2F0aW9uRmFjdG9yUmVxdWVzdBotLm1pbGVuYS5hZG1pbi52MS5TZXRSZXBsaWNhdGlvbkZhY3RvclJlc3BvbnNlElsKDEVsZWN0TGVhZGVycxIkLm1pbGVuYS5hZG1pbi52MS5FbGVjdExlYWRlcnNSZXF1ZXN0GiUubWlsZW5hLmFkbWluLnYxLkVsZWN0TGVhZGVyc1Jlc3BvbnNlEloKC1ZlcmlmeVRvcGljEiMubWlsZW5hLmFkbWluLnYxLlZlcmlmeVRvcGljUmVxdWVzdBokLm1pbGVuYS5hZG1pbi52MS5WZXJpZnlUb3BpY1Jlc3BvbnNlMAESdgoVRGlzY2FyZENvcnJ1cHRSZWNvcmRzEi0ubWlsZW5hLmFkbWluLnYxLkRpc2NhcmRDb3JydXB0UmVjb3Jkc1JlcXVlc3QaLi5taWxlbmEuYWRtaW4udjEuRGlzY2FyZENvcnJ1cHRSZWNvcmRzUmVzcG9uc2USbQoSVXBkYXRlVG9waWNDb25maWdzEioubWlsZW5hLmFkbWluLnYxLlVwZGF0ZVRvcGljQ29uZmlnc1JlcXVlc3QaKy5taWxlbmEuYWRtaW4udjEuVXBkYXRlVG9waWNDb25maWdzUmVzcG9uc2USZgoOR2V0VG9waWNDb25maWcSJi5taWxlbmEuYWRtaW4udjEuR2V0VG9waWNDb25maWdSZXF1ZXN0GicubWlsZW5hLmFkbWluLnYxLkdldFRvcGljQ29uZmlnUmVzcG9uc2UiA5ACARJsChBMaXN0VG9waWNDb25maWdzEigubWlsZW5hLmFkbWluLnYxLkxpc3RUb3BpY0NvbmZpZ3NSZXF1ZXN0GikubWlsZW5hLmFkbWluLnYxLkxpc3RUb3BpY0NvbmZpZ3NSZXNwb25zZSIDkAIBYgZwcm90bzM", [file_buf_validate_validate, file_milena_admin_v1_config, file_milena_admin_v1_consistency, file_milena_admin_v1_mirror, file_milena_admin_v1_placement, file_milena_admin_v1_throughput, file_milena_admin_v1_tiered_storage, file_milena_admin_v1_validation, file_milena_admin_v1_verification]);
 
 /**
  * A topic.
@@ -139,6 +141,13 @@ export type Topic = Message<"milena.admin.v1.Topic"> & {
    * @generated from field: optional int64 remote_bytes = 14;
    */
   remoteBytes?: bigint | undefined;
+
+  /**
+   * Set if the topic is a mirror topic, or was one. Output only.
+   *
+   * @generated from field: milena.admin.v1.TopicMirror mirror = 15;
+   */
+  mirror?: TopicMirror | undefined;
 };
 
 /**
@@ -197,6 +206,34 @@ export const Topic_HealthSchema: GenEnum<Topic_Health> = /*@__PURE__*/
   enumDesc(file_milena_admin_v1_topic, 0, 0);
 
 /**
+ * The link and the state of a mirror topic. MirrorService has its lag and its errors.
+ *
+ * @generated from message milena.admin.v1.TopicMirror
+ */
+export type TopicMirror = Message<"milena.admin.v1.TopicMirror"> & {
+  /**
+   * Resource name of the link, e.g. `mirrorLinks/prod`; empty if the link was deleted.
+   *
+   * @generated from field: string mirror_link = 1;
+   */
+  mirrorLink: string;
+
+  /**
+   * State of the mirror topic.
+   *
+   * @generated from field: milena.admin.v1.MirrorTopic.State state = 2;
+   */
+  state: MirrorTopic_State;
+};
+
+/**
+ * Describes the message milena.admin.v1.TopicMirror.
+ * Use `create(TopicMirrorSchema)` to create a new message.
+ */
+export const TopicMirrorSchema: GenMessage<TopicMirror> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_topic, 1);
+
+/**
  * The replica assignment of one partition.
  *
  * @generated from message milena.admin.v1.ReplicaAssignment
@@ -215,7 +252,7 @@ export type ReplicaAssignment = Message<"milena.admin.v1.ReplicaAssignment"> & {
  * Use `create(ReplicaAssignmentSchema)` to create a new message.
  */
 export const ReplicaAssignmentSchema: GenMessage<ReplicaAssignment> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 1);
+  messageDesc(file_milena_admin_v1_topic, 2);
 
 /**
  * Request to create a topic.
@@ -251,7 +288,7 @@ export type CreateTopicRequest = Message<"milena.admin.v1.CreateTopicRequest"> &
  * Use `create(CreateTopicRequestSchema)` to create a new message.
  */
 export const CreateTopicRequestSchema: GenMessage<CreateTopicRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 2);
+  messageDesc(file_milena_admin_v1_topic, 3);
 
 /**
  * The topic that was created or, with `validate_only`, would be created.
@@ -286,7 +323,7 @@ export type CreateTopicResponse = Message<"milena.admin.v1.CreateTopicResponse">
  * Use `create(CreateTopicResponseSchema)` to create a new message.
  */
 export const CreateTopicResponseSchema: GenMessage<CreateTopicResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 3);
+  messageDesc(file_milena_admin_v1_topic, 4);
 
 /**
  * Request to describe a topic.
@@ -314,7 +351,7 @@ export type GetTopicRequest = Message<"milena.admin.v1.GetTopicRequest"> & {
  * Use `create(GetTopicRequestSchema)` to create a new message.
  */
 export const GetTopicRequestSchema: GenMessage<GetTopicRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 4);
+  messageDesc(file_milena_admin_v1_topic, 5);
 
 /**
  * The description of the requested topic.
@@ -335,7 +372,7 @@ export type GetTopicResponse = Message<"milena.admin.v1.GetTopicResponse"> & {
  * Use `create(GetTopicResponseSchema)` to create a new message.
  */
 export const GetTopicResponseSchema: GenMessage<GetTopicResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 5);
+  messageDesc(file_milena_admin_v1_topic, 6);
 
 /**
  * Request for one page of topics.
@@ -425,7 +462,7 @@ export type ListTopicsRequest = Message<"milena.admin.v1.ListTopicsRequest"> & {
  * Use `create(ListTopicsRequestSchema)` to create a new message.
  */
 export const ListTopicsRequestSchema: GenMessage<ListTopicsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 6);
+  messageDesc(file_milena_admin_v1_topic, 7);
 
 /**
  * One page of topics.
@@ -468,7 +505,7 @@ export type ListTopicsResponse = Message<"milena.admin.v1.ListTopicsResponse"> &
  * Use `create(ListTopicsResponseSchema)` to create a new message.
  */
 export const ListTopicsResponseSchema: GenMessage<ListTopicsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 7);
+  messageDesc(file_milena_admin_v1_topic, 8);
 
 /**
  * Request to delete a topic.
@@ -496,7 +533,7 @@ export type DeleteTopicRequest = Message<"milena.admin.v1.DeleteTopicRequest"> &
  * Use `create(DeleteTopicRequestSchema)` to create a new message.
  */
 export const DeleteTopicRequestSchema: GenMessage<DeleteTopicRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 8);
+  messageDesc(file_milena_admin_v1_topic, 9);
 
 /**
  * Confirms that the topic was deleted or, with `validate_only`, that it could be.
@@ -517,7 +554,7 @@ export type DeleteTopicResponse = Message<"milena.admin.v1.DeleteTopicResponse">
  * Use `create(DeleteTopicResponseSchema)` to create a new message.
  */
 export const DeleteTopicResponseSchema: GenMessage<DeleteTopicResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 9);
+  messageDesc(file_milena_admin_v1_topic, 10);
 
 /**
  * Request to add partitions to a topic.
@@ -560,7 +597,7 @@ export type AddPartitionsRequest = Message<"milena.admin.v1.AddPartitionsRequest
  * Use `create(AddPartitionsRequestSchema)` to create a new message.
  */
 export const AddPartitionsRequestSchema: GenMessage<AddPartitionsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 10);
+  messageDesc(file_milena_admin_v1_topic, 11);
 
 /**
  * The topic with its new partitions.
@@ -588,7 +625,7 @@ export type AddPartitionsResponse = Message<"milena.admin.v1.AddPartitionsRespon
  * Use `create(AddPartitionsResponseSchema)` to create a new message.
  */
 export const AddPartitionsResponseSchema: GenMessage<AddPartitionsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 11);
+  messageDesc(file_milena_admin_v1_topic, 12);
 
 /**
  * Request for one page of the partitions of a topic.
@@ -652,7 +689,7 @@ export type ListPartitionsRequest = Message<"milena.admin.v1.ListPartitionsReque
  * Use `create(ListPartitionsRequestSchema)` to create a new message.
  */
 export const ListPartitionsRequestSchema: GenMessage<ListPartitionsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 12);
+  messageDesc(file_milena_admin_v1_topic, 13);
 
 /**
  * One page of partitions.
@@ -694,7 +731,7 @@ export type ListPartitionsResponse = Message<"milena.admin.v1.ListPartitionsResp
  * Use `create(ListPartitionsResponseSchema)` to create a new message.
  */
 export const ListPartitionsResponseSchema: GenMessage<ListPartitionsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 13);
+  messageDesc(file_milena_admin_v1_topic, 14);
 
 /**
  * A partition of a topic.
@@ -794,7 +831,7 @@ export type Partition = Message<"milena.admin.v1.Partition"> & {
  * Use `create(PartitionSchema)` to create a new message.
  */
 export const PartitionSchema: GenMessage<Partition> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 14);
+  messageDesc(file_milena_admin_v1_topic, 15);
 
 /**
  * Offsets and size of a partition's log on its leader.
@@ -836,7 +873,7 @@ export type PartitionLog = Message<"milena.admin.v1.PartitionLog"> & {
  * Use `create(PartitionLogSchema)` to create a new message.
  */
 export const PartitionLogSchema: GenMessage<PartitionLog> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 15);
+  messageDesc(file_milena_admin_v1_topic, 16);
 
 /**
  * Request to change configs of a topic. The changes are applied atomically, and each key may appear only once.
@@ -885,7 +922,7 @@ export type UpdateTopicConfigsRequest = Message<"milena.admin.v1.UpdateTopicConf
  * Use `create(UpdateTopicConfigsRequestSchema)` to create a new message.
  */
 export const UpdateTopicConfigsRequestSchema: GenMessage<UpdateTopicConfigsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 16);
+  messageDesc(file_milena_admin_v1_topic, 17);
 
 /**
  * The topic's configuration after the change.
@@ -920,7 +957,7 @@ export type UpdateTopicConfigsResponse = Message<"milena.admin.v1.UpdateTopicCon
  * Use `create(UpdateTopicConfigsResponseSchema)` to create a new message.
  */
 export const UpdateTopicConfigsResponseSchema: GenMessage<UpdateTopicConfigsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 17);
+  messageDesc(file_milena_admin_v1_topic, 18);
 
 /**
  * Request to describe one config of a topic.
@@ -948,7 +985,7 @@ export type GetTopicConfigRequest = Message<"milena.admin.v1.GetTopicConfigReque
  * Use `create(GetTopicConfigRequestSchema)` to create a new message.
  */
 export const GetTopicConfigRequestSchema: GenMessage<GetTopicConfigRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 18);
+  messageDesc(file_milena_admin_v1_topic, 19);
 
 /**
  * The description of the requested config.
@@ -969,7 +1006,7 @@ export type GetTopicConfigResponse = Message<"milena.admin.v1.GetTopicConfigResp
  * Use `create(GetTopicConfigResponseSchema)` to create a new message.
  */
 export const GetTopicConfigResponseSchema: GenMessage<GetTopicConfigResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 19);
+  messageDesc(file_milena_admin_v1_topic, 20);
 
 /**
  * Request for one page of the configs of a topic.
@@ -1025,7 +1062,7 @@ export type ListTopicConfigsRequest = Message<"milena.admin.v1.ListTopicConfigsR
  * Use `create(ListTopicConfigsRequestSchema)` to create a new message.
  */
 export const ListTopicConfigsRequestSchema: GenMessage<ListTopicConfigsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 20);
+  messageDesc(file_milena_admin_v1_topic, 21);
 
 /**
  * One page of topic configs.
@@ -1060,7 +1097,7 @@ export type ListTopicConfigsResponse = Message<"milena.admin.v1.ListTopicConfigs
  * Use `create(ListTopicConfigsResponseSchema)` to create a new message.
  */
 export const ListTopicConfigsResponseSchema: GenMessage<ListTopicConfigsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 21);
+  messageDesc(file_milena_admin_v1_topic, 22);
 
 /**
  * A topic config with its effective value.
@@ -1116,7 +1153,7 @@ export type TopicConfig = Message<"milena.admin.v1.TopicConfig"> & {
  * Use `create(TopicConfigSchema)` to create a new message.
  */
 export const TopicConfigSchema: GenMessage<TopicConfig> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_topic, 22);
+  messageDesc(file_milena_admin_v1_topic, 23);
 
 /**
  * Manages topics, their partitions and their configs. Reads are served from the gateway's copy of the metadata; writes

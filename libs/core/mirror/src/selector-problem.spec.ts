@@ -1,0 +1,15 @@
+import { selectorProblem } from './selector-problem';
+
+const names = (count: number) => Array.from({ length: count }, (_, index) => `shop.orders-${index}`);
+
+it.each([
+  ['300 names', { include: names(300), exclude: [] }, undefined],
+  [
+    'a glob',
+    { include: ['.*'], exclude: ['*-dlq'] },
+    expect.stringContaining('*-dlq is not a valid regular expression'),
+  ],
+  ['1,000 names', { include: names(500), exclude: names(500) }, expect.stringContaining('too large together')],
+])('checks a selector with %s', (_, selector, problem) => {
+  expect(selectorProblem(selector)).toEqual(problem);
+});

@@ -1,0 +1,154 @@
+// The handlers that create, update and delete links.
+import { resourceId, topicName, type AdminCall, type AdminRequest, type AdminResponse } from '@milena/admin-api';
+import {
+  createMirrorLinkRpc,
+  deleteMirrorLinkRpc,
+  mirrorCoordinatorRpcs,
+  updateMirrorLinkRpc,
+  type Plain,
+} from '@milena/cluster-protocol';
+import { isActiveBroker, type MetadataImage, type MirrorConnection, type MirrorLinkSettings } from '@milena/metadata';
+import { failure, isLoopbackHost, success, ZERO_UUID, type Result } from '@milena/model';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
+import type { MirrorService } from '@milena/proto/admin/mirror';
+import type { TestMirrorSourceResponse } from '@milena/proto/broker/broker_mirror_coordinator';
+import type { GatewayContext } from '../gateway-context';
+import { changeMirrors } from './change-mirrors';
+import { readScope } from './link-scope';
+import { applySettings, DEFAULT_SETTINGS } from './link-settings';
+import { storedLinkMessage } from './mirror-messages';
+
+type Service = typeof MirrorService;
+
+const TEST_TIMEOUT_MS = 30_000;
+const SELECTED_TOPICS_MAX = 1_000;
+/** The number of conflicting topics that a warning names. */
+const NAMED_MAX = 10;
+
+export async function createMirrorLink(
+  context: GatewayContext,
+  request: AdminRequest<Service, 'createMirrorLink'>,
+  call: AdminCall,
+): AdminResponse<Service, 'createMirrorLink'> {
+  const applied = applySettings(DEFAULT_SETTINGS, request.settings);
+  if (!applied.ok) return applied;
+  const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
+  if (!metadata.ok) return metadata;
+  const { image } = metadata.value;
+  const [name, settings, { validateOnly }] = [resourceId(request.name), applied.value, request];
+  // No broker connects anywhere for a link that the controller would reject, such as one whose name is taken.
+  const untested = { name, sourceClusterId: 'untested', settings, validateOnly: true };
+  const checked = await changeMirrors(context, createMirrorLinkRpc, untested, call);
+  if (!checked.ok) return checked;
+  const source = await testSource(context, image, settings, call);
+  if (!source.ok) return source;
+  const { clusterId: sourceClusterId, topics } = source.value;
+  const written = await changeMirrors(
+    context,
+    createMirrorLinkRpc,
+    { name, sourceClusterId, settings, validateOnly },
+    call,
+  );
+  if (!written.ok) return written;
+  const latest = context.metadata();
+  const created = latest.ok && !validateOnly ? latest.value.image.mirrorLinkByName(name) : undefined;
+  const planned = { name, id: ZERO_UUID, version: 1, sourceClusterId, state: 'active', settings } as const;
+  return success({
+    mirrorLink: { ...storedLinkMessage(created ?? planned), uid: created?.id ?? '' },
+    ...written.value,
+    warnings: [...connectionWarnings(settings.connection), ...selectionWarnings(image, topics)],
+    selectedTopics: topics.slice(0, SELECTED_TOPICS_MAX).map((topic) => topicName(topic.name)),
+    selectedTopicCount: topics.length,
+  });
+}
+
+export async function updateMirrorLink(
+  context: GatewayContext,
+  request: AdminRequest<Service, 'updateMirrorLink'>,
+  call: AdminCall,
+): AdminResponse<Service, 'updateMirrorLink'> {
+  const scope = await readScope(context, request, call);
+  if (!scope.ok) return scope;
+  const { image, link } = scope.value;
+  if (request.version !== undefined && request.version !== BigInt(link.version))
+    return failure(
+      'INVALID_UPDATE_VERSION',
+      `mirror link '${link.name}' has changed since version ${request.version}; try again`,
+    );
+  const applied = applySettings(link.settings, request.settings);
+  if (!applied.ok) return applied;
+  const [settings, { validateOnly }] = [applied.value, request];
+  // Other settings can be changed while the source is down.
+  const hasConnection = request.settings?.connection !== undefined;
+  const source = hasConnection
+    ? await testSource(context, image, settings, call)
+    : success({ clusterId: link.sourceClusterId });
+  if (!source.ok) return source;
+  if (source.value.clusterId !== link.sourceClusterId) {
+    const message = `mirror link '${link.name}' mirrors cluster ${link.sourceClusterId}, but these brokers belong to cluster ${source.value.clusterId}; create another link for them`;
+    return failure('INCONSISTENT_CLUSTER_ID', message);
+  }
+  const change = { linkId: link.id, linkVersion: link.version, settings, validateOnly };
+  const written = await changeMirrors(context, updateMirrorLinkRpc, change, call);
+  if (!written.ok) return written;
+  return success({
+    mirrorLink: storedLinkMessage({ ...link, settings, version: link.version + (validateOnly ? 0 : 1) }),
+    ...written.value,
+    warnings: hasConnection ? connectionWarnings(settings.connection) : [],
+  });
+}
+
+export async function deleteMirrorLink(
+  context: GatewayContext,
+  request: AdminRequest<Service, 'deleteMirrorLink'>,
+  call: AdminCall,
+): AdminResponse<Service, 'deleteMirrorLink'> {
+  const scope = await readScope(context, request, call);
+  if (!scope.ok) return scope;
+  const { validateOnly } = request;
+  return changeMirrors(context, deleteMirrorLinkRpc, { linkId: scope.value.link.id, validateOnly }, call);
+}
+
+/** Makes the first broker that is available connect to the source. Fails with INVALID_CONFIG if it cannot mirror it. */
+async function testSource(
+  context: GatewayContext,
+  image: MetadataImage,
+  { connection, topics }: MirrorLinkSettings,
+  call: AdminCall,
+): Promise<Result<Plain<TestMirrorSourceResponse>>> {
+  for (const { id } of image.brokers().filter(isActiveBroker)) {
+    const request = { connection, topics };
+    const response = await context.callBroker(
+      id,
+      mirrorCoordinatorRpcs.testMirrorSource,
+      request,
+      call,
+      TEST_TIMEOUT_MS,
+    );
+    if (!response.ok && response.error.code === 'BROKER_NOT_AVAILABLE') continue;
+    if (!response.ok || response.value.rejection === '') return response;
+    return failure('INVALID_CONFIG', `broker ${id} cannot mirror this source: ${response.value.rejection}`);
+  }
+  return failure('BROKER_NOT_AVAILABLE', 'no broker is available to connect to the source cluster');
+}
+
+function connectionWarnings({ bootstrapServers, tls, sasl }: MirrorConnection): string[] {
+  if (tls?.verifiesHostname === false)
+    return ['Host names are not verified, so any holder of a certificate from a trusted CA can pose as the source.'];
+  const isExposed =
+    tls === undefined && sasl?.mechanism === 'PLAIN' && !bootstrapServers.every(({ host }) => isLoopbackHost(host));
+  return isExposed ? ['Brokers send the PLAIN password to the source unencrypted. Use TLS, or a SCRAM mechanism.'] : [];
+}
+
+function selectionWarnings(image: MetadataImage, topics: Plain<TestMirrorSourceResponse>['topics']): string[] {
+  if (topics.length === 0)
+    return [
+      "The link selects no topic yet. A pattern must match the whole name, as in 'orders.*', and the link's user needs DESCRIBE on the topic.",
+    ];
+  const taken = topics.map(({ name }) => name).filter((name) => image.topicByName(name) !== undefined);
+  if (taken.length === 0) return [];
+  const more = taken.length > NAMED_MAX ? ` and ${taken.length - NAMED_MAX} more` : '';
+  return [
+    `These topics are not mirrored, because this cluster has topics with their names: ${taken.slice(0, NAMED_MAX).join(', ')}${more}.`,
+  ];
+}

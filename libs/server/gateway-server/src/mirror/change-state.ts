@@ -1,0 +1,86 @@
+import type { Duration } from '@bufbuild/protobuf/wkt';
+import type { AdminCall } from '@milena/admin-api';
+import { changeMirrorStateRpc } from '@milena/cluster-protocol';
+import type { MirrorChange } from '@milena/controller';
+import { isReadOnlyMirror, type MetadataImage, type MirrorTopic } from '@milena/metadata';
+import { nextTopicState } from '@milena/mirror';
+import { NO_OFFSET, offset, randomUuid, success } from '@milena/model';
+import type { GatewayContext } from '../gateway-context';
+import { requestedMs } from '../requests/timestamp-field';
+import { changeMirrors } from './change-mirrors';
+import { indexesOf, readScope, type LinkScope } from './link-scope';
+import { partitionProgress } from './mirror-progress';
+import { queryScopeStatus } from './mirror-status';
+
+const DEFAULT_IDLE_MS = 5_000;
+
+interface StateRequest {
+  readonly name: string;
+  readonly topics: readonly string[];
+  readonly validateOnly: boolean;
+}
+
+/** The handler of PauseMirror, ResumeMirror, PromoteMirror and FailoverMirror. */
+export async function changeState(
+  context: GatewayContext,
+  request: StateRequest,
+  call: AdminCall,
+  changeOf: (scope: LinkScope) => MirrorChange | Promise<MirrorChange>,
+) {
+  const scope = await readScope(context, request, call);
+  if (!scope.ok) return scope;
+  const { image, link, topics } = scope.value;
+  const isNamed = request.topics.length > 0;
+  const topicIds = isNamed ? topics.map(({ topic }) => topic.id) : [];
+  const change = await changeOf(scope.value);
+  const { validateOnly } = request;
+  const written = await changeMirrors(
+    context,
+    changeMirrorStateRpc,
+    { linkId: link.id, topicIds, change, validateOnly },
+    call,
+  );
+  if (!written.ok) return written;
+  // The controller resumes a failed topic only if the request names it.
+  const reached = topics.filter(({ mirror }) => isNamed || change.action !== 'resume' || mirror.state !== 'failed');
+  const topicCount = reached.filter(({ mirror }) => isAffected(image, mirror, change)).length;
+  return success({ topicCount, ...written.value });
+}
+
+function isAffected(image: MetadataImage, { topicId, state }: MirrorTopic, change: MirrorChange): boolean {
+  const next = nextTopicState(state, change.action);
+  if (next !== state) return next !== undefined;
+  if (change.action !== 'resume') return false;
+  const stops = [...image.mirrorPartitions(topicId)].flatMap(([, { stop }]) => stop ?? []);
+  return stops.some(({ reason }) => change.truncates || reason !== 'source-truncated');
+}
+
+/** A new promotion. The link coordinator continues the trace of the call. */
+export function promoteChange({ platform }: GatewayContext, idle: Duration | undefined, call: AdminCall): MirrorChange {
+  const promotion = {
+    id: randomUuid((count) => platform.random.bytes(count)),
+    requestedAtMs: Math.floor(platform.clock.wallMs()),
+    idleMs: idle === undefined ? DEFAULT_IDLE_MS : requestedMs(idle),
+    traceparent: call.trace?.traceparent ?? '',
+  };
+  return { action: 'promote', promotion };
+}
+
+/** A failover with the end offsets that brokers know. A broker that does not respond only leaves them unknown. */
+export async function failoverChange(
+  context: GatewayContext,
+  scope: LinkScope,
+  call: AdminCall,
+): Promise<MirrorChange> {
+  const topics = scope.topics.filter(({ mirror }) => isReadOnlyMirror(mirror));
+  const status = await queryScopeStatus(context, { ...scope, topics }, call);
+  const stored = (value: number | undefined) => (value === undefined ? NO_OFFSET : offset(value));
+  const cutovers = topics.map((each) => ({
+    topicId: each.topic.id,
+    partitions: indexesOf(each.topic).map((index) => {
+      const { endOffset, sourceEndOffset } = partitionProgress(scope.image, status, each, index);
+      return { mirrorEndOffset: stored(endOffset), sourceEndOffset: stored(sourceEndOffset) };
+    }),
+  }));
+  return { action: 'failover', cutovers };
+}

@@ -1,0 +1,69 @@
+import { resourceId, type AdminCall } from '@milena/admin-api';
+import type { MetadataImage, MirrorLink, MirrorTopic, TopicImage } from '@milena/metadata';
+import { failure, success, type Result } from '@milena/model';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
+import type { GatewayContext } from '../gateway-context';
+import { aboutTopic } from '../topics/topic-message';
+
+/** A topic with its mirror state. */
+export interface LinkTopic {
+  readonly topic: TopicImage;
+  readonly mirror: MirrorTopic;
+}
+
+/** The link that a request names, and the topics that it is about, in one metadata image. */
+export interface LinkScope {
+  readonly image: MetadataImage;
+  readonly link: MirrorLink;
+  /** Sorted by name, without duplicates. */
+  readonly topics: readonly LinkTopic[];
+}
+
+interface ScopeFields {
+  /** The resource name of the link. */
+  readonly name: string;
+  /** The resource names of topics; none for all topics of the link. */
+  readonly topics?: readonly string[];
+  readonly readConsistency?: ReadConsistency;
+}
+
+/** Reads the metadata, and looks up what a request names. Fails if the link, or a topic of the link, does not exist. */
+export async function readScope(
+  context: GatewayContext,
+  { name, topics: named = [], readConsistency = ReadConsistency.LINEARIZABLE }: ScopeFields,
+  call: AdminCall,
+): Promise<Result<LinkScope>> {
+  const metadata = await context.read({ readConsistency }, call);
+  if (!metadata.ok) return metadata;
+  const { image } = metadata.value;
+  const link = image.mirrorLinkByName(resourceId(name));
+  if (link === undefined)
+    return failure('RESOURCE_NOT_FOUND', `mirror link '${resourceId(name)}' does not exist`, {
+      about: { mirrorLink: name },
+    });
+  const all = topicsOfLink(image, link);
+  if (named.length === 0) return success({ image, link, topics: all });
+  const wanted = new Set(named.map(resourceId));
+  const topics = all.filter(({ topic }) => wanted.delete(topic.name));
+  const [missing] = wanted;
+  if (missing === undefined) return success({ image, link, topics });
+  return failure(
+    'UNKNOWN_TOPIC_OR_PARTITION',
+    `link '${link.name}' has no mirror topic '${missing}'`,
+    aboutTopic(missing),
+  );
+}
+
+/** Returns the topics of a link, sorted by name. It includes those that have become writable. */
+export function topicsOfLink(image: MetadataImage, link: MirrorLink): readonly LinkTopic[] {
+  const topics = image.mirrorTopicsOf(link.id).flatMap((mirror) => {
+    const topic = image.topicById(mirror.topicId);
+    return topic === undefined ? [] : [{ topic, mirror }];
+  });
+  return topics.sort((left, right) => (left.topic.name < right.topic.name ? -1 : 1));
+}
+
+/** Returns the partition indexes of a topic. */
+export function indexesOf({ partitionCount }: TopicImage): readonly number[] {
+  return Array.from({ length: partitionCount }, (_, index) => index);
+}

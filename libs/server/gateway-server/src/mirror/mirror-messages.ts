@@ -1,0 +1,143 @@
+// Converts links, mirror topics and their partitions to the messages of the admin API.
+import type { MessageInitShape } from '@bufbuild/protobuf';
+import { durationFromMs } from '@bufbuild/protobuf/wkt';
+import { mirrorLinkName, topicName } from '@milena/admin-api';
+import { isReadOnlyMirror, type MirrorLink } from '@milena/metadata';
+import { linkCoordinator } from '@milena/mirror';
+import { NO_NODE } from '@milena/model';
+import {
+  MirrorPartition_Stop_Reason as Reason,
+  type MirrorLinkSchema,
+  type MirrorPartitionSchema,
+  type MirrorTopicSchema,
+} from '@milena/proto/admin/mirror';
+import { timestampMessage } from '../timestamp';
+import { indexesOf, type LinkScope, type LinkTopic } from './link-scope';
+import { settingsMessage } from './link-settings';
+import { partitionProgress, topicProgress, totalProgress, type MirrorProgress } from './mirror-progress';
+import { LINK_STATES, TOPIC_STATES } from './mirror-states';
+import type { MirrorStatus } from './mirror-status';
+
+/** The number of groups that `waiting_for` names. */
+const NAMED_GROUPS_MAX = 5;
+const STOP_REASONS = { 'source-truncated': Reason.SOURCE_TRUNCATED, 'invalid-batch': Reason.INVALID_BATCH };
+
+const int64 = (value: number | undefined) => (value === undefined ? undefined : BigInt(value));
+const timeOf = (ms = -1) => (ms < 0 ? undefined : timestampMessage(ms));
+
+function progressFields({ lag, lagMs, missedOffsetCount, truncatedOffsetCount }: Omit<MirrorProgress, 'error'>) {
+  return {
+    lag: int64(lag),
+    lagDuration: lagMs === undefined ? undefined : durationFromMs(lagMs),
+    missedOffsetCount: BigInt(missedOffsetCount),
+    truncatedOffsetCount: BigInt(truncatedOffsetCount),
+  };
+}
+
+/** The fields of a link that the metadata has, without its secrets. */
+export function storedLinkMessage({ name, id, version, sourceClusterId, state, settings }: MirrorLink) {
+  return {
+    name: mirrorLinkName(name),
+    uid: id,
+    version: BigInt(version),
+    sourceClusterId,
+    state: LINK_STATES[state],
+    settings: settingsMessage(settings),
+  };
+}
+
+/** A link with the totals of `topics`, which must be all its topics. */
+export function linkMessage(
+  { image, link, topics }: LinkScope,
+  status: MirrorStatus,
+): MessageInitShape<typeof MirrorLinkSchema> {
+  const all = topics.map((each) => ({
+    ...topicProgress(image, status, each),
+    isReadOnly: isReadOnlyMirror(each.mirror),
+  }));
+  const readOnly = all.filter(({ isReadOnly }) => isReadOnly);
+  const { lag, lagMs, stoppedPartitionCount } = totalProgress(readOnly);
+  const reported = status.link(link.id);
+  const { lastSuccessMs, errors = [], warnings = [], omittedWarningCount = 0 } = reported.ok ? reported.value : {};
+  return {
+    ...storedLinkMessage(link),
+    ...progressFields({ ...totalProgress(all), lag, lagMs }),
+    topicCount: all.length,
+    readOnlyTopicCount: readOnly.length,
+    failingTopicCount: readOnly.filter(({ error }) => error !== '').length,
+    stoppedPartitionCount,
+    coordinatorId: linkCoordinator(image, link.id),
+    lastSyncTime: timeOf(lastSuccessMs),
+    errorMessage: reported.ok ? errors.map(({ message }) => message).join('; ') : reported.error.message,
+    problems: [
+      ...warnings.map(({ message }) => message),
+      ...(omittedWarningCount > 0 ? [`${omittedWarningCount} more problems are not shown.`] : []),
+    ],
+  };
+}
+
+export function mirrorTopicMessage(
+  { image, link }: LinkScope,
+  status: MirrorStatus,
+  each: LinkTopic,
+): MessageInitShape<typeof MirrorTopicSchema> {
+  const { topic, mirror } = each;
+  const progress = topicProgress(image, status, each);
+  const reported = status.link(link.id);
+  const warnings = reported.ok && !isReadOnlyMirror(mirror) ? reported.value.warnings : [];
+  const late = warnings.find((warning) => warning.kind === 'source-written' && warning.topic === topic.name);
+  return {
+    name: topicName(topic.name),
+    mirrorLink: mirrorLinkName(link.name),
+    state: TOPIC_STATES[mirror.state],
+    stateTime: timeOf(mirror.changedAtMs),
+    partitionCount: topic.partitionCount,
+    ...progressFields(progress),
+    errorMessage: progress.error,
+    stoppedPartitionCount: progress.stoppedPartitionCount,
+    waitingFor: mirror.state === 'promoting' ? waitingFor(reported, mirror.promotion?.id) : laggingLeader(status, each),
+    lateOffsetCount: BigInt(late?.offsetCount ?? 0),
+  };
+}
+
+function waitingFor(reported: ReturnType<MirrorStatus['link']>, promotionId: string | undefined): string {
+  if (!reported.ok) return `The promotion needs the link coordinator, but ${reported.error.message}.`;
+  const promotion = reported.value.promotions.find((each) => each.promotionId === promotionId);
+  if (promotion === undefined) return 'The link coordinator has not checked the source yet.';
+  const { message, activeSourceGroups: groups } = promotion;
+  if (groups.length === 0) return message;
+  const named = `${groups.slice(0, NAMED_GROUPS_MAX).join(', ')}${groups.length > NAMED_GROUPS_MAX ? ' and others' : ''}`;
+  return `${message} These groups still have members in the source, whose later commits will not be mirrored: ${named}.`;
+}
+
+/** A leader that has not applied a cutover still rejects writes, with an error that producers do not retry. */
+function laggingLeader(status: MirrorStatus, { topic, mirror }: LinkTopic): string {
+  if (isReadOnlyMirror(mirror)) return '';
+  const index = indexesOf(topic).find((each) => status.partition(topic.id, each) !== undefined);
+  return index === undefined ? '' : `The leader of partition ${index} does not accept writes yet.`;
+}
+
+export function mirrorPartitionMessage(
+  { image }: LinkScope,
+  status: MirrorStatus,
+  each: LinkTopic,
+  index: number,
+): MessageInitShape<typeof MirrorPartitionSchema> {
+  const { topic, mirror } = each;
+  const progress = partitionProgress(image, status, each, index);
+  const stored = image.mirrorPartition(topic.id, index);
+  const stop = progress.stoppedPartitionCount > 0 ? stored?.stop : undefined;
+  const leader = topic.partition(index)?.leader;
+  return {
+    topic: topicName(topic.name),
+    partitionIndex: index,
+    leaderId: leader === NO_NODE ? undefined : leader,
+    startOffset: int64(isReadOnlyMirror(mirror) ? status.partition(topic.id, index)?.logStartOffset : undefined),
+    endOffset: int64(progress.endOffset),
+    sourceEndOffset: int64(progress.sourceEndOffset),
+    ...progressFields(progress),
+    errorMessage: progress.error,
+    stop: stop && { reason: STOP_REASONS[stop.reason], offset: BigInt(stop.offset), endOffset: BigInt(stop.endOffset) },
+    lastLossTime: timeOf(stored?.lastLossAtMs),
+  };
+}

@@ -1,0 +1,78 @@
+import { isReadOnlyMirror, type MetadataImage } from '@milena/metadata';
+import { NO_NODE } from '@milena/model';
+import { indexesOf, type LinkTopic } from './link-scope';
+import type { MirrorStatus } from './mirror-status';
+
+/** How far a partition, a topic or a link is behind its source. An unknown lag is undefined, and never 0. */
+export interface MirrorProgress {
+  /** In offsets. */
+  readonly lag: number | undefined;
+  readonly lagMs: number | undefined;
+  /** The first error; empty if there is none. */
+  readonly error: string;
+  readonly stoppedPartitionCount: number;
+  readonly missedOffsetCount: number;
+  readonly truncatedOffsetCount: number;
+}
+
+interface PartitionProgress extends MirrorProgress {
+  readonly endOffset: number | undefined;
+  readonly sourceEndOffset: number | undefined;
+}
+
+const known = (offset = -1): number | undefined => (offset < 0 ? undefined : offset);
+
+/** Combines the metadata of a partition with what brokers report. A writable topic has the offsets of its cutover. */
+export function partitionProgress(
+  image: MetadataImage,
+  status: MirrorStatus,
+  { topic, mirror }: LinkTopic,
+  index: number,
+): PartitionProgress {
+  const {
+    stop,
+    cutover,
+    missedOffsetCount = 0,
+    truncatedOffsetCount = 0,
+  } = image.mirrorPartition(topic.id, index) ?? {};
+  const isReadOnly = isReadOnlyMirror(mirror);
+  const live = isReadOnly ? status.partition(topic.id, index) : undefined;
+  const endOffset = known(isReadOnly ? live?.highWatermark : cutover?.mirrorEndOffset);
+  const sourceEndOffset = isReadOnly ? status.sourceEndOffset(topic.id, index) : known(cutover?.sourceEndOffset);
+  const lag =
+    endOffset === undefined || sourceEndOffset === undefined ? undefined : Math.max(0, sourceEndOffset - endOffset);
+  const leaderless = topic.partition(index)?.leader === NO_NODE ? 'the partition has no leader' : '';
+  return {
+    endOffset,
+    sourceEndOffset,
+    lag,
+    // A leader that has never reached the source cannot know that it is caught up.
+    lagMs: live?.lagMs === 0 && live.sourceEndOffset < 0 ? undefined : live?.lagMs,
+    error: isReadOnly ? (stop?.message ?? live?.error ?? leaderless) : '',
+    stoppedPartitionCount: Number(isReadOnly && stop !== undefined),
+    missedOffsetCount,
+    truncatedOffsetCount,
+  };
+}
+
+/** Adds up the progress of a topic's partitions. */
+export function topicProgress(image: MetadataImage, status: MirrorStatus, each: LinkTopic): MirrorProgress {
+  const partitions = indexesOf(each.topic).map((index) => partitionProgress(image, status, each, index));
+  const failing = partitions.findIndex(({ error }) => error !== '');
+  const error = failing < 0 ? '' : `partition ${failing}: ${partitions[failing]?.error}`;
+  return { ...totalProgress(partitions), error: (isReadOnlyMirror(each.mirror) && each.mirror.failure) || error };
+}
+
+/** Adds up the counts and the lags of `parts`, and takes their highest lag in time. */
+export function totalProgress(parts: readonly MirrorProgress[]): Omit<MirrorProgress, 'error'> {
+  const sum = (field: Exclude<keyof MirrorProgress, 'error'>): number =>
+    parts.reduce((total, part) => total + (part[field] ?? 0), 0);
+  const isKnown = (field: 'lag' | 'lagMs'): boolean => parts.every((part) => part[field] !== undefined);
+  return {
+    lag: isKnown('lag') ? sum('lag') : undefined,
+    lagMs: isKnown('lagMs') ? parts.reduce((most, { lagMs = 0 }) => Math.max(most, lagMs), 0) : undefined,
+    stoppedPartitionCount: sum('stoppedPartitionCount'),
+    missedOffsetCount: sum('missedOffsetCount'),
+    truncatedOffsetCount: sum('truncatedOffsetCount'),
+  };
+}
