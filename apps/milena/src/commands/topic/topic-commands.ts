@@ -1,4 +1,4 @@
-import { CommandFailure, configValues, printRows, type Column } from '@milena/cli-runtime';
+import { CommandFailure, configValues, printRows, tableText, type Column } from '@milena/cli-runtime';
 import { throwOnError, withCluster, type ClusterOptions, type KafkaClient } from '@milena/cli-runtime/kafka';
 import { checkConfigChanges } from '@milena/config-schema';
 import {
@@ -119,6 +119,7 @@ export async function describeTopics(names: readonly string[], options: ClusterO
     const tieringOf = tiering?.tieringJson(remote);
     const json = topics.map((topic, index) => ({
       ...summaries[index],
+      ...(topic.mirrorState !== '' && { mirror: { link: topic.mirrorLink, state: topic.mirrorState } }),
       partitions: topic.partitions.map((partition) => ({
         partition: partition.partitionIndex,
         leader: partition.leaderId,
@@ -130,7 +131,10 @@ export async function describeTopics(names: readonly string[], options: ClusterO
       })),
     }));
     await printRows(options.output, rows, PARTITION_COLUMNS, json);
-    if (tiering !== undefined && options.output === 'table') process.stdout.write(tiering.tieringText(remote));
+    if (options.output !== 'table') return;
+    const mirrors = topics.filter(({ mirrorState }) => mirrorState !== '');
+    if (mirrors.length > 0) process.stdout.write(`\n${tableText(mirrors, MIRROR_COLUMNS)}`);
+    if (tiering !== undefined) process.stdout.write(tiering.tieringText(remote));
   });
 }
 
@@ -162,6 +166,16 @@ const PARTITION_COLUMNS: readonly Column<{ readonly name: string; readonly parti
   { heading: 'EPOCH', cell: ({ partition }) => partition.leaderEpoch },
   { heading: 'REPLICAS', cell: ({ partition }) => partition.replicaNodes.join(',') },
   { heading: 'ISR', cell: ({ partition }) => partition.isrNodes.join(',') },
+];
+
+const MIRROR_COLUMNS: readonly Column<DescribedTopic>[] = [
+  { heading: 'MIRROR TOPIC', cell: ({ name }) => name ?? '' },
+  { heading: 'LINK', cell: ({ mirrorLink }) => mirrorLink || undefined },
+  { heading: 'STATE', cell: ({ mirrorState }) => mirrorState },
+  {
+    heading: 'WRITABLE',
+    cell: ({ mirrorState }) => (['promoted', 'failed-over'].includes(mirrorState) ? 'yes' : 'no'),
+  },
 ];
 
 const DELETED_COLUMNS: readonly Column<{ readonly name: string; readonly topicId: string }>[] = [

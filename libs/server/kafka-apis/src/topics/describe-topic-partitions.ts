@@ -1,7 +1,7 @@
 import { describeTopicPartitions, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
 import { topicNameError } from '@milena/controller';
 import { isInternalTopic, type MetadataImage } from '@milena/metadata';
-import { errorCode, ZERO_UUID, type ErrorName } from '@milena/model';
+import { errorCode, ZERO_UUID, type ErrorName, type Uuid } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { PartitionViews } from './partition-view';
 import { mapInSlices } from '../map-in-slices';
@@ -93,12 +93,18 @@ function page(names: readonly string[], views: PartitionViews, cursor: Cursor | 
       topicId: topic.id,
       isInternal: isInternalTopic(name),
       partitions,
+      ...mirrorFields(views.image, topic.id),
     });
     left -= partitions.length;
     if (end < topic.partitionCount)
       return { throttleTimeMs: 0, topics, nextCursor: { topicName: name, partitionIndex: end } };
   }
   return { throttleTimeMs: 0, topics };
+}
+
+function mirrorFields(image: MetadataImage, topicId: Uuid) {
+  const mirror = image.mirrorTopic(topicId);
+  return mirror && { mirrorState: mirror.state, mirrorLink: image.mirrorLink(mirror.linkId)?.name ?? '' };
 }
 
 function absentTopic(error: ErrorName, name: string): TopicResponse {

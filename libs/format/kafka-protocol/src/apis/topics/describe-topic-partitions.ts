@@ -2,7 +2,10 @@ import { defineApi } from '../../api';
 import { array, bool, int16, int32, int32List, string, struct, uuid } from '../../field';
 import { NO_AUTHORIZED_OPERATIONS } from './metadata';
 
-/** DescribeTopicPartitions (75): topics and partitions page by page, with the eligible leader replicas (KIP-966). */
+/**
+ * DescribeTopicPartitions (75): topics and partitions page by page, with the eligible leader replicas (KIP-966).
+ * `mirrorState` and `mirrorLink` are Milena's own fields, for `milena topic describe`. Only a mirror topic has them.
+ */
 export const describeTopicPartitions = defineApi({
   key: 75,
   name: 'DescribeTopicPartitions',
@@ -32,6 +35,8 @@ export const describeTopicPartitions = defineApi({
         offlineReplicas: int32List('0+'),
       }),
       topicAuthorizedOperations: int32('0+', { default: NO_AUTHORIZED_OPERATIONS }),
+      mirrorState: string('0+', { tag: 10_000 }),
+      mirrorLink: string('0+', { tag: 10_001 }),
     }),
     nextCursor: struct('0+', { topicName: string('0+'), partitionIndex: int32('0+') }, { nullable: '0+' }),
   },
