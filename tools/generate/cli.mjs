@@ -62,6 +62,7 @@ Commands print data to stdout and messages to stderr. For scripts, use \`--outpu
 | 3 | Not found |
 | 4, 5 | \`cluster health\`: the cluster is degraded (4) or unavailable (5) |
 | 4, 5 | \`topic verify\`: a replica has a problem (4) or was not checked (5) |
+| 4, 5 | \`mirror verify\`: the mirror differs (4) or was not compared completely (5) |
 | 124 | Timed out |
 
 ${commands.map(section).join('\n')}`;

@@ -13,6 +13,7 @@ import { addDebug } from './commands/debug/debug-definitions';
 import { addFeatures } from './commands/features/features-definitions';
 import { addGroup } from './commands/group/group-definitions';
 import { addMetadata } from './commands/metadata/metadata-definitions';
+import { addMirror } from './commands/mirror/mirror-definitions';
 import { addNode } from './commands/node/node-definitions';
 import { addQuorum } from './commands/quorum/quorum-definitions';
 import { addQuota } from './commands/quota/quota-definitions';
@@ -61,6 +62,7 @@ export function createProgram(context: ProgramContext): MilenaCommand {
   addMetadata(program);
   addCluster(program);
   addBackup(program);
+  addMirror(program);
   addNode(program);
   addZnode(program);
   addDebug(program);

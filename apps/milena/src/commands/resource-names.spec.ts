@@ -9,6 +9,7 @@ const COLLECTIONS: Readonly<Record<string, string>> = {
   user: 'users',
   broker: 'brokers',
   node: 'nodes',
+  link: 'mirrorLinks',
   subject: 'subjects',
   'transactional-id': 'transactions',
 };

@@ -11,6 +11,11 @@ export function clientOptions(stores: KeyStores, host?: string): ConnectionOptio
     secureContext: stores.current().context,
     rejectUnauthorized: true,
     ...(host !== undefined && { host, ...(isIP(host) === 0 && { servername: host }) }),
-    ...(stores.keys('ssl.endpoint.identification.algorithm') === '' && { checkServerIdentity: () => undefined }),
+    ...(!verifiesHostname(stores) && { checkServerIdentity: () => undefined }),
   };
+}
+
+/** Whether a client checks that a server's certificate names its host. As in Kafka, an empty algorithm disables that. */
+export function verifiesHostname(stores: KeyStores): boolean {
+  return stores.keys('ssl.endpoint.identification.algorithm') !== '';
 }

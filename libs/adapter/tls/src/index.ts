@@ -1,5 +1,6 @@
 export { issueCertificate, createCertificateAuthority } from './certificates';
 export { clientOptions } from './client-options';
+export { exportPem, type PemSettings } from './export-pem';
 export { createHandshake, type Handshake, type TlsConnection } from './handshake';
 export { KeyStores, type SslKeys } from './key-stores';
 export { requireServerUri } from './require-server-uri';

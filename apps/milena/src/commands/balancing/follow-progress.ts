@@ -12,8 +12,8 @@ const BAR_CHARACTERS = 20;
 export interface Progress<Value> {
   readonly value: Value;
   readonly isOver: boolean;
-  /** The completed share, from 0 to 1. */
-  readonly share: number;
+  /** The completed share, from 0 to 1; undefined for work that has no measure, which is shown without a bar. */
+  readonly share: number | undefined;
   readonly text: string;
 }
 
@@ -32,7 +32,7 @@ const REAL: ProgressEnvironment = { stream: process.stderr, nowMs: () => perform
  */
 export async function followProgress<Value>(poll: () => Promise<Progress<Value>>, environment = REAL): Promise<Value> {
   const show = createDisplay(environment);
-  let share = 0;
+  let share: number | undefined = 0;
   let respondedMs = environment.nowMs();
   try {
     for (;;) {
@@ -63,16 +63,16 @@ function createDisplay(environment: ProgressEnvironment): (progress: Omit<Progre
   const { stream } = environment;
   let last = { text: '', atMs: -Infinity };
   return ({ share, text, isOver }) => {
-    const percent = `${Math.floor(share * 100)}%`.padStart(4);
+    const percent = share === undefined ? '' : `${Math.floor(share * 100)}% `.padStart(5);
     if (stream.isTTY === true) {
-      const bar = '#'.repeat(Math.floor(share * BAR_CHARACTERS)).padEnd(BAR_CHARACTERS, '-');
-      const line = `[${bar}] ${percent} ${text}`;
+      const bar = '#'.repeat(Math.floor((share ?? 0) * BAR_CHARACTERS)).padEnd(BAR_CHARACTERS, '-');
+      const line = share === undefined ? text : `[${bar}] ${percent}${text}`;
       // A line that wraps cannot be overwritten. It may explain a stall, so it is printed once and in full.
       if (line.length < (stream.columns ?? Infinity)) stream.write(`\r\x1b[K${line}`);
       else if (text !== last.text) stream.write(`\r\x1b[K${line}\n`);
       last = { ...last, text };
     } else if (text !== last.text && (isOver || environment.nowMs() - last.atMs >= LINE_INTERVAL_MS)) {
-      stream.write(`${percent} ${text}\n`);
+      stream.write(`${percent}${text}\n`);
       last = { text, atMs: environment.nowMs() };
     }
   };

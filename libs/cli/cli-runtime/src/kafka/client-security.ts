@@ -10,7 +10,7 @@ import {
   type ConfigEntry,
 } from '@milena/config-schema';
 import { silentLogger } from '@milena/platform';
-import { clientOptions, KeyStores } from '@milena/tls';
+import { clientOptions, exportPem, KeyStores, type PemSettings } from '@milena/tls';
 import { CommandFailure } from '../command-failure';
 
 const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
@@ -24,6 +24,8 @@ export interface ClientSecurity {
     readonly password: string;
   };
 }
+
+type SecurityWith<Tls> = Pick<ClientSecurity, 'sasl'> & { readonly tls?: Tls };
 
 /** The `--command-config` option of every command that connects to a cluster. */
 export interface CommandConfig {
@@ -54,14 +56,14 @@ function clientKeys(entries: readonly ConfigEntry[]): ReadonlyMap<string, string
   return new Map(effective.map(({ key, text }) => [key, text.trim()]));
 }
 
-function securityOf(keys: ReadonlyMap<string, string>): ClientSecurity {
+function securityOf<Tls>(keys: ReadonlyMap<string, string>, tlsOf: (stores: KeyStores) => Tls): SecurityWith<Tls> {
   const protocol = keys.get('security.protocol')?.toUpperCase() ?? 'PLAINTEXT';
   if (!/^(SASL_)?(SSL|PLAINTEXT)$/.test(protocol))
     throw new Error('security.protocol must be one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL');
   const stores =
     protocol.endsWith('SSL') &&
     new KeyStores((key) => keys.get(key), silentLogger, { checkUris() {}, nowMs: () => performance.now() });
-  const tls = stores && { tls: { options: (host?: string) => clientOptions(stores, host) } };
+  const tls = stores && { tls: tlsOf(stores) };
   if (!protocol.startsWith('SASL')) return { ...tls };
   const mechanism = MECHANISMS.find((each) => each === keys.get('sasl.mechanism'));
   if (mechanism === undefined) throw new Error(`sasl.mechanism must be one of ${MECHANISMS.join(', ')}`);
@@ -88,5 +90,13 @@ export function clientProperties(file: string): ReadonlyMap<string, string> {
 export function clientSecurity({ commandConfig: file }: CommandConfig): ClientSecurity {
   if (!file) return {};
   const keys = clientProperties(file);
-  return reading(file, () => securityOf(keys));
+  return reading(file, () =>
+    securityOf(keys, (stores) => ({ options: (host?: string) => clientOptions(stores, host) })),
+  );
+}
+
+/** Like `clientSecurity`, but with the keystore and the truststore as PEM text, for a client in another process. */
+export function portableSecurity(file: string): SecurityWith<PemSettings> {
+  const keys = clientProperties(file);
+  return reading(file, () => securityOf(keys, exportPem));
 }

@@ -1,0 +1,64 @@
+import { durationFromMs } from '@bufbuild/protobuf/wkt';
+import { CommandFailure, idIn, printable } from '@milena/cli-runtime';
+import { MirrorLink_State } from '@milena/proto/admin/mirror';
+import { followProgress } from '../balancing/follow-progress';
+import { topicsAfterCutover, withScope, type MirrorScope, type ScopeOptions } from './mirror-scope';
+import { counted, isWritable, printTopics } from './mirror-text';
+
+interface PromoteOptions extends ScopeOptions {
+  /** Milliseconds. */
+  readonly idle?: number;
+  /** Milliseconds. */
+  readonly timeout: number;
+  readonly wait: boolean;
+  readonly dryRun: boolean;
+}
+
+/** `milena mirror promote`. The cluster completes the promotion, so this command only starts it and watches it. */
+export async function promote(link: string, options: PromoteOptions): Promise<void> {
+  const { idle, dryRun } = options;
+  const target = [link, ...(options.topic ?? []).map((topic) => `--topic ${topic}`)].join(' ');
+  const cancel = `to cancel it, run: milena mirror resume ${target}`;
+  await withScope(link, options, async (scope) => {
+    const { client, name, topics } = scope;
+    const idleDuration = idle === undefined ? undefined : durationFromMs(idle);
+    const { topicCount } = await client.promoteMirror({ name, topics, idleDuration, validateOnly: dryRun });
+    const started = `Started to promote ${counted(topicCount, 'topic')}. The promotion continues without this command; ${cancel}`;
+    if (dryRun) process.stderr.write(`Would promote ${counted(topicCount, 'topic')}.\n`);
+    else if (topicCount > 0) process.stderr.write(`${started}\n`);
+    const waits = options.wait && !dryRun;
+    const obstacle = waits ? await follow(scope, options.timeout) : undefined;
+    const mirrorTopics = await topicsAfterCutover(scope);
+    await printTopics(options.output, mirrorTopics);
+    if (obstacle !== undefined)
+      throw new CommandFailure(
+        124,
+        `the promotion is not complete, and continues. ${obstacle} Run this command again to wait, or ${cancel}`,
+      );
+    const readOnly = mirrorTopics.find((topic) => !isWritable(topic));
+    if (!waits || readOnly === undefined) return;
+    const reason = printable(readOnly.errorMessage) || 'the promotion was cancelled';
+    throw new CommandFailure(1, `topic ${idIn('topics', readOnly.name)} is still read-only: ${reason}`);
+  });
+}
+
+/** Shows what the promotion waits for until it has ended. At the timeout, returns what it still waits for. */
+function follow(scope: MirrorScope, timeoutMs: number): Promise<string | undefined> {
+  const deadline = performance.now() + timeoutMs;
+  return followProgress(async () => {
+    const obstacle = await obstacleOf(scope);
+    const text = obstacle === undefined ? 'The promotion has ended.' : `Waiting: ${obstacle}`;
+    return { value: obstacle, text, share: undefined, isOver: obstacle === undefined || performance.now() >= deadline };
+  });
+}
+
+async function obstacleOf({ client, name, topics }: MirrorScope): Promise<string | undefined> {
+  // The topics of a promotion all wait for the same thing, so one of them is enough.
+  const request = { parent: name, topics, filter: 'state = STATE_PROMOTING', pageSize: 1 };
+  const [first] = (await client.listMirrorTopics(request)).mirrorTopics;
+  if (first !== undefined) return printable(first.waitingFor);
+  if (topics.length > 0) return undefined;
+  const { mirrorLink } = await client.getMirrorLink({ name });
+  if (mirrorLink?.state !== MirrorLink_State.PROMOTING) return undefined;
+  return printable(mirrorLink.errorMessage) || 'The link coordinator has not completed the promotion of the link.';
+}
