@@ -37,6 +37,7 @@ export const NOT_SECURED = {
     'deployment/services-start-alone',
     'deployment/systemd-units',
     'package/',
+    'mirror/dev-mirror',
     'tiered-storage/dev-banner',
     'tracing/one-command',
   ],

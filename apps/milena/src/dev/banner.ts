@@ -1,6 +1,7 @@
 import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
 import { DEMO_GROUPS, DEMO_TOPICS } from '../demo/demo-plan';
 import { MONITOR } from './dev-kinds';
+import { DEV_LINK } from './dev-mirror';
 import { devRemoteDirectory } from './dev-tiered-storage';
 import { addressesOf, type DevAddresses, type DevProcess } from './ready-line';
 
@@ -15,6 +16,8 @@ export interface BannerFacts {
   readonly readyAfterMs: number;
   readonly demo: boolean;
   readonly tiered: boolean;
+  /** What `--mirror` copies, in words. */
+  readonly mirror?: string | undefined;
   /** Directory of the certificates and admin client configs, if the cluster is secured. */
   readonly security?: string | undefined;
 }
@@ -38,13 +41,18 @@ export function banner(processes: readonly DevProcess[], facts: BannerFacts): st
     ['metrics', shown.concat(more).join(', ')],
     ['demo', facts.demo ? demoText() : ''],
     ['object store', facts.tiered ? devRemoteDirectory(facts.data) : ''],
+    ['mirror', facts.mirror ?? ''],
     ['defaults', `for development (--set changes them): ${defaults.join(', ')}`],
     ['data', `${facts.data} (kept after Ctrl-C stops the cluster)`],
   ];
   const lines = places.filter(([, place]) => place !== '').map(([name, place]) => `  ${name.padEnd(14)}${place}`);
   const section = (title: string, commands: readonly string[]) => `${title}:\n  ${commands.join('\n  ')}\n\n`;
   const tiering = facts.tiered ? section('Try tiered storage', tieringCommands(addresses, facts)) : '';
-  const next = section('Try', whatToType(addresses, facts)) + tiering;
+  const mirror =
+    facts.mirror === undefined
+      ? ''
+      : section('Watch the mirror, or make it writable', mirrorCommands(addresses, facts));
+  const next = section('Try', whatToType(addresses, facts)) + tiering + mirror;
   return `\nMilena is ready after ${Math.round(facts.readyAfterMs)} ms.\n\n${lines.join('\n')}\n\n${next}`;
 }
 
@@ -94,6 +102,10 @@ function tieringCommands({ bootstrap }: DevAddresses, { milena }: BannerFacts): 
     `sleep 20; ${milena} topic describe archive${atBroker}`,
     `${milena} consume archive -o start -e${atBroker}`,
   ];
+}
+
+function mirrorCommands({ admin }: DevAddresses, { milena }: BannerFacts): string[] {
+  return ['describe', 'failover'].map((verb) => `${milena} mirror ${verb} ${DEV_LINK} --admin-server ${admin}`);
 }
 
 function curlLine(http: string): string {

@@ -10,6 +10,7 @@ import { startDemo, type DemoChild } from './demo-child';
 import type { DevCluster } from './dev-cluster';
 import { DEV_KINDS } from './dev-kinds';
 import { layOutCluster } from './dev-layout';
+import { prepareMirror } from './dev-mirror';
 import { writeNodeConfigs, type DevNode } from './dev-node';
 import type { DevOptions } from './dev-options';
 import { secureCluster } from './dev-security';
@@ -36,6 +37,7 @@ export function runDev(given: DevOptions, environment: NodeJS.ProcessEnv): void 
   let demo: DemoChild | undefined;
 
   async function start(): Promise<void> {
+    const startMirror = await prepareMirror(options);
     const state = await layOutCluster(options);
     const secured = await secureCluster(state, options);
     const nodes = writeNodeConfigs(state, options, environment, secured);
@@ -52,6 +54,10 @@ export function runDev(given: DevOptions, environment: NodeJS.ProcessEnv): void 
     );
     await Promise.race([ready, cluster.failed]);
     const readyAfterMs = performance.now() - began;
+    const mirror = await startMirror({
+      adminServer: addressesOf(nodes).admin,
+      commandConfig: secured?.path('admin.properties'),
+    });
     const { json, data, tiered } = options;
     const milena = commandWord(environment);
     const { processes } = cluster;
@@ -59,7 +65,15 @@ export function runDev(given: DevOptions, environment: NodeJS.ProcessEnv): void 
     process.stdout.write(
       json
         ? readyLine(processes)
-        : banner(processes, { data, milena, readyAfterMs, demo: options.demo, tiered, security: secured?.path('') }),
+        : banner(processes, {
+            data,
+            milena,
+            readyAfterMs,
+            demo: options.demo,
+            tiered,
+            mirror,
+            security: secured?.path(''),
+          }),
     );
   }
 

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { count, countOrNone, repeated, type MilenaCommand, type ProgramContext } from '@milena/cli-runtime';
 import { Option } from 'commander';
+import { sinceOption, sourceConfigOption, topicsOption } from '../commands/mirror/link-options';
 import { DEV_DATA } from './dev-directories';
 import type { DevOptions } from './dev-options';
 
@@ -11,6 +12,7 @@ export function addDev(program: MilenaCommand, { environment }: ProgramContext):
     .description('Run a local development cluster')
     .example('Start a cluster with example topics and traffic', 'milena dev --demo')
     .example('Try tiered storage', 'milena dev --tiered')
+    .example('Copy the last hour of remote topics', "milena dev --mirror kafka-1:9092 --topics 'orders.*' --since 1h")
     .example('Start three controllers and three brokers', 'milena dev --controllers 3 --brokers 3 --data .milena/three')
     .option(
       '--controllers <n>',
@@ -26,6 +28,10 @@ export function addDev(program: MilenaCommand, { environment }: ProgramContext):
     .option('--any-port', 'Listen on free ports instead of the default ports', false)
     .option('--demo', 'Create example topics with traffic and two consumer groups, one of which lags', false)
     .option('--tiered', 'Enable tiered storage, with the subdirectory remote of the data directory as the store', false)
+    .option('--mirror <host:port>', 'Mirror the --topics of the cluster with these brokers, through the link dev')
+    .addOption(topicsOption())
+    .addOption(sinceOption())
+    .addOption(sourceConfigOption())
     .addOption(
       new Option('--secure', 'Enable TLS, authentication, ACLs and the audit log on all listeners').conflicts('demo'),
     )

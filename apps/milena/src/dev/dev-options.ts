@@ -10,6 +10,13 @@ export interface DevOptions extends Readonly<Record<DevGroup, number>> {
   readonly demo: boolean;
   /** Enable tiered storage, with a directory below `data` as the object store. */
   readonly tiered: boolean;
+  /** The brokers of a cluster whose `topics` to mirror, as `host:port,...`. */
+  readonly mirror?: string;
+  readonly topics?: readonly string[];
+  /** The record timestamp at which the mirror begins, in milliseconds since 1970. */
+  readonly since?: number;
+  /** Path of the client properties for the cluster of `mirror`. */
+  readonly sourceConfig?: string;
   /** Config overrides for every node, as `key=value`. */
   readonly set: readonly string[];
 }

@@ -1,0 +1,46 @@
+import { CommandFailure, printable, type GatewayOptions } from '@milena/cli-runtime';
+import { printWarnings } from '../commands/print-warnings';
+import type { DevOptions } from './dev-options';
+
+/** The name of the link that `milena dev --mirror` creates. */
+export const DEV_LINK = 'dev';
+
+/** Creates the link in a ready cluster, and returns a description for the banner; undefined without `--mirror`. */
+type StartMirror = (gateway: Pick<GatewayOptions, 'adminServer' | 'commandConfig'>) => Promise<string | undefined>;
+
+/** Checks the options of `--mirror` and reads their files, so that a mistake is reported before a cluster is created. */
+export async function prepareMirror(options: DevOptions): Promise<StartMirror> {
+  const { mirror: source, topics, since, sourceConfig } = options;
+  if (source === undefined) {
+    if ([topics, since, sourceConfig].every((each) => each === undefined)) return () => Promise.resolve(undefined);
+    throw new CommandFailure(2, '--topics, --since and --source-config apply only with --mirror <host:port>');
+  }
+  if (topics === undefined)
+    throw new CommandFailure(2, "--mirror needs --topics; to mirror all topics, use --topics '.*'");
+  if (options.gateways === 0) throw new CommandFailure(2, '--mirror needs an admin gateway; remove --gateways 0');
+  // Loaded only here, because the gRPC client would delay every start.
+  const { linkSettings, TESTED_CALL } = await import('../commands/mirror/link-settings.js');
+  const { kafkaErrorOf, withGateway } = await import('@milena/cli-runtime/gateway');
+  const { MirrorService } = await import('@milena/proto/admin/mirror');
+  const settings = linkSettings({ source, sourceConfig, topics, since: since ?? 0 }, undefined);
+  const request = { name: `mirrorLinks/${DEV_LINK}`, settings };
+  return (address) =>
+    withGateway(address, async (gateway) => {
+      const client = gateway.client(MirrorService);
+      const { mirrorLinks } = await client.listMirrorLinks({});
+      const exists = mirrorLinks.some(({ name }) => name === request.name);
+      try {
+        const { warnings } = await (exists
+          ? client.updateMirrorLink(request, TESTED_CALL)
+          : client.createMirrorLink(request, TESTED_CALL));
+        printWarnings(warnings.map(printable));
+      } catch (error) {
+        // The copy from an earlier run is useful without its source, for example on a laptop that is offline.
+        if (!exists || kafkaErrorOf(error) !== 'INVALID_CONFIG') throw error;
+        printWarnings([printable(`link ${DEV_LINK} keeps its earlier settings: ${(error as Error).message}`)]);
+        return `link ${DEV_LINK}, with the settings of an earlier run`;
+      }
+      const from = since === undefined ? '' : `, from ${new Date(since).toISOString()} on`;
+      return `${topics.join(', ')} of ${source}${from} (read-only)`;
+    });
+}
