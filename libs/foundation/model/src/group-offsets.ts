@@ -17,6 +17,18 @@ export function clampOffset(wanted: number, { logStartOffset, highWatermark }: R
 }
 
 /**
+ * Returns the nearest readable offset for a committed offset of another cluster. If that is another offset, its metadata
+ * is empty: clients use it for facts about the offset, such as which later records they have processed.
+ */
+export function clampCommittedOffset(
+  committed: { readonly offset: number; readonly metadata: string },
+  log: ReadableOffsets,
+): { readonly offset: number; readonly metadata: string } {
+  const offset = clampOffset(committed.offset, log);
+  return { offset, metadata: offset === committed.offset ? committed.metadata : '' };
+}
+
+/**
  * Returns a group's lag in one partition: the number of offsets from its position up to the high watermark. Records
  * below the log start offset are deleted and can never be consumed, so they do not count.
  */

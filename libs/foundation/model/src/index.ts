@@ -41,6 +41,7 @@ export { endpointText, isLoopbackHost, parseEndpoint, parseReachableEndpoint, ty
 export { exponentialBackoffMs, type Backoff } from './exponential-backoff';
 export { TokenBucket, type TokenRate } from './token-bucket';
 export {
+  clampCommittedOffset,
   clampOffset,
   consumerLag,
   partitionLag,
@@ -64,6 +65,7 @@ export { isSameList } from './is-same-list';
 export { LOG_LEVELS, parseLogLevel, type LogLevel } from './log-level';
 export { parseQuantity, quantitySyntax, unitOfKey, withoutUnit } from './quantity';
 export { sizeText } from './size-text';
+export { inBatches } from './in-batches';
 export { addToSet } from './add-to-set';
 export { groupPartition } from './coordinator/group-partition';
 export type { KeyedBytes, LogEntry, TransactionEnd } from './coordinator/log-entry';

@@ -59,6 +59,7 @@ export {
 } from './meter';
 export type { Platform } from './platform';
 export { BatchingSender } from './batching-sender';
+export { forEachConcurrently } from './for-each-concurrently';
 export { BoundedQueue } from './bounded-queue';
 export { ONLY_TURN, RequestPipeline, type Turn } from './request-pipeline';
 export { runInSlices, TimeSlicer } from './time-slicer';

@@ -22,7 +22,7 @@ export interface BackupContext extends ControllerCaller {
     /** Why the last check did not allow writing. */
     readonly lastError: { readonly message: string } | undefined;
   };
-  readonly groups: Pick<GroupCoordinators, 'locate' | 'commitOffsets' | 'committedGroups'>;
+  readonly groups: Pick<GroupCoordinators, 'locate' | 'commitWithoutMember' | 'committedGroups'>;
   readonly replicas: Pick<ReplicaManager, 'append' | 'fetch' | 'listOffsets'>;
   readonly peers: Pick<BrokerPeers, 'call'>;
   /** Aborts when the broker stops. */

@@ -40,6 +40,7 @@ import {
   type LeaveGroupResponse,
   type ListGroupsRequest,
   type ListGroupsResponse,
+  type OffsetToCommit,
   type ShareGroupDescription,
   type ShareHeartbeatRequest,
   type StreamsGroupDescription,
@@ -49,7 +50,15 @@ import {
   type SyncGroupResponse,
 } from '@milena/groups';
 import { OFFSETS_TOPIC, type MetadataDelta } from '@milena/metadata';
-import type { ErrorName, ProducerIdentity, Result, TopicPartition, TransactionEnd, Uuid } from '@milena/model';
+import {
+  NO_EPOCH,
+  type ErrorName,
+  type ProducerIdentity,
+  type Result,
+  type TopicPartition,
+  type TransactionEnd,
+  type Uuid,
+} from '@milena/model';
 import { verifyWithCoordinator, type PartitionObserver, type BrokerReplicas } from '@milena/replica-manager';
 import type { TransactionMarker } from '@milena/replication';
 import { ActiveCoordinator, type GroupOperation, type CoordinatorParts } from './active-coordinator';
@@ -228,6 +237,24 @@ export class GroupCoordinators {
       execute: (groups, now, respond) => groups.commitOffsets(request, now, respond),
       reject: (error) => commitOutcome(request, error),
     });
+  }
+
+  /**
+   * Commits offsets as Kafka's admin client does, and resolves to the first error: NON_EMPTY_GROUP if the group has
+   * members. The offsets get no leader epoch, because a consumer would validate it against this cluster's log (KIP-320).
+   */
+  async commitWithoutMember(
+    groupId: string,
+    offsets: readonly { readonly topic: string; readonly partitions: readonly Omit<OffsetToCommit, 'leaderEpoch'>[] }[],
+  ): Promise<ErrorName> {
+    const topics = offsets.map(({ topic, partitions }) => ({
+      topic,
+      partitions: partitions.map((each) => ({ ...each, leaderEpoch: NO_EPOCH })),
+    }));
+    const response = await this.commitOffsets({ groupId, generationId: -1, memberId: '', topics });
+    const outcomes = response.topics.flatMap(({ partitions }) => partitions);
+    const error = outcomes.find((each) => each.error !== 'NONE')?.error ?? 'NONE';
+    return error === 'UNKNOWN_MEMBER_ID' ? 'NON_EMPTY_GROUP' : error;
   }
 
   /**

@@ -3,7 +3,7 @@ import type { GroupCoordinators } from '@milena/group-coordinator';
 import type { CommitOffsetsResponse } from '@milena/groups';
 import type { BrokerContext } from '@milena/kafka-apis';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
-import { compareTopicPartitions, errorCode, NO_EPOCH, success, type ErrorName, type Result } from '@milena/model';
+import { compareTopicPartitions, errorCode, success, type ErrorName, type Result } from '@milena/model';
 import type {
   BatchGetGroupOffsetsResponse,
   CommitGroupOffsetsRequest,
@@ -178,17 +178,9 @@ export async function commitGroupOffsets(
   const { groups } = broker;
   const { groupId, topic, offsets } = request;
   if (await isShareGroup(groups, groupId)) return alterShareOffsets(broker, request);
-  const partitions = offsets.map((each) => ({ ...each, leaderEpoch: NO_EPOCH, metadata: '' }));
-  const { topics } = await groups.commitOffsets({
-    groupId,
-    generationId: -1,
-    memberId: '',
-    topics: [{ topic, partitions }],
-  });
-  const error = firstError(topics);
-  return error === undefined
-    ? success({})
-    : groupFailure(error === 'UNKNOWN_MEMBER_ID' ? 'NON_EMPTY_GROUP' : error, groupId);
+  const partitions = offsets.map((each) => ({ ...each, metadata: '' }));
+  const error = await groups.commitWithoutMember(groupId, [{ topic, partitions }]);
+  return error === 'NONE' ? success({}) : groupFailure(error, groupId);
 }
 
 /** Deletes a group's committed offsets for a topic to which no member is subscribed. */

@@ -1,8 +1,9 @@
 import { failure, success, type Result } from '@milena/model';
+import { forEachConcurrently } from '@milena/platform';
 import { partitionPrefix } from '@milena/remote-log';
 import { listObjects, storeFailure, withRetries } from '../store-calls';
 import { findRemoteLog, type FoundRemoteLog, type RemoteLogQuery } from './find-remote-log';
-import { forEachConcurrently, type RestorePass } from './restore-pass';
+import type { RestorePass } from './restore-pass';
 
 const CONCURRENT_COPIES = 4;
 /** Each attempt copies only what the source has uploaded during the one before, so they get shorter. */

@@ -1,12 +1,12 @@
 import { brokerBackupRpcs, type Plain } from '@milena/cluster-protocol';
-import { errorInfo, failure, NO_EPOCH, success, type RemoteLogState, type Result } from '@milena/model';
-import { TimeSlicer } from '@milena/platform';
+import { clampCommittedOffset, errorInfo, failure, success, type RemoteLogState, type Result } from '@milena/model';
+import { forEachConcurrently, TimeSlicer } from '@milena/platform';
 import type { GroupTopicOffsets, RestoreOffsetsResponse } from '@milena/proto/broker/broker_backup';
 import type { BackupContext } from '../backup-context';
 import { decodeOffsetEntry } from '../format/offset-entries';
 import type { LoadedBackup } from './load-backup';
 import type { PlannedTopic } from './plan-topics';
-import { callLeader, forEachConcurrently, type RestorePass } from './restore-pass';
+import { callLeader, type RestorePass } from './restore-pass';
 
 /** The offsets of this many entries are decoded and committed together. */
 const ENTRIES_PER_ROUND = 200;
@@ -50,11 +50,9 @@ export class OffsetRestorer {
       .filter(({ index }) => index < topic.partitionCount)
       .map((committed) => {
         const { startOffset = 0, endOffset = 0 } = remoteLogs.get(committed.index) ?? {};
-        const offset = Math.max(startOffset, Math.min(committed.offset, endOffset));
-        if (offset === committed.offset) return committed;
-        this.clampedCount += 1;
-        // Clients use the metadata for facts about the offset, such as which later records they have processed.
-        return { index: committed.index, offset, metadata: '' };
+        const restored = clampCommittedOffset(committed, { logStartOffset: startOffset, highWatermark: endOffset });
+        if (restored.offset !== committed.offset) this.clampedCount += 1;
+        return { index: committed.index, ...restored };
       });
     return { groupId, topic: topic.name, partitions: clamped };
   }
@@ -72,18 +70,11 @@ export async function commitRestoredOffsets(
   { groups }: BackupContext,
   { groupId, topic, partitions }: Plain<GroupTopicOffsets>,
 ): Promise<Result<Plain<RestoreOffsetsResponse>>> {
-  // Without a leader epoch: a consumer would validate it against a log that may end before the source's did (KIP-320).
-  const offsets = partitions.map(({ index, ...committed }) => ({
-    partition: index,
-    ...committed,
-    leaderEpoch: NO_EPOCH,
-  }));
-  const request = { groupId, generationId: -1, memberId: '', topics: [{ topic, partitions: offsets }] };
-  const { topics } = await groups.commitOffsets(request);
-  const error = topics[0]?.partitions.find((each) => each.error !== 'NONE')?.error;
-  if (error === undefined) return success({ rejection: '' });
+  const offsets = partitions.map(({ index, ...committed }) => ({ partition: index, ...committed }));
+  const error = await groups.commitWithoutMember(groupId, [{ topic, partitions: offsets }]);
+  if (error === 'NONE') return success({ rejection: '' });
   const { retriable, text } = errorInfo(error);
-  const reason = error === 'UNKNOWN_MEMBER_ID' ? 'It has members. Stop them, and repeat the restore.' : text;
+  const reason = error === 'NON_EMPTY_GROUP' ? 'It has members. Stop them, and repeat the restore.' : text;
   const message = `Cannot restore the offsets of group '${groupId}'. ${reason}`;
   return retriable ? failure(error, message) : success({ rejection: message });
 }

@@ -1,9 +1,9 @@
 import { alterAclsRpc, alterUserScramCredentialsRpc } from '@milena/cluster-protocol';
 import { aclKey, createDelta, SCRAM_MECHANISMS, type Acl, type MetadataImage } from '@milena/metadata';
-import { addOffset, failure, success, type Result } from '@milena/model';
+import { addOffset, failure, inBatches, success, type Result } from '@milena/model';
 import { Authorizer } from '@milena/security';
 import type { MetadataBackup } from '../format/metadata-entries';
-import { change, inBatches, type RestorePass } from './restore-pass';
+import { change, type RestorePass } from './restore-pass';
 
 const CHANGES_PER_REQUEST = 1_000;
 /** The operations on the cluster that RestoreCluster requires. */

@@ -1,6 +1,6 @@
 import { changeMetadata } from '@milena/broker-lifecycle';
 import type { Plain, Rpc } from '@milena/cluster-protocol';
-import { failure, success, type Result } from '@milena/model';
+import { failure, type Result } from '@milena/model';
 import { pause, type ObjectStore } from '@milena/platform';
 import type { StartRestoreRequest } from '@milena/proto/broker/broker_backup';
 import type { BackupContext } from '../backup-context';
@@ -55,40 +55,3 @@ export async function callLeader<Request, Response extends { readonly rejection:
 }
 
 const STOPPING = failure('BROKER_NOT_AVAILABLE', 'The broker that carries out the restore is stopping.');
-
-/** Runs `work` for all items, at most `concurrency` at a time. After a failure, it starts no more. */
-export async function forEachConcurrently<Item>(
-  items: readonly Item[],
-  concurrency: number,
-  work: (item: Item) => Promise<Result<unknown>>,
-): Promise<Result<void>> {
-  let next = 0;
-  let outcome: Result<void> = success(undefined);
-  const runWorker = async (): Promise<void> => {
-    while (next < items.length && outcome.ok) {
-      const result = await work(items[next++] as Item);
-      if (!result.ok && outcome.ok) outcome = result;
-    }
-  };
-  await Promise.all(Array.from({ length: Math.min(concurrency, items.length) }, runWorker));
-  return outcome;
-}
-
-/** Splits items into consecutive batches whose weights add up to at most `limit`. A heavier item is a batch of its own. */
-export function inBatches<Item>(
-  items: Iterable<Item>,
-  limit: number,
-  weightOf: (item: Item) => number,
-): readonly (readonly Item[])[] {
-  const batches: Item[][] = [];
-  let weight = Infinity;
-  for (const item of items) {
-    weight += weightOf(item);
-    if (weight > limit) {
-      batches.push([]);
-      weight = weightOf(item);
-    }
-    batches.at(-1)?.push(item);
-  }
-  return batches;
-}

@@ -1,5 +1,5 @@
 import { brokerBackupRpcs, restoreTopicsRpc, type Plain } from '@milena/cluster-protocol';
-import { errorInfo, failure, NO_NODE, randomUuid, success, type Result } from '@milena/model';
+import { errorInfo, failure, inBatches, NO_NODE, randomUuid, success, type Result } from '@milena/model';
 import type { RestoreSchemasRequest, RestoreSchemasResponse } from '@milena/proto/broker/broker_backup';
 import type { BackupContext } from '../backup-context';
 import { parseBackupKey } from '../format/backup-keys';
@@ -8,7 +8,7 @@ import { decodeSchemaEntry } from '../format/schema-entries';
 import { SchemasPartition } from '../schemas-partition';
 import { storeFailure } from '../store-calls';
 import type { LoadedBackup } from './load-backup';
-import { callLeader, change, inBatches, type RestorePass } from './restore-pass';
+import { callLeader, change, type RestorePass } from './restore-pass';
 import { restorableConfig } from './restore-settings';
 
 const BATCH_BYTES = 256 * 1024;

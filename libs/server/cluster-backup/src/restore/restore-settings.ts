@@ -1,8 +1,8 @@
 import { alterClientQuotasRpc, incrementalAlterConfigsRpc } from '@milena/cluster-protocol';
 import { METADATA_VERSION_FEATURE, quotaEntityKey, type ConfigResource, type QuotaEntity } from '@milena/metadata';
-import { failure, success, type Result } from '@milena/model';
+import { failure, inBatches, success, type Result } from '@milena/model';
 import type { MetadataBackup } from '../format/metadata-entries';
-import { change, inBatches, type RestorePass } from './restore-pass';
+import { change, type RestorePass } from './restore-pass';
 
 const CHANGES_PER_REQUEST = 500;
 /** The features without which this cluster could not hold the backup's metadata. */

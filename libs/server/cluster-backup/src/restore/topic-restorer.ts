@@ -1,7 +1,8 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { restoreTopicsRpc } from '@milena/cluster-protocol';
-import { failure, hasRemoteRecords, success, type RemoteLogState, type Result } from '@milena/model';
+import { failure, hasRemoteRecords, inBatches, success, type RemoteLogState, type Result } from '@milena/model';
+import { forEachConcurrently } from '@milena/platform';
 import type { RestoredPartitionSchema } from '@milena/proto/admin/backup';
 import { isRestoredInPlace } from '../backup-context';
 import { storeFailure } from '../store-calls';
@@ -10,7 +11,7 @@ import { findRemoteLog, type FoundRemoteLog } from './find-remote-log';
 import type { LoadedBackup } from './load-backup';
 import type { PlannedTopic } from './plan-topics';
 import { OffsetRestorer } from './offset-restorer';
-import { change, forEachConcurrently, inBatches, type RestorePass } from './restore-pass';
+import { change, type RestorePass } from './restore-pass';
 
 /** How far leader epochs are raised, as in a quorum recovery. Objects, batches and clients have the source's epochs. */
 const EPOCH_STEP = 1_000_000;
