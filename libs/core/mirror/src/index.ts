@@ -10,3 +10,7 @@ export { readOnlyMirrorError } from './read-only-mirror-error';
 export { committedPrefix } from './fetch/committed-prefix';
 export { MirrorLag } from './fetch/mirror-lag';
 export { positionBeforeDivergence, type FetchPosition } from './fetch/position-before-divergence';
+export { compileTopicSelector } from './sync/compile-topic-selector';
+export { offsetToCommit } from './sync/offset-to-commit';
+export { INITIAL_MIRROR_CONFIGS, planConfigs, type SourceConfig } from './sync/plan-configs';
+export { promotionObstacle, type PromotedPartition, type PromotionObstacle } from './sync/promotion-obstacle';

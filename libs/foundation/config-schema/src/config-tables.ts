@@ -10,6 +10,7 @@ import { LOG_SCRUBBER_KEYS } from './keys/log-scrubber-keys';
 import { LOG_KEYS } from './keys/log-keys';
 import { METADATA_KEYS } from './keys/metadata-keys';
 import { MIRROR_FETCHER_KEYS } from './keys/mirror-fetcher-keys';
+import { MIRROR_COORDINATOR_KEYS } from './keys/mirror-coordinator-keys';
 import { QUOTA_KEYS } from './keys/quota-keys';
 import { REMOTE_LOG_KEYS } from './keys/remote-log-keys';
 import { REPLICATION_KEYS } from './keys/replication-keys';
@@ -41,6 +42,7 @@ export const SERVER_KEYS = {
   ...CONTROLLER_KEYS,
   ...LOG_KEYS,
   ...METADATA_KEYS,
+  ...MIRROR_COORDINATOR_KEYS,
   ...GROUP_KEYS,
   ...CONSUMER_GROUP_KEYS,
   ...SHARE_GROUP_KEYS,

@@ -23,6 +23,7 @@ import {
 import { LogScrubber } from '@milena/log-scrubber';
 import { SUPPORTED_FEATURES, type MetadataDelta, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { MetadataFollower } from '@milena/metadata-follower';
+import { MirrorCoordinator } from '@milena/mirror-coordinator';
 import { MirrorFetchers, SourceClients, type SourceAccess } from '@milena/mirror-fetcher';
 import { randomUuid, success, type Endpoint, type Steps, type Uuid } from '@milena/model';
 import type { Cipher, Connector, ObjectStore, Platform, ServiceHost } from '@milena/platform';
@@ -44,6 +45,7 @@ import { addOrVerifyPartitions, serveTransactions, TransactionCoordinators } fro
 import { serveBrokerAdmin } from './admin/broker-admin-service';
 import { serveBrokerBackup } from './admin/broker-backup-service';
 import { serveBrokerRecords } from './admin/broker-record-service';
+import { serveMirrorCoordinator } from './admin/mirror-coordinator-service';
 import { serveService } from './admin/serve-service';
 import { createTieringReports } from './admin/tiering/create-tiering-reports';
 import type { TieringReports } from './admin/tiering/tiering-reports';
@@ -112,6 +114,7 @@ export class BrokerServer {
   readonly remoteLogs: RemoteLogManager | undefined;
   /** Undefined on a broker without tiered storage. */
   readonly backup: ClusterBackup | undefined;
+  readonly mirrorCoordinator: MirrorCoordinator;
   readonly sourceClients: SourceClients;
   readonly mirrorFetchers: MirrorFetchers;
   readonly #incarnationId: Uuid;
@@ -199,6 +202,7 @@ export class BrokerServer {
     };
     this.restartChecker = this.#createRestartChecker();
     this.backup = this.#createBackup();
+    this.mirrorCoordinator = this.#createMirrorCoordinator(principal);
     this.#serveRpcs();
     this.handleRequest = options.requestHandler(this.context);
   }
@@ -286,6 +290,7 @@ export class BrokerServer {
     this.restartChecker.close();
     this.#subjectIds.close();
     this.backup?.close();
+    this.mirrorCoordinator.close();
     this.remoteLogs?.close();
     this.mirrorFetchers.close();
     this.sourceClients.close();
@@ -322,6 +327,7 @@ export class BrokerServer {
     serveService(serviceHost, mirrorFetcherRpcs, {
       describeMirrorPartitions: (request) => success({ partitions: this.mirrorFetchers.describe(request) }),
     });
+    serveMirrorCoordinator(serviceHost, this.mirrorCoordinator);
     serveBrokerAdmin(serviceHost, {
       broker: this.context,
       replicaLogs: this.#replicas.logs,
@@ -391,6 +397,18 @@ export class BrokerServer {
     } = this.context;
     const broker = { platform, config, image, controllerChannel, waitForMetadata, connector, groups, replicas };
     return new ClusterBackup({ ...broker, store, source, cipher, ownership });
+  }
+
+  #createMirrorCoordinator(principal: string): MirrorCoordinator {
+    const { platform, config, image, controllerChannel, waitForMetadata, groups } = this.context;
+    const broker = { platform, config, image, controllerChannel, waitForMetadata, groups, principal };
+    const { sourceClients, options } = this;
+    return new MirrorCoordinator({
+      ...broker,
+      sourceClients,
+      connector: options.connector,
+      server: () => this.#effectiveConfig,
+    });
   }
 
   #createTieringReports(): TieringReports | undefined {
@@ -498,6 +516,7 @@ export class BrokerServer {
     this.#transactions.replicasKnown();
     this.#shares.apply(delta);
     this.backup?.apply(delta, image);
+    this.mirrorCoordinator.apply(delta, image);
     const { config, onConfigured } = this.options;
     if (isServerConfigChanged(delta, config.nodeId)) {
       this.#effectiveConfig = layeredServerConfig(serverConfigLayers(image, config));

@@ -1,5 +1,8 @@
 import type { BrokerConfig, BrokerPeers, ControllerCaller } from '@milena/broker-lifecycle';
+import type { EffectiveServerConfig } from '@milena/config-schema';
+import type { GroupCoordinators } from '@milena/group-coordinator';
 import type { MetadataImage } from '@milena/metadata';
+import type { SourceClients } from '@milena/mirror-fetcher';
 
 /** The parts of a broker that the coordinator of a link uses. */
 export interface CoordinatorContext extends ControllerCaller {
@@ -7,5 +10,11 @@ export interface CoordinatorContext extends ControllerCaller {
   /** The principal of this broker's requests to the controller. */
   readonly principal: string;
   readonly image: () => MetadataImage;
+  readonly server: () => EffectiveServerConfig;
+  readonly groups: Pick<
+    GroupCoordinators,
+    'locate' | 'partitionFor' | 'committedGroups' | 'fetchOffsets' | 'commitWithoutMember'
+  >;
+  readonly sourceClients: Pick<SourceClients, 'use' | 'probe'>;
   readonly peers: Pick<BrokerPeers, 'call'>;
 }

@@ -1,1 +1,1 @@
-export {};
+export { MirrorCoordinator } from './mirror-coordinator';

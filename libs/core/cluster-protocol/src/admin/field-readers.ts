@@ -41,6 +41,7 @@ function roles(names: readonly string[]): readonly string[] {
 export const FIELD_READERS = {
   'milena.broker.v1.AbortedTransaction': { producerId: anyNumber },
   'milena.broker.v1.BatchChecksum': { leaderEpoch: anyNumber },
+  'milena.broker.v1.CommitMirrorOffsetsRequest': { linkId: uuidFromWire },
   'milena.broker.v1.CommitMirrorOffsetsResponse.Group': { error: kafkaError },
   'milena.broker.v1.CoordinatedTransaction': {
     producerId: anyNumber,
@@ -77,10 +78,10 @@ export const FIELD_READERS = {
     highWatermark: offsetFromWire,
   },
   'milena.broker.v1.StoredBatches': { batches: buffer },
-  'milena.broker.v1.TestMirrorSourceRequest.Sasl': { mechanism: saslMechanism },
   'milena.broker.v1.TopicAccess': { topicId: uuidFromWire },
   'milena.broker.v1.VerifyMirrorPartitionRequest': { topicId: uuidFromWire },
   'milena.controller.v1.AttachedNode': { roles },
+  'milena.metadata.v1.MirrorConnection.Sasl': { mechanism: saslMechanism },
   'milena.node.v1.CallNodeRequest': { nodeId: anyNumber },
   'milena.node.v1.CertificateExpiry': { expiresMs: anyNumber },
   'milena.node.v1.GetNodeResponse': { nodeId: anyNumber },

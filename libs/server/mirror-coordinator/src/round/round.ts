@@ -20,20 +20,26 @@ export interface Warning {
   readonly topic?: string;
   readonly groupId?: string;
   readonly offsetCount?: number;
+  /** Set if a promotion must wait, because something that it needs could not be read or written. */
+  readonly blocksPromotion?: boolean;
 }
 
-/** What one step of a round works with. */
-export interface Round extends CoordinatorContext {
+/** What a step works with, if it does not contact the source. */
+export interface LocalRound extends CoordinatorContext {
   /** The link as it was when the round began. */
   readonly link: MirrorLink;
-  /** The client of the source cluster. Every request has a timeout. */
-  readonly client: KafkaClient;
   /** Aborts when this broker no longer coordinates the link. A step then writes nothing more. */
   readonly signal: AbortSignal;
   /** Set if the step is a part of a promotion. */
   readonly trace: TraceContext | undefined;
   /** Reports a warning, which is shown until the step runs again. */
   warn(warning: Warning): void;
+}
+
+/** What one step of a round works with. */
+export interface Round extends LocalRound {
+  /** The client of the source cluster. Every request has a timeout. */
+  readonly client: KafkaClient;
 }
 
 /**
@@ -43,7 +49,7 @@ export interface Round extends CoordinatorContext {
  */
 export interface OptionalStep {
   readonly name: 'acls' | 'quotas' | 'schemas';
-  isEnabled(link: MirrorLink): boolean;
+  readonly isEnabled: (link: MirrorLink) => boolean;
   /** The message of a failure is shown to the administrator. */
-  run(round: Round): Promise<Result<void>>;
+  readonly run: (round: Round) => Promise<Result<void>>;
 }

@@ -8,12 +8,15 @@ import {
   brokerHeartbeatRpc,
   claimStorageIdRpc,
   commitRemoteLogsRpc,
+  completeMirrorPromotionRpc,
   createTopicsRpc,
+  failMirrorTopicsRpc,
   incrementalAlterConfigsRpc,
   registerBrokerRpc,
   removeRemoteTombstoneRpc,
   reportMirrorPartitionsRpc,
   restoreTopicsRpc,
+  syncMirrorTopicsRpc,
   updateRestoreRpc,
   type Rpc,
 } from '@milena/cluster-protocol';
@@ -29,14 +32,17 @@ import {
   brokerHeartbeat,
   claimStorageId,
   commitRemoteLogs,
+  completeMirrorPromotion,
   controllerDefaults,
   createTopics,
+  failMirrorTopics,
   fenceBroker,
   incrementalAlterConfigs,
   registerBroker,
   removeRemoteTombstone,
   reportMirrorPartitions,
   restoreTopics,
+  syncMirrorTopics,
   topicConfigRules,
   updateRestore,
   type AlterPartitionRequest,
@@ -147,14 +153,7 @@ export class ScriptedController {
       case allocateProducerIdsRpc.method:
         return this.#call(allocateProducerIdsRpc, bytes, (request) => allocateProducerIds(image, request));
       case createTopicsRpc.method:
-        return this.#call(createTopicsRpc, bytes, (request) =>
-          createTopics(image, request, {
-            defaults,
-            topicConfigs: topicConfigRules(image, this.server),
-            draw: () => 0,
-            newTopicId: () => this.#newTopicId(),
-          }),
-        );
+        return this.#call(createTopicsRpc, bytes, (request) => createTopics(image, request, this.#creationContext()));
       case commitRemoteLogsRpc.method:
         return this.#call(commitRemoteLogsRpc, bytes, (request) => commitRemoteLogs(image, request));
       case claimStorageIdRpc.method:
@@ -187,11 +186,37 @@ export class ScriptedController {
         return this.#call(alterAclsRpc, bytes, (request) => alterAcls(image, request));
       case alterUserScramCredentialsRpc.method:
         return this.#call(alterUserScramCredentialsRpc, bytes, (request) => alterUserScramCredentials(image, request));
+      default:
+        return this.#handleMirrors(method, bytes);
+    }
+  }
+
+  #handleMirrors(method: string, bytes: Uint8Array): Uint8Array {
+    const { server } = this;
+    const { image } = this.log;
+    switch (method) {
+      case syncMirrorTopicsRpc.method:
+        return this.#call(syncMirrorTopicsRpc, bytes, (request) =>
+          syncMirrorTopics(image, request, { ...this.#creationContext(), server, wallMs: 0 }),
+        );
+      case failMirrorTopicsRpc.method:
+        return this.#call(failMirrorTopicsRpc, bytes, (request) => failMirrorTopics(image, request, 0));
+      case completeMirrorPromotionRpc.method:
+        return this.#call(completeMirrorPromotionRpc, bytes, (request) => completeMirrorPromotion(image, request, 0));
       case reportMirrorPartitionsRpc.method:
         return this.#call(reportMirrorPartitionsRpc, bytes, (request) => reportMirrorPartitions(image, request, 0));
       default:
         throw new Error(`the scripted controller does not serve ${method}`);
     }
+  }
+
+  #creationContext() {
+    return {
+      defaults: controllerDefaults(this.server),
+      topicConfigs: topicConfigRules(this.log.image, this.server),
+      draw: () => 0,
+      newTopicId: () => this.#newTopicId(),
+    };
   }
 
   #newTopicId(): Uuid {

@@ -4,13 +4,15 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
+import type { MirrorConnection, MirrorLinkSettings_Selector } from "../../metadata/v1/mirror_records_pb";
+import { file_milena_metadata_v1_mirror_records } from "../../metadata/v1/mirror_records_pb";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file milena/broker/v1/broker_mirror_coordinator.proto.
  */
 export const file_milena_broker_v1_broker_mirror_coordinator: GenFile = /*@__PURE__*/
-  fileDesc("CjBtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9taXJyb3JfY29vcmRpbmF0b3IucHJvdG8SEG1pbGVuYS5icm9rZXIudjEihQUKF1Rlc3RNaXJyb3JTb3VyY2VSZXF1ZXN0EkgKCmNvbm5lY3Rpb24YASABKAsyNC5taWxlbmEuYnJva2VyLnYxLlRlc3RNaXJyb3JTb3VyY2VSZXF1ZXN0LkNvbm5lY3Rpb24SQgoGdG9waWNzGAIgASgLMjIubWlsZW5hLmJyb2tlci52MS5UZXN0TWlycm9yU291cmNlUmVxdWVzdC5TZWxlY3RvchomCghFbmRwb2ludBIMCgRob3N0GAEgASgJEgwKBHBvcnQYAiABKAUabwoDVGxzEhsKE2NhX2NlcnRpZmljYXRlc19wZW0YASABKAkSFwoPY2VydGlmaWNhdGVfcGVtGAIgASgJEhcKD3ByaXZhdGVfa2V5X3BlbRgDIAEoCRIZChF2ZXJpZmllc19ob3N0bmFtZRgEIAEoCBo9CgRTYXNsEhEKCW1lY2hhbmlzbRgBIAEoCRIQCgh1c2VybmFtZRgCIAEoCRIQCghwYXNzd29yZBgDIAEoCRrVAQoKQ29ubmVjdGlvbhJNChFib290c3RyYXBfc2VydmVycxgBIAMoCzIyLm1pbGVuYS5icm9rZXIudjEuVGVzdE1pcnJvclNvdXJjZVJlcXVlc3QuRW5kcG9pbnQSOgoDdGxzGAIgASgLMi0ubWlsZW5hLmJyb2tlci52MS5UZXN0TWlycm9yU291cmNlUmVxdWVzdC5UbHMSPAoEc2FzbBgDIAEoCzIuLm1pbGVuYS5icm9rZXIudjEuVGVzdE1pcnJvclNvdXJjZVJlcXVlc3QuU2FzbBosCghTZWxlY3RvchIPCgdpbmNsdWRlGAEgAygJEg8KB2V4Y2x1ZGUYAiADKAkieAoYVGVzdE1pcnJvclNvdXJjZVJlc3BvbnNlEhEKCXJlamVjdGlvbhgBIAEoCRISCgpjbHVzdGVyX2lkGAIgASgJEjUKBnRvcGljcxgDIAMoCzIlLm1pbGVuYS5icm9rZXIudjEuU2VsZWN0ZWRTb3VyY2VUb3BpYyI8ChNTZWxlY3RlZFNvdXJjZVRvcGljEgwKBG5hbWUYASABKAkSFwoPcGFydGl0aW9uX2NvdW50GAIgASgFIkoKGkRlc2NyaWJlTWlycm9yTGlua3NSZXF1ZXN0Eg8KB2xpbmtfaWQYASABKAkSGwoTaW5jbHVkZV9zb3VyY2VfZW5kcxgCIAEoCCJQChtEZXNjcmliZU1pcnJvckxpbmtzUmVzcG9uc2USMQoFbGlua3MYASADKAsyIi5taWxlbmEuYnJva2VyLnYxLk1pcnJvckxpbmtTdGF0dXMiywIKEE1pcnJvckxpbmtTdGF0dXMSDwoHbGlua19pZBgBIAEoCRIXCg9sYXN0X3N1Y2Nlc3NfbXMYAiABKBISMQoGZXJyb3JzGAMgAygLMiEubWlsZW5hLmJyb2tlci52MS5NaXJyb3JTdGVwRXJyb3ISMQoId2FybmluZ3MYBCADKAsyHy5taWxlbmEuYnJva2VyLnYxLk1pcnJvcldhcm5pbmcSHQoVb21pdHRlZF93YXJuaW5nX2NvdW50GAUgASgFEjsKCnByb21vdGlvbnMYBiADKAsyJy5taWxlbmEuYnJva2VyLnYxLk1pcnJvclByb21vdGlvblN0YXR1cxI2Cgtzb3VyY2VfZW5kcxgHIAMoCzIhLm1pbGVuYS5icm9rZXIudjEuU291cmNlVG9waWNFbmRzEhMKC2dyb3VwX2NvdW50GAggASgFIlEKD01pcnJvclN0ZXBFcnJvchIMCgRzdGVwGAEgASgJEg8KB21lc3NhZ2UYAiABKAkSEAoIc2luY2VfbXMYAyABKAMSDQoFY2F1c2UYBCABKAkiZQoNTWlycm9yV2FybmluZxIMCgRraW5kGAEgASgJEg0KBXRvcGljGAIgASgJEhAKCGdyb3VwX2lkGAMgASgJEg8KB21lc3NhZ2UYBCABKAkSFAoMb2Zmc2V0X2NvdW50GAUgASgDInEKFU1pcnJvclByb21vdGlvblN0YXR1cxIUCgxwcm9tb3Rpb25faWQYASABKAkSEwoLd2FpdGluZ19mb3IYAiABKAkSDwoHbWVzc2FnZRgDIAEoCRIcChRhY3RpdmVfc291cmNlX2dyb3VwcxgEIAMoCSI4Cg9Tb3VyY2VUb3BpY0VuZHMSEAoIdG9waWNfaWQYASABKAkSEwoLZW5kX29mZnNldHMYAiADKBIiWQobQ29tcGFyZU1pcnJvck9mZnNldHNSZXF1ZXN0Eg8KB2xpbmtfaWQYASABKAkSEQoJdG9waWNfaWRzGAIgAygJEhYKDmFmdGVyX2dyb3VwX2lkGAMgASgJIoYCChxDb21wYXJlTWlycm9yT2Zmc2V0c1Jlc3BvbnNlEhMKC2dyb3VwX2NvdW50GAEgASgFEhQKDG9mZnNldF9jb3VudBgCIAEoBRIVCg1wZW5kaW5nX2NvdW50GAMgASgFEj0KC2RpZmZlcmVuY2VzGAQgAygLMigubWlsZW5hLmJyb2tlci52MS5NaXJyb3JPZmZzZXREaWZmZXJlbmNlEhgKEGRpZmZlcmVuY2VfY291bnQYBSABKAUSNwoOc2tpcHBlZF9ncm91cHMYBiADKAsyHy5taWxlbmEuYnJva2VyLnYxLk1pcnJvcldhcm5pbmcSEgoKbmV4dF9hZnRlchgHIAEoCSJ6ChZNaXJyb3JPZmZzZXREaWZmZXJlbmNlEhAKCGdyb3VwX2lkGAEgASgJEg0KBXRvcGljGAIgASgJEhEKCXBhcnRpdGlvbhgDIAEoBRIVCg1zb3VyY2Vfb2Zmc2V0GAQgASgDEhUKDW1pcnJvcl9vZmZzZXQYBSABKBIiaQoaQ29tbWl0TWlycm9yT2Zmc2V0c1JlcXVlc3QSNAoGZ3JvdXBzGAEgAygLMiQubWlsZW5hLmJyb2tlci52MS5NaXJyb3JHcm91cE9mZnNldHMSFQoNdmFsaWRhdGVfb25seRgCIAEoCCKEAgoSTWlycm9yR3JvdXBPZmZzZXRzEhAKCGdyb3VwX2lkGAEgASgJEjwKB29mZnNldHMYAiADKAsyKy5taWxlbmEuYnJva2VyLnYxLk1pcnJvckdyb3VwT2Zmc2V0cy5PZmZzZXQanQEKBk9mZnNldBIQCgh0b3BpY19pZBgBIAEoCRIVCg10b3BpY192ZXJzaW9uGAIgASgDEhEKCXBhcnRpdGlvbhgDIAEoBRIVCg1zb3VyY2Vfb2Zmc2V0GAQgASgDEhAKCG1ldGFkYXRhGAUgASgJEhkKEW1pcnJvcl9lbmRfb2Zmc2V0GAYgASgDEhMKC2hhc19jaGFuZ2VkGAcgASgIIpYCChtDb21taXRNaXJyb3JPZmZzZXRzUmVzcG9uc2USQwoGZ3JvdXBzGAEgAygLMjMubWlsZW5hLmJyb2tlci52MS5Db21taXRNaXJyb3JPZmZzZXRzUmVzcG9uc2UuR3JvdXAafgoFR3JvdXASDQoFZXJyb3IYASABKAkSFwoPY29tbWl0dGVkX2NvdW50GAIgASgFEk0KC2RpZmZlcmVuY2VzGAMgAygLMjgubWlsZW5hLmJyb2tlci52MS5Db21taXRNaXJyb3JPZmZzZXRzUmVzcG9uc2UuRGlmZmVyZW5jZRoyCgpEaWZmZXJlbmNlEg0KBWluZGV4GAEgASgFEhUKDW1pcnJvcl9vZmZzZXQYAiABKBIy5AMKGE1pcnJvckNvb3JkaW5hdG9yU2VydmljZRJpChBUZXN0TWlycm9yU291cmNlEikubWlsZW5hLmJyb2tlci52MS5UZXN0TWlycm9yU291cmNlUmVxdWVzdBoqLm1pbGVuYS5icm9rZXIudjEuVGVzdE1pcnJvclNvdXJjZVJlc3BvbnNlEnIKE0Rlc2NyaWJlTWlycm9yTGlua3MSLC5taWxlbmEuYnJva2VyLnYxLkRlc2NyaWJlTWlycm9yTGlua3NSZXF1ZXN0Gi0ubWlsZW5hLmJyb2tlci52MS5EZXNjcmliZU1pcnJvckxpbmtzUmVzcG9uc2USdQoUQ29tcGFyZU1pcnJvck9mZnNldHMSLS5taWxlbmEuYnJva2VyLnYxLkNvbXBhcmVNaXJyb3JPZmZzZXRzUmVxdWVzdBouLm1pbGVuYS5icm9rZXIudjEuQ29tcGFyZU1pcnJvck9mZnNldHNSZXNwb25zZRJyChNDb21taXRNaXJyb3JPZmZzZXRzEiwubWlsZW5hLmJyb2tlci52MS5Db21taXRNaXJyb3JPZmZzZXRzUmVxdWVzdBotLm1pbGVuYS5icm9rZXIudjEuQ29tbWl0TWlycm9yT2Zmc2V0c1Jlc3BvbnNlYgZwcm90bzM");
+  fileDesc("CjBtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9taXJyb3JfY29vcmRpbmF0b3IucHJvdG8SEG1pbGVuYS5icm9rZXIudjEilAEKF1Rlc3RNaXJyb3JTb3VyY2VSZXF1ZXN0EjgKCmNvbm5lY3Rpb24YASABKAsyJC5taWxlbmEubWV0YWRhdGEudjEuTWlycm9yQ29ubmVjdGlvbhI/CgZ0b3BpY3MYAiABKAsyLy5taWxlbmEubWV0YWRhdGEudjEuTWlycm9yTGlua1NldHRpbmdzLlNlbGVjdG9yIngKGFRlc3RNaXJyb3JTb3VyY2VSZXNwb25zZRIRCglyZWplY3Rpb24YASABKAkSEgoKY2x1c3Rlcl9pZBgCIAEoCRI1CgZ0b3BpY3MYAyADKAsyJS5taWxlbmEuYnJva2VyLnYxLlNlbGVjdGVkU291cmNlVG9waWMiPAoTU2VsZWN0ZWRTb3VyY2VUb3BpYxIMCgRuYW1lGAEgASgJEhcKD3BhcnRpdGlvbl9jb3VudBgCIAEoBSJKChpEZXNjcmliZU1pcnJvckxpbmtzUmVxdWVzdBIPCgdsaW5rX2lkGAEgASgJEhsKE2luY2x1ZGVfc291cmNlX2VuZHMYAiABKAgiUAobRGVzY3JpYmVNaXJyb3JMaW5rc1Jlc3BvbnNlEjEKBWxpbmtzGAEgAygLMiIubWlsZW5hLmJyb2tlci52MS5NaXJyb3JMaW5rU3RhdHVzIssCChBNaXJyb3JMaW5rU3RhdHVzEg8KB2xpbmtfaWQYASABKAkSFwoPbGFzdF9zdWNjZXNzX21zGAIgASgSEjEKBmVycm9ycxgDIAMoCzIhLm1pbGVuYS5icm9rZXIudjEuTWlycm9yU3RlcEVycm9yEjEKCHdhcm5pbmdzGAQgAygLMh8ubWlsZW5hLmJyb2tlci52MS5NaXJyb3JXYXJuaW5nEh0KFW9taXR0ZWRfd2FybmluZ19jb3VudBgFIAEoBRI7Cgpwcm9tb3Rpb25zGAYgAygLMicubWlsZW5hLmJyb2tlci52MS5NaXJyb3JQcm9tb3Rpb25TdGF0dXMSNgoLc291cmNlX2VuZHMYByADKAsyIS5taWxlbmEuYnJva2VyLnYxLlNvdXJjZVRvcGljRW5kcxITCgtncm91cF9jb3VudBgIIAEoBSJRCg9NaXJyb3JTdGVwRXJyb3ISDAoEc3RlcBgBIAEoCRIPCgdtZXNzYWdlGAIgASgJEhAKCHNpbmNlX21zGAMgASgDEg0KBWNhdXNlGAQgASgJImUKDU1pcnJvcldhcm5pbmcSDAoEa2luZBgBIAEoCRINCgV0b3BpYxgCIAEoCRIQCghncm91cF9pZBgDIAEoCRIPCgdtZXNzYWdlGAQgASgJEhQKDG9mZnNldF9jb3VudBgFIAEoAyJxChVNaXJyb3JQcm9tb3Rpb25TdGF0dXMSFAoMcHJvbW90aW9uX2lkGAEgASgJEhMKC3dhaXRpbmdfZm9yGAIgASgJEg8KB21lc3NhZ2UYAyABKAkSHAoUYWN0aXZlX3NvdXJjZV9ncm91cHMYBCADKAkiOAoPU291cmNlVG9waWNFbmRzEhAKCHRvcGljX2lkGAEgASgJEhMKC2VuZF9vZmZzZXRzGAIgAygSIlkKG0NvbXBhcmVNaXJyb3JPZmZzZXRzUmVxdWVzdBIPCgdsaW5rX2lkGAEgASgJEhEKCXRvcGljX2lkcxgCIAMoCRIWCg5hZnRlcl9ncm91cF9pZBgDIAEoCSKGAgocQ29tcGFyZU1pcnJvck9mZnNldHNSZXNwb25zZRITCgtncm91cF9jb3VudBgBIAEoBRIUCgxvZmZzZXRfY291bnQYAiABKAUSFQoNcGVuZGluZ19jb3VudBgDIAEoBRI9CgtkaWZmZXJlbmNlcxgEIAMoCzIoLm1pbGVuYS5icm9rZXIudjEuTWlycm9yT2Zmc2V0RGlmZmVyZW5jZRIYChBkaWZmZXJlbmNlX2NvdW50GAUgASgFEjcKDnNraXBwZWRfZ3JvdXBzGAYgAygLMh8ubWlsZW5hLmJyb2tlci52MS5NaXJyb3JXYXJuaW5nEhIKCm5leHRfYWZ0ZXIYByABKAkiegoWTWlycm9yT2Zmc2V0RGlmZmVyZW5jZRIQCghncm91cF9pZBgBIAEoCRINCgV0b3BpYxgCIAEoCRIRCglwYXJ0aXRpb24YAyABKAUSFQoNc291cmNlX29mZnNldBgEIAEoAxIVCg1taXJyb3Jfb2Zmc2V0GAUgASgSIr4BChpDb21taXRNaXJyb3JPZmZzZXRzUmVxdWVzdBI0CgZncm91cHMYASADKAsyJC5taWxlbmEuYnJva2VyLnYxLk1pcnJvckdyb3VwT2Zmc2V0cxIVCg12YWxpZGF0ZV9vbmx5GAIgASgIEg8KB2xpbmtfaWQYAyABKAkSFwoPbWV0YWRhdGFfb2Zmc2V0GAQgASgDEhAKCHNlcXVlbmNlGAUgASgDEhcKD2VuZHNfcmVhZF9hdF9tcxgGIAEoAyKZAgoSTWlycm9yR3JvdXBPZmZzZXRzEhAKCGdyb3VwX2lkGAEgASgJEjwKB29mZnNldHMYAiADKAsyKy5taWxlbmEuYnJva2VyLnYxLk1pcnJvckdyb3VwT2Zmc2V0cy5PZmZzZXQasgEKBk9mZnNldBIQCgh0b3BpY19pZBgBIAEoCRIVCg10b3BpY192ZXJzaW9uGAIgASgDEhEKCXBhcnRpdGlvbhgDIAEoBRIVCg1zb3VyY2Vfb2Zmc2V0GAQgASgDEhAKCG1ldGFkYXRhGAUgASgJEhYKDmhpZ2hfd2F0ZXJtYXJrGAYgASgDEhMKC2hhc19jaGFuZ2VkGAcgASgIEhYKDmxvZ19lbmRfb2Zmc2V0GAggASgDIpICChtDb21taXRNaXJyb3JPZmZzZXRzUmVzcG9uc2USQwoGZ3JvdXBzGAEgAygLMjMubWlsZW5hLmJyb2tlci52MS5Db21taXRNaXJyb3JPZmZzZXRzUmVzcG9uc2UuR3JvdXAaegoFR3JvdXASDQoFZXJyb3IYASABKAkSEwoLYWhlYWRfY291bnQYAiABKAUSTQoLZGlmZmVyZW5jZXMYAyADKAsyOC5taWxlbmEuYnJva2VyLnYxLkNvbW1pdE1pcnJvck9mZnNldHNSZXNwb25zZS5EaWZmZXJlbmNlGjIKCkRpZmZlcmVuY2USDQoFaW5kZXgYASABKAUSFQoNbWlycm9yX29mZnNldBgCIAEoEjLkAwoYTWlycm9yQ29vcmRpbmF0b3JTZXJ2aWNlEmkKEFRlc3RNaXJyb3JTb3VyY2USKS5taWxlbmEuYnJva2VyLnYxLlRlc3RNaXJyb3JTb3VyY2VSZXF1ZXN0GioubWlsZW5hLmJyb2tlci52MS5UZXN0TWlycm9yU291cmNlUmVzcG9uc2UScgoTRGVzY3JpYmVNaXJyb3JMaW5rcxIsLm1pbGVuYS5icm9rZXIudjEuRGVzY3JpYmVNaXJyb3JMaW5rc1JlcXVlc3QaLS5taWxlbmEuYnJva2VyLnYxLkRlc2NyaWJlTWlycm9yTGlua3NSZXNwb25zZRJ1ChRDb21wYXJlTWlycm9yT2Zmc2V0cxItLm1pbGVuYS5icm9rZXIudjEuQ29tcGFyZU1pcnJvck9mZnNldHNSZXF1ZXN0Gi4ubWlsZW5hLmJyb2tlci52MS5Db21wYXJlTWlycm9yT2Zmc2V0c1Jlc3BvbnNlEnIKE0NvbW1pdE1pcnJvck9mZnNldHMSLC5taWxlbmEuYnJva2VyLnYxLkNvbW1pdE1pcnJvck9mZnNldHNSZXF1ZXN0Gi0ubWlsZW5hLmJyb2tlci52MS5Db21taXRNaXJyb3JPZmZzZXRzUmVzcG9uc2ViBnByb3RvMw", [file_milena_metadata_v1_mirror_records]);
 
 /**
  * Request to test the settings of a link.
@@ -21,16 +23,16 @@ export type TestMirrorSourceRequest = Message<"milena.broker.v1.TestMirrorSource
   /**
    * How to connect.
    *
-   * @generated from field: milena.broker.v1.TestMirrorSourceRequest.Connection connection = 1;
+   * @generated from field: milena.metadata.v1.MirrorConnection connection = 1;
    */
-  connection?: TestMirrorSourceRequest_Connection | undefined;
+  connection?: MirrorConnection | undefined;
 
   /**
    * The topics to list.
    *
-   * @generated from field: milena.broker.v1.TestMirrorSourceRequest.Selector topics = 2;
+   * @generated from field: milena.metadata.v1.MirrorLinkSettings.Selector topics = 2;
    */
-  topics?: TestMirrorSourceRequest_Selector | undefined;
+  topics?: MirrorLinkSettings_Selector | undefined;
 };
 
 /**
@@ -39,174 +41,6 @@ export type TestMirrorSourceRequest = Message<"milena.broker.v1.TestMirrorSource
  */
 export const TestMirrorSourceRequestSchema: GenMessage<TestMirrorSourceRequest> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 0);
-
-/**
- * The address of a source broker.
- *
- * @generated from message milena.broker.v1.TestMirrorSourceRequest.Endpoint
- */
-export type TestMirrorSourceRequest_Endpoint = Message<"milena.broker.v1.TestMirrorSourceRequest.Endpoint"> & {
-  /**
-   * Host name or IP address.
-   *
-   * @generated from field: string host = 1;
-   */
-  host: string;
-
-  /**
-   * TCP port.
-   *
-   * @generated from field: int32 port = 2;
-   */
-  port: number;
-};
-
-/**
- * Describes the message milena.broker.v1.TestMirrorSourceRequest.Endpoint.
- * Use `create(TestMirrorSourceRequest_EndpointSchema)` to create a new message.
- */
-export const TestMirrorSourceRequest_EndpointSchema: GenMessage<TestMirrorSourceRequest_Endpoint> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 0, 0);
-
-/**
- * The TLS settings of a link.
- *
- * @generated from message milena.broker.v1.TestMirrorSourceRequest.Tls
- */
-export type TestMirrorSourceRequest_Tls = Message<"milena.broker.v1.TestMirrorSourceRequest.Tls"> & {
-  /**
-   * The trusted CA certificates; empty for those of the runtime.
-   *
-   * @generated from field: string ca_certificates_pem = 1;
-   */
-  caCertificatesPem: string;
-
-  /**
-   * The client certificate chain; empty without mutual TLS.
-   *
-   * @generated from field: string certificate_pem = 2;
-   */
-  certificatePem: string;
-
-  /**
-   * The key of the client certificate; empty without mutual TLS.
-   *
-   * @generated from field: string private_key_pem = 3;
-   */
-  privateKeyPem: string;
-
-  /**
-   * Whether the certificate of a source broker must name its host.
-   *
-   * @generated from field: bool verifies_hostname = 4;
-   */
-  verifiesHostname: boolean;
-};
-
-/**
- * Describes the message milena.broker.v1.TestMirrorSourceRequest.Tls.
- * Use `create(TestMirrorSourceRequest_TlsSchema)` to create a new message.
- */
-export const TestMirrorSourceRequest_TlsSchema: GenMessage<TestMirrorSourceRequest_Tls> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 0, 1);
-
-/**
- * The SASL credentials of a link.
- *
- * @generated from message milena.broker.v1.TestMirrorSourceRequest.Sasl
- */
-export type TestMirrorSourceRequest_Sasl = Message<"milena.broker.v1.TestMirrorSourceRequest.Sasl"> & {
-  /**
-   * PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512.
-   *
-   * @generated from field: string mechanism = 1;
-   */
-  mechanism: string;
-
-  /**
-   * User name.
-   *
-   * @generated from field: string username = 2;
-   */
-  username: string;
-
-  /**
-   * Password.
-   *
-   * @generated from field: string password = 3;
-   */
-  password: string;
-};
-
-/**
- * Describes the message milena.broker.v1.TestMirrorSourceRequest.Sasl.
- * Use `create(TestMirrorSourceRequest_SaslSchema)` to create a new message.
- */
-export const TestMirrorSourceRequest_SaslSchema: GenMessage<TestMirrorSourceRequest_Sasl> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 0, 2);
-
-/**
- * How brokers connect to the source.
- *
- * @generated from message milena.broker.v1.TestMirrorSourceRequest.Connection
- */
-export type TestMirrorSourceRequest_Connection = Message<"milena.broker.v1.TestMirrorSourceRequest.Connection"> & {
-  /**
-   * The brokers to try first.
-   *
-   * @generated from field: repeated milena.broker.v1.TestMirrorSourceRequest.Endpoint bootstrap_servers = 1;
-   */
-  bootstrapServers: TestMirrorSourceRequest_Endpoint[];
-
-  /**
-   * Unset for a listener without TLS.
-   *
-   * @generated from field: milena.broker.v1.TestMirrorSourceRequest.Tls tls = 2;
-   */
-  tls?: TestMirrorSourceRequest_Tls | undefined;
-
-  /**
-   * Unset for a listener without SASL.
-   *
-   * @generated from field: milena.broker.v1.TestMirrorSourceRequest.Sasl sasl = 3;
-   */
-  sasl?: TestMirrorSourceRequest_Sasl | undefined;
-};
-
-/**
- * Describes the message milena.broker.v1.TestMirrorSourceRequest.Connection.
- * Use `create(TestMirrorSourceRequest_ConnectionSchema)` to create a new message.
- */
-export const TestMirrorSourceRequest_ConnectionSchema: GenMessage<TestMirrorSourceRequest_Connection> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 0, 3);
-
-/**
- * Selects names by exact name or RE2 pattern.
- *
- * @generated from message milena.broker.v1.TestMirrorSourceRequest.Selector
- */
-export type TestMirrorSourceRequest_Selector = Message<"milena.broker.v1.TestMirrorSourceRequest.Selector"> & {
-  /**
-   * The names and patterns to select.
-   *
-   * @generated from field: repeated string include = 1;
-   */
-  include: string[];
-
-  /**
-   * The names and patterns to leave out.
-   *
-   * @generated from field: repeated string exclude = 2;
-   */
-  exclude: string[];
-};
-
-/**
- * Describes the message milena.broker.v1.TestMirrorSourceRequest.Selector.
- * Use `create(TestMirrorSourceRequest_SelectorSchema)` to create a new message.
- */
-export const TestMirrorSourceRequest_SelectorSchema: GenMessage<TestMirrorSourceRequest_Selector> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 0, 4);
 
 /**
  * The outcome of TestMirrorSource.
@@ -399,7 +233,7 @@ export const MirrorLinkStatusSchema: GenMessage<MirrorLinkStatus> = /*@__PURE__*
 export type MirrorStepError = Message<"milena.broker.v1.MirrorStepError"> & {
   /**
    * `source` (the source is unreachable, rejects the credentials or has another cluster id), `topics`, `configs`,
-   * `end-offsets`, `groups`, `acls`, `quotas` or `schemas`.
+   * `lost-topics`, `end-offsets`, `groups`, `acls`, `quotas` or `schemas`.
    *
    * @generated from field: string step = 1;
    */
@@ -729,6 +563,35 @@ export type CommitMirrorOffsetsRequest = Message<"milena.broker.v1.CommitMirrorO
    * @generated from field: bool validate_only = 2;
    */
   validateOnly: boolean;
+
+  /**
+   * Id (UUID) of the link.
+   *
+   * @generated from field: string link_id = 3;
+   */
+  linkId: string;
+
+  /**
+   * Offset of the sender's metadata when it began to read these offsets. The broker waits until it has applied it.
+   *
+   * @generated from field: int64 metadata_offset = 4;
+   */
+  metadataOffset: bigint;
+
+  /**
+   * Counts the sender's reads. A request with a lower pair of `metadata_offset` and `sequence` than an earlier one of
+   * the link has older offsets, and fails with NOT_COORDINATOR.
+   *
+   * @generated from field: int64 sequence = 5;
+   */
+  sequence: bigint;
+
+  /**
+   * When the sender began to read the ends of the mirror partitions, in milliseconds since 1970.
+   *
+   * @generated from field: int64 ends_read_at_ms = 6;
+   */
+  endsReadAtMs: bigint;
 };
 
 /**
@@ -780,7 +643,7 @@ export type MirrorGroupOffsets_Offset = Message<"milena.broker.v1.MirrorGroupOff
   topicId: string;
 
   /**
-   * The version of the mirror topic that the sender saw. With another version, nothing of the topic is committed.
+   * The version of the mirror topic that the sender saw. With another one, the group gets UNKNOWN_TOPIC_ID.
    *
    * @generated from field: int64 topic_version = 2;
    */
@@ -810,9 +673,9 @@ export type MirrorGroupOffsets_Offset = Message<"milena.broker.v1.MirrorGroupOff
   /**
    * High watermark of the mirror partition. No higher offset is committed.
    *
-   * @generated from field: int64 mirror_end_offset = 6;
+   * @generated from field: int64 high_watermark = 6;
    */
-  mirrorEndOffset: bigint;
+  highWatermark: bigint;
 
   /**
    * Whether the source's offset has changed since the sender last synced it.
@@ -820,6 +683,13 @@ export type MirrorGroupOffsets_Offset = Message<"milena.broker.v1.MirrorGroupOff
    * @generated from field: bool has_changed = 7;
    */
   hasChanged: boolean;
+
+  /**
+   * Log end offset of the mirror partition.
+   *
+   * @generated from field: int64 log_end_offset = 8;
+   */
+  logEndOffset: bigint;
 };
 
 /**
@@ -864,11 +734,11 @@ export type CommitMirrorOffsetsResponse_Group = Message<"milena.broker.v1.Commit
   error: string;
 
   /**
-   * Number of offsets that were committed.
+   * Number of offsets that remain ahead of the source's.
    *
-   * @generated from field: int32 committed_count = 2;
+   * @generated from field: int32 ahead_count = 2;
    */
-  committedCount: number;
+  aheadCount: number;
 
   /**
    * With `validate_only`, the offsets that differ from the source's.

@@ -1,0 +1,93 @@
+import { OFFSETS_TOPIC } from '@milena/metadata';
+import { errorInfo, type Endpoint, type Failure } from '@milena/model';
+import type { LinkTopic } from '../link-topics';
+import type { Round } from '../round/round';
+import { describeSource, sourceTopicOf, type SourceCluster } from '../source/describe-source';
+import { fetchSourceOffsets, listSourceGroups, type SourceOffset } from '../source/source-groups';
+
+/** Which offsets to read. */
+interface GroupQuery {
+  readonly source: SourceCluster;
+  /** The mirror topics, by name. */
+  readonly topics: ReadonlyMap<string, LinkTopic>;
+  readonly isSelected: (groupId: string) => boolean;
+  /** Groups that had offsets before. They are read even if no broker lists them. */
+  readonly knownGroupIds: Iterable<string>;
+  /** Picks the groups to read from the listed ones. */
+  readonly pick: (groupIds: readonly string[]) => readonly string[];
+  readonly requireStable: boolean;
+}
+
+/** The offsets of the groups of a source cluster. */
+interface ReadOffsets {
+  readonly groups: ReadonlyMap<string, { readonly hasMembers: boolean; readonly offsets: readonly SourceOffset[] }>;
+  /** Set if groups may be missing for which no warning was reported. */
+  readonly error: Failure | undefined;
+}
+
+/** Reads the offsets that the groups of the source have committed in the source topics of some mirror topics. */
+export async function readGroupOffsets(round: Round, query: GroupQuery): Promise<ReadOffsets> {
+  const { client } = round;
+  const { source, topics, isSelected, requireStable } = query;
+  const listed = await listSourceGroups(client, source, isSelected);
+  const candidates: (readonly [string, Endpoint])[] = [];
+  for (const groupId of query.pick([...listed.groups.keys()])) {
+    const group = listed.groups.get(groupId);
+    if (group?.isShareGroup === false) candidates.push([groupId, group.coordinator]);
+    else
+      round.warn({
+        kind: 'group-skipped',
+        groupId,
+        message: `Group '${groupId}' is a share group, whose state is not mirrored.`,
+      });
+  }
+  // No broker lists a group whose coordinator is offline or is moving. A deleted group's coordinator still responds.
+  for (const groupId of listed.error === undefined ? query.knownGroupIds : [])
+    if (isSelected(groupId) && !listed.groups.has(groupId))
+      for (const broker of source.brokers.values()) candidates.push([groupId, broker]);
+  const fetched = await fetchSourceOffsets(client, candidates, { isWanted: (name) => topics.has(name), requireStable });
+
+  // Offsets name their topic, so they may be those of a topic that has been re-created since `source` was read.
+  const after = await describeSource(client, [
+    ...topics.keys(),
+    ...(source.topics.has(OFFSETS_TOPIC) ? [OFFSETS_TOPIC] : []),
+  ]);
+  if (!after.ok) return { groups: new Map(), error: after.error };
+  const confirmed = new Set(
+    [...topics.values()].filter((each) => sourceTopicOf(after.value, each).ok).map(({ name }) => name),
+  );
+  let error = listed.error ?? fetched.error ?? coordinatorProblem(source, after.value);
+  if (confirmed.size < topics.size)
+    error ??= { code: 'UNKNOWN_TOPIC_ID', message: 'A source topic has disappeared while its offsets were read.' };
+  const groups = new Map<string, { hasMembers: boolean; offsets: readonly SourceOffset[] }>();
+  for (const [groupId, result] of fetched.groups) {
+    if (result.ok) {
+      const offsets = result.value.filter(({ topic }) => confirmed.has(topic));
+      groups.set(groupId, { hasMembers: listed.groups.get(groupId)?.hasMembers === true, offsets });
+      continue;
+    }
+    const { code } = result.error;
+    const message = `Cannot read the offsets of group '${groupId}' of the source: ${result.error.message}`;
+    if (errorInfo(code).retriable) error ??= { code, message };
+    else round.warn({ kind: 'group-skipped', groupId, message: `${message} ${ADVICE}`, blocksPromotion: true });
+  }
+  return { groups, error };
+}
+
+const ADVICE = "Grant the link's user DESCRIBE on the group, or exclude the group from the link.";
+
+/** Detects that a coordinator was offline or has moved while the groups were listed, as far as the source shows that. */
+function coordinatorProblem(before: SourceCluster, after: SourceCluster): Failure | undefined {
+  const code = 'COORDINATOR_NOT_AVAILABLE';
+  if ([...after.brokers.keys()].some((id) => !before.brokers.has(id)))
+    return { code, message: 'A broker has joined the source while its groups were listed.' };
+  const [earlier, later] = [before, after].map(({ topics }) => topics.get(OFFSETS_TOPIC));
+  // The topic is visible only with DESCRIBE on it.
+  if (earlier?.ok !== true || later?.ok !== true) return undefined;
+  const index = later.value.partitions.findIndex(
+    ({ leaderId, leaderEpoch }, each) =>
+      !after.brokers.has(leaderId) || leaderEpoch !== earlier.value.partitions[each]?.leaderEpoch,
+  );
+  const message = `Partition ${OFFSETS_TOPIC}-${index} of the source has no stable leader, so its groups are unknown.`;
+  return index < 0 ? undefined : { code, message };
+}

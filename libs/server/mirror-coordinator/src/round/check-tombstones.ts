@@ -1,0 +1,29 @@
+import { listItems } from '@milena/config-schema';
+import { isReadOnlyMirror } from '@milena/metadata';
+import { success, type Result } from '@milena/model';
+import type { LinkTopic } from '../link-topics';
+import { readMirrorStatuses } from '../read-mirror-statuses';
+import type { LocalRound } from './round';
+
+/** Reports the compacted topics whose source may soon delete tombstones that are not mirrored. It needs no source. */
+export async function checkTombstones(round: LocalRound, topics: readonly LinkTopic[]): Promise<Result<void>> {
+  const configOf = ({ name }: LinkTopic, key: string) => round.image().configValue({ type: 'TOPIC', name }, key) ?? '';
+  const compacted = topics.filter(
+    (topic) => isReadOnlyMirror(topic.mirror) && listItems(configOf(topic, 'cleanup.policy')).includes('compact'),
+  );
+  const statusOf = await readMirrorStatuses(round, compacted);
+  for (const topic of compacted) {
+    const { id, name, partitionCount } = topic;
+    const retentionMs = Number(configOf(topic, 'delete.retention.ms'));
+    let lagMs = 0;
+    for (let index = 0; index < partitionCount; index++) {
+      const status = statusOf(id, index);
+      // A mirror without records has none that a missed tombstone would have deleted.
+      if (status !== undefined && status.logEndOffset > status.logStartOffset) lagMs = Math.max(lagMs, status.lagMs);
+    }
+    if (lagMs <= retentionMs / 2) continue;
+    const message = `Topic '${name}' is ${lagMs} ms behind, and its delete.retention.ms is ${retentionMs}. If the source deletes a tombstone before it is mirrored, the mirror retains the deleted key. Raise that config in the source cluster.`;
+    round.warn({ kind: 'tombstones-at-risk', topic: name, message });
+  }
+  return success(undefined);
+}
