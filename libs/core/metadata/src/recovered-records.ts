@@ -28,9 +28,23 @@ export function* recoveredRecords(
         leaderEpoch: raised(topicId, partitionId, 'leaderEpoch'),
         partitionEpoch: raised(topicId, partitionId, 'partitionEpoch'),
       };
-    } else if (record.type !== 'ProducerIdsRecord') yield record;
+    } else if (record.type !== 'ProducerIdsRecord') yield withMirroringPaused(record);
   }
   const nextProducerId = producerId(Math.max(...images.map((image) => image.nextProducerId)) + PRODUCER_ID_STEP);
   // Without `deletedTopics`: the old producers may have written to topics that the recovery has lost.
   yield { type: 'ProducerIdsRecord', brokerId: 0, brokerEpoch: offset(0), nextProducerId };
+}
+
+/**
+ * The lost quorum may have made a mirror writable. Its log then has local records, which mirroring would truncate or
+ * continue with the source's. Only an operator can know, so nothing is mirrored until the link is resumed.
+ */
+function withMirroringPaused(record: MetadataRecord): MetadataRecord {
+  if (record.type === 'MirrorLinkRecord' && (record.state === 'active' || record.state === 'promoting')) {
+    const { promotion: _promotion, ...link } = record;
+    return { ...link, state: 'paused', version: link.version + 1 };
+  }
+  if (record.type === 'MirrorTopicRecord' && (record.state === 'mirroring' || record.state === 'promoting'))
+    return { ...record, state: 'paused', promotion: undefined, version: record.version + 1 };
+  return record;
 }

@@ -2,7 +2,7 @@ import { imageRecords, SCRAM_SECRET_KEY, type MetadataImage, type MetadataRecord
 
 /**
  * Describes the metadata that differs between Milena and Kafka and that an undo does not write back: ACLs, quotas, SCRAM
- * credentials, znodes, and configs other than those of topics. The sentences contain no config values and no secrets.
+ * credentials, znodes, mirror links, and configs other than those of topics. The sentences contain no config values and no secrets.
  */
 export function lostChanges(milena: MetadataImage, kafka: MetadataImage): readonly string[] {
   const now = settingsOf(milena);
@@ -55,5 +55,6 @@ function settingOf(record: MetadataRecord): readonly [name: string, value: strin
   if (record.type === 'ConfigRecord' && record.resourceType !== 'TOPIC') {
     return [`config ${record.name} of ${record.resourceType} '${record.resourceName}'`, record.value ?? ''];
   }
+  if (record.type === 'MirrorLinkRecord') return [`mirror link '${record.name}'`, ''];
   return record.type === 'ZnodeRecord' ? ['the data of the ZooKeeper shim', ''] : undefined;
 }

@@ -78,6 +78,15 @@ describe('planUndo', () => {
     expect(blockers).toEqual([]);
   });
 
+  it('blocks a mirror topic until it is writable', () => {
+    const ids = { topicId: FIRST, linkId: FIRST, sourceTopicId: FIRST };
+    const mirror = { ...ids, version: 1, changedAtMs: 0, failure: '', promotion: undefined };
+    const blockersOf = (state: 'paused' | 'failed-over', firstWritableEpoch?: number) =>
+      undo(topic(), [...topic(), { type: 'MirrorTopicRecord', ...mirror, state, firstWritableEpoch }]).blockers;
+    expect(blockersOf('paused')).toEqual([expect.stringContaining("topic 'orders' is a read-only mirror")]);
+    expect(blockersOf('failed-over', 1)).toEqual([]);
+  });
+
   it('blocks a tiered topic until its tiering is disabled and its remote log is empty', () => {
     const feature: MetadataRecord = { type: 'FeatureLevelRecord', name: 'remote.storage.version', featureLevel: 1 };
     const remoteLog = (end: number): MetadataRecord => ({

@@ -1,5 +1,11 @@
 import { topicKey } from '@milena/config-schema';
-import { isTieredTopic, type MetadataImage, type MetadataRecord, type TopicImage } from '@milena/metadata';
+import {
+  isReadOnlyMirror,
+  isTieredTopic,
+  type MetadataImage,
+  type MetadataRecord,
+  type TopicImage,
+} from '@milena/metadata';
 import { hasRemoteRecords, ZERO_OFFSET } from '@milena/model';
 import { lostChanges, raisedFeatures } from './lost-changes';
 import { retentionBlockers } from './retention-blockers';
@@ -40,6 +46,10 @@ export function planUndo({ milena, kafka, adopted, brokerIds }: UndoSources): Un
     for (const record of topicRecords(topic, kafka)) records.push(record);
     for (const record of configRecords(topic, { milena, kafka })) records.push(record);
     for (const blocker of partitionBlockers(topic, brokerIds)) blockers.push(blocker);
+    if (isReadOnlyMirror(milena.mirrorTopic(topic.id)))
+      blockers.push(
+        `topic '${topic.name}' is a read-only mirror, which Kafka does not support; start Milena, and promote it, fail it over or delete it`,
+      );
     if (usesRemoteLog(topic, milena))
       blockers.push(
         `topic '${topic.name}' is tiered, and Kafka cannot read Milena's objects; start Milena, and copy the topic to one that is not tiered, or disable its tiering`,

@@ -4,6 +4,7 @@ import {
   configResourceKey,
   decodeMetadataRecord,
   encodeMetadataRecord,
+  isReadOnlyMirror,
   type Acl,
   type ClientQuotaRecord,
   type ConfigResource,
@@ -18,11 +19,17 @@ export function* metadataEntries(image: MetadataImage, isEncrypted: boolean): It
   for (const record of backupRecords(image)) if (isEncrypted || !isSecret(record)) yield encodeMetadataRecord(record);
 }
 
-/** Not `imageRecords`, which sorts without yielding, and has nodes and znodes too. */
+/** Not `imageRecords`, which sorts without yielding, and has nodes, znodes and mirror links too. */
 function* backupRecords(image: MetadataImage): Iterable<MetadataRecord> {
   for (const [name, featureLevel] of image.features()) yield { type: 'FeatureLevelRecord', name, featureLevel };
   yield { type: 'ProducerIdsRecord', brokerId: 0, brokerEpoch: ZERO_OFFSET, nextProducerId: image.nextProducerId };
+  // A read-only mirror would be restored as an empty, writable topic, which keeps a new link from mirroring it.
+  const mirrors = new Set<string>();
   for (const topic of image.topics()) {
+    if (isReadOnlyMirror(image.mirrorTopic(topic.id))) {
+      mirrors.add(topic.name);
+      continue;
+    }
     yield { type: 'TopicRecord', name: topic.name, topicId: topic.id };
     let partitionId = 0;
     for (const state of topic.partitions())
@@ -33,6 +40,7 @@ function* backupRecords(image: MetadataImage): Iterable<MetadataRecord> {
   for (const [topicId, name] of image.remoteTombstones) yield { type: 'RemoteTombstoneRecord', topicId, name };
   for (const resource of image.configuredResources()) {
     if (resource.type === 'BROKER' && resource.name !== '') continue;
+    if (resource.type === 'TOPIC' && mirrors.has(resource.name)) continue;
     for (const [name, value] of image.config(resource))
       yield { type: 'ConfigRecord', resourceType: resource.type, resourceName: resource.name, name, value };
   }
