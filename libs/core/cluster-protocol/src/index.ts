@@ -87,7 +87,10 @@ export {
   createMirrorLinkRpc,
   deleteMirrorLinkRpc,
   failMirrorTopicsRpc,
+  replaceSchemasTopicRpc,
   reportMirrorPartitionsRpc,
+  syncMirroredAclsRpc,
+  syncMirroredQuotasRpc,
   syncMirrorTopicsRpc,
   updateMirrorLinkRpc,
 } from './controller/mirror-control-rpcs';

@@ -165,6 +165,7 @@ export {
   type CreateMirrorLinkRequest,
   type DeleteMirrorLinkRequest,
   type FailMirrorTopicsRequest,
+  type LinkCoordinatorRequest,
   type MirrorAdminRequest,
   type MirrorBatchResponse,
   type MirrorChange,
@@ -172,12 +173,18 @@ export {
   type MirrorPartitionReport,
   type MirrorResponse,
   type MirrorTopicCutover,
+  type ReplaceSchemasTopicRequest,
   type ReportMirrorPartitionsRequest,
   type SyncedMirrorTopic,
+  type SyncMirroredAclsRequest,
+  type SyncMirroredQuotasRequest,
   type SyncMirrorTopicsRequest,
   type UpdateMirrorLinkRequest,
 } from './mirror/mirror-requests';
+export { replaceSchemasTopic } from './mirror/replace-schemas-topic';
 export { reportMirrorPartitions } from './mirror/report-mirror-partitions';
 export { syncMirrorTopics } from './mirror/sync-mirror-topics';
+export { syncMirroredAcls } from './mirror/sync-mirrored-acls';
+export { syncMirroredQuotas } from './mirror/sync-mirrored-quotas';
 export { unfinishedLinkRecords } from './mirror/unfinished-link-records';
 export { updateMirrorLink } from './mirror/update-mirror-link';

@@ -21,3 +21,15 @@ export const QUOTA_ENTITY_TYPES: readonly QuotaEntityType[] = ['user', 'client-i
 export function quotaEntityKey(entity: QuotaEntity): string {
   return JSON.stringify(QUOTA_ENTITY_TYPES.map((type) => (entity[type] === undefined ? 0 : entity[type])));
 }
+
+/** A key for maps, unique per quota: an entity with one of Kafka's quota keys. */
+export function quotaKey({ entity, key }: { readonly entity: QuotaEntity; readonly key: string }): string {
+  return quotaEntityKey(entity) + key;
+}
+
+/** An entity as text for messages, such as `user alice and client-id <default>`. */
+export function quotaEntityText(entity: QuotaEntity): string {
+  return Object.entries(entity)
+    .map(([type, name]) => `${type} ${name ?? '<default>'}`)
+    .join(' and ');
+}

@@ -18,6 +18,8 @@ export {
 export {
   QUOTA_ENTITY_TYPES,
   quotaEntityKey,
+  quotaEntityText,
+  quotaKey,
   type ClientQuota,
   type QuotaEntity,
   type QuotaEntityType,
@@ -77,7 +79,7 @@ export {
 export type { ZnodeChange, ZnodeTransactionRecord } from './znodes/znode-records';
 export type { ZnodeLookup, ZnodesEditor } from './znodes/znodes-editor';
 export { noZnodes, type ZnodesImage } from './znodes/znodes-image';
-export { ACL_CODES, aclKey, CLUSTER_RESOURCE, KAFKA_ACL_CODES, type Acl } from './acls/acl';
+export { ACL_CODES, aclKey, aclText, CLUSTER_RESOURCE, KAFKA_ACL_CODES, type Acl } from './acls/acl';
 export { ALL_ACLS, coversName, isAclFilter, matchesAcl, type AclFilter } from './acls/acl-filter';
 export { numberedAcl, parseAcl, parseKafkaAcl, readAcl, type NumberedAcl } from './acls/acl-forms';
 export { listenerToWire, featureToWire, featureFromWire } from './codec/node-values';

@@ -19,6 +19,7 @@ import { CONFIG_PARTS, type ConfigParts } from './records/config-record-types';
 import { FEATURE_PARTS, type FeatureParts } from './records/feature-record-types';
 import { MIGRATION_PARTS, type MigrationParts } from './records/migration-record-types';
 import { MIRROR_PARTS, type MirrorParts } from './records/mirror-record-types';
+import { MIRRORED_CLIENT_PARTS, type MirroredClientParts } from './records/mirrored-client-record-types';
 import { NODE_PARTS, type NodeParts } from './records/node-record-types';
 import { PRODUCER_PARTS, type ProducerParts } from './records/producer-record-types';
 import type { PartTable } from './records/record-type';
@@ -64,6 +65,7 @@ export type ImageParts = FeatureParts &
   RemoteLogParts &
   RestoreParts &
   MirrorParts &
+  MirroredClientParts &
   ProducerParts;
 
 /** The empty value and the snapshot records of every part of an image, in the order of a snapshot. */
@@ -79,6 +81,7 @@ export const IMAGE_PARTS: PartTable<ImageParts, MetadataRecord> = {
   ...REMOTE_LOG_PARTS,
   ...RESTORE_PARTS,
   ...MIRROR_PARTS,
+  ...MIRRORED_CLIENT_PARTS,
   ...PRODUCER_PARTS,
 };
 
@@ -288,6 +291,16 @@ export class MetadataImage {
   /** The partitions of a topic that have a `mirrorPartition`, by index, in unspecified order. */
   mirrorPartitions(topicId: Uuid): Iterable<readonly [index: number, state: MirrorPartition]> {
     return this.#contents.mirrorPartitions.get(topicId) ?? [];
+  }
+
+  /** The ACLs that links have created, and may delete, by `aclKey`. */
+  get mirroredAcls(): MirroredClientParts['mirroredAcls'] {
+    return this.#contents.mirroredAcls;
+  }
+
+  /** The client quotas that links have set, and may change, by `quotaKey`. */
+  get mirroredQuotas(): MirroredClientParts['mirroredQuotas'] {
+    return this.#contents.mirroredQuotas;
   }
 
   /** The dynamic configuration of a resource, without defaults; empty if nothing is set. */

@@ -6,6 +6,7 @@ import { imageRecords } from './image-records';
 import { createDelta, createSnapshotDelta } from './metadata-delta';
 import { emptyImage, PART_NAMES, type MetadataImage } from './metadata-image';
 import { METADATA_RECORD_TYPES, type MetadataRecord } from './metadata-record';
+import { recoveredRecords } from './recovered-records';
 import { TopicsImage } from './topics-image';
 import { ZnodesImage } from './znodes/znodes-image';
 
@@ -200,6 +201,8 @@ const LOG: readonly MetadataRecord[] = [
     lastLossAtMs: 11,
     cutover: { mirrorEndOffset: offset(12), sourceEndOffset: NO_OFFSET },
   },
+  { type: 'MirroredAclRecord', linkId: id, acl },
+  { type: 'MirroredQuotaRecord', linkId: id, entity: { user: 'alice', 'client-id': null }, key: 'producer_byte_rate' },
   { type: 'RemoveMirrorLinkRecord', linkId: id },
   { type: 'NoOpRecord', fastFencingConsent: { ...broker, validMs: 500 } },
   { type: 'BeginTransactionRecord', name: 'never ends' },
@@ -262,5 +265,31 @@ describe('a log with every record type', () => {
     const snapshot = createSnapshotDelta(emptyImage, image.provenance);
     for (const record of imageRecords(image)) snapshot.load(decodeMetadataRecord(encodeMetadataRecord(record)));
     expect(plain(snapshot.apply().contents())).toEqual(plain(image.contents()));
+  });
+});
+
+describe('the mirror records of that log', () => {
+  const indexOf = (type: MetadataRecord['type']): number => LOG.findIndex((record) => record.type === type);
+  const loaded = (base: MetadataImage, records: Iterable<MetadataRecord>) => {
+    const delta = createSnapshotDelta(base, base.provenance);
+    for (const record of records) delta.load(record);
+    return { image: delta.apply(), changed: [...delta.changedMirrorTopics] };
+  };
+
+  it.each(['MirrorTopicRecord', 'MirrorPartitionRecord'] as const)('report a %s that a snapshot brings', (type) => {
+    const [before, after] = [imageAt(indexOf(type) - 1), imageAt(indexOf(type))];
+    expect(loaded(before, imageRecords(after)).changed).toEqual([topicId]);
+    expect(loaded(after, imageRecords(after)).changed).toEqual([]);
+  });
+
+  it('pause the link and its read-only topics when the quorum is recovered', () => {
+    const source = imageAt(indexOf('MirrorTopicRecord'));
+    const recovered = (image: MetadataImage) => loaded(emptyImage, recoveredRecords(image, [])).image;
+    expect(recovered(source).mirrorLink(id)?.state).toBe('paused');
+    expect(recovered(source).mirrorLink(id)).not.toHaveProperty('promotion');
+    expect(recovered(source).mirrorTopic(topicId)).toEqual(source.mirrorTopic(topicId));
+    const readOnly = { ...source.mirrorTopic(topicId)!, state: 'promoting', firstWritableEpoch: undefined } as const;
+    const { image } = loaded(emptyImage, [...imageRecords(source), { type: 'MirrorTopicRecord', ...readOnly }]);
+    expect(recovered(image).mirrorTopic(topicId)).toMatchObject({ state: 'paused', promotion: undefined });
   });
 });

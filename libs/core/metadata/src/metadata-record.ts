@@ -5,6 +5,7 @@ import { FEATURE_RECORD_TYPES, type FeatureLevelRecord } from './records/feature
 import { MARKER_RECORD_TYPES, type MarkerRecord } from './records/marker-record-types';
 import { MIGRATION_RECORD_TYPES, type ZkMigrationStateRecord } from './records/migration-record-types';
 import { MIRROR_RECORD_TYPES, type AnyMirrorRecord } from './records/mirror-record-types';
+import { MIRRORED_CLIENT_RECORD_TYPES, type MirroredClientRecord } from './records/mirrored-client-record-types';
 import { NODE_RECORD_TYPES, type NodeRecord } from './records/node-record-types';
 import { PRODUCER_RECORD_TYPES, type ProducerIdsRecord } from './records/producer-record-types';
 import { REMOTE_LOG_RECORD_TYPES, type AnyRemoteLogRecord } from './records/remote-log-record-types';
@@ -30,6 +31,7 @@ export type MetadataRecord =
   | AnyRemoteLogRecord
   | RestoreRecord
   | AnyMirrorRecord
+  | MirroredClientRecord
   | ProducerIdsRecord
   | MarkerRecord;
 
@@ -49,6 +51,7 @@ export const RECORD_TYPES = {
   ...REMOTE_LOG_RECORD_TYPES,
   ...RESTORE_RECORD_TYPES,
   ...MIRROR_RECORD_TYPES,
+  ...MIRRORED_CLIENT_RECORD_TYPES,
   ...PRODUCER_RECORD_TYPES,
   ...MARKER_RECORD_TYPES,
 };

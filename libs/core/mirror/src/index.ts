@@ -1,5 +1,6 @@
 export { compileSelector } from './compile-selector';
 export { selectorProblem } from './selector-problem';
+export { planAcls } from './sync/plan-acls';
 export { pairBatches, type BatchPair, type FetchedRange } from './verify/pair-batches';
 export { PartitionComparison } from './verify/partition-comparison';
 export { selectBatches, type BatchObstacle, type SelectedBatches } from './select-batches';
@@ -14,3 +15,4 @@ export { compileTopicSelector } from './sync/compile-topic-selector';
 export { offsetToCommit } from './sync/offset-to-commit';
 export { INITIAL_MIRROR_CONFIGS, planConfigs, type SourceConfig } from './sync/plan-configs';
 export { promotionObstacle, type PromotedPartition, type PromotionObstacle } from './sync/promotion-obstacle';
+export { reservedTopicError } from './reserved-topic-error';

@@ -49,6 +49,7 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows('controller.v1.RemoteLogService', 'CommitRemoteLogs ClaimStorageId RemoveRemoteTombstone', ['broker']),
   ...rows(MIRROR, 'CreateMirrorLink UpdateMirrorLink DeleteMirrorLink ChangeMirrorState', ['gateway']),
   ...rows(MIRROR, 'SyncMirrorTopics FailMirrorTopics CompleteMirrorPromotion ReportMirrorPartitions', ['broker']),
+  ...rows(MIRROR, 'SyncMirroredAcls SyncMirroredQuotas ReplaceSchemasTopic', ['broker']),
   ...rows(CONTROLLER, 'AttachZookeeperSession RenewZookeeperSessions StreamZnodeWrites', ['zookeeper']),
   ...rows(MIGRATION, 'AnnounceZkBroker', ['broker']),
   ...rows(MIGRATION, 'DescribeMigration CheckMigration RollbackMigration FinalizeMigration', ['gateway', 'operator']),

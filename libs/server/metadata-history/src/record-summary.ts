@@ -1,10 +1,12 @@
-import type {
-  ConfigRecord,
-  MetadataRecord,
-  MetadataRecordType,
-  MirrorPartition,
-  PartitionChangeRecord,
-  ZnodeChange,
+import {
+  aclText,
+  quotaEntityText,
+  type ConfigRecord,
+  type MetadataRecord,
+  type MetadataRecordType,
+  type MirrorPartition,
+  type PartitionChangeRecord,
+  type ZnodeChange,
 } from '@milena/metadata';
 import { NO_NODE, type Uuid } from '@milena/model';
 import { clientSessionId, sessionIdText } from '@milena/zookeeper';
@@ -57,10 +59,8 @@ const SENTENCES: Sentences = {
   ConfigRecord: configSentence,
   FeatureLevelRecord: ({ name, featureLevel }) => `Feature ${name} was set to level ${featureLevel}`,
   ProducerIdsRecord: ({ nextProducerId }) => `The producer ids below ${nextProducerId} were allocated`,
-  ClientQuotaRecord: ({ entity, key, value }) => {
-    const clients = Object.entries(entity).map(([type, name]) => `${type} ${name ?? '<default>'}`);
-    return `Quota ${key} of ${clients.join(' and ')} was ${value === undefined ? 'removed' : `set to ${value}`}`;
-  },
+  ClientQuotaRecord: ({ entity, key, value }) =>
+    `Quota ${key} of ${quotaEntityText(entity)} was ${value === undefined ? 'removed' : `set to ${value}`}`,
   UserScramCredentialRecord: ({ user, mechanism }) =>
     user === '' ? "The cluster's SCRAM secret was set" : `The ${mechanism} credential of user ${user} was set`,
   RemoveUserScramCredentialRecord: ({ user, mechanism }) => `The ${mechanism} credential of user ${user} was removed`,
@@ -84,6 +84,9 @@ const SENTENCES: Sentences = {
     `Mirror topic ${topic(topicId)} is in state ${state}${failure === '' ? '' : `: ${failure}`}`,
   MirrorPartitionRecord: (record, { topic }) =>
     `Mirror partition ${topic(record.topicId)}-${record.partitionId} ${mirrorFacts(record)}`,
+  MirroredAclRecord: ({ acl, linkId }) => `ACL ${aclText(acl)} comes from the mirror link with id ${linkId}`,
+  MirroredQuotaRecord: ({ entity, key, linkId }) =>
+    `Quota ${key} of ${quotaEntityText(entity)} comes from the mirror link with id ${linkId}`,
   ZkMigrationStateRecord: ({ state, migrationId }) => `Migration ${migrationId} from ZooKeeper is in state ${state}`,
   NoOpRecord: () => 'Nothing changed',
   BeginTransactionRecord: () => 'A metadata transaction began',
@@ -117,6 +120,7 @@ export const RECORD_SCOPES: Readonly<Record<MetadataRecordType, 'cluster' | 'top
   RestoreRecord: 'cluster',
   RemoveRemoteTombstoneRecord: 'cluster',
   RemoveMirrorLinkRecord: 'cluster',
+  MirroredAclRecord: 'cluster',
   ZkMigrationStateRecord: 'cluster',
   UserScramCredentialRecord: 'cluster',
   RemoveUserScramCredentialRecord: 'cluster',
@@ -134,6 +138,7 @@ export const RECORD_SCOPES: Readonly<Record<MetadataRecordType, 'cluster' | 'top
   MirrorPartitionRecord: 'topic',
   ConfigRecord: 'config',
   ClientQuotaRecord: 'config',
+  MirroredQuotaRecord: 'config',
   RemoteTombstoneRecord: 'internal',
   MirrorLinkRecord: 'internal',
   ProducerIdsRecord: 'internal',
@@ -195,12 +200,6 @@ function configSentence(record: ConfigRecord): string {
   const owner = resourceName === '' ? 'all brokers' : `${resourceType.toLowerCase().replace('_', ' ')} ${resourceName}`;
   if (value === undefined) return `Config ${name} of ${owner} was removed`;
   return `Config ${name} of ${owner} was set${isSecret('value', record) ? '' : ` to ${value}`}`;
-}
-
-function aclText(acl: Omit<MetadataRecord & { type: 'AccessControlEntryRecord' }, 'type'>): string {
-  const literalNote = /.\*$/.test(acl.resourceName) ? ' (a literal name)' : '';
-  const resource = `${acl.resourceType} ${acl.resourceName}${acl.patternType === 'PREFIXED' ? '*' : literalNote}`;
-  return `${acl.permissionType} ${acl.operation} on ${resource} for ${acl.principal} from ${acl.host}`;
 }
 
 function znodeSentence([first, ...others]: readonly ZnodeChange[]): string {

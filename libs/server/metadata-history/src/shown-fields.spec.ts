@@ -15,3 +15,10 @@ it('shows UTF-8 bytes as text and omits passwords', () => {
     ],
   });
 });
+
+it('omits the password and the private key of a mirror link', () => {
+  const connection = { tls: { certificatePem: 'a', privateKeyPem: 'b' }, sasl: { username: 'c', password: 'd' } };
+  expect(shownFields({ settings: { connection } })).toEqual({
+    settings: { connection: { tls: { certificatePem: 'a' }, sasl: { username: 'c' } } },
+  });
+});

@@ -9,6 +9,7 @@ import {
   type MetadataDelta,
   type MetadataImage,
 } from '@milena/metadata';
+import { reservedTopicError } from '@milena/mirror';
 import type { Result, Steps } from '@milena/model';
 import type { Connector, Platform, ServiceHost } from '@milena/platform';
 import { registerCleanerMetrics } from './compaction/cleaner-metrics';
@@ -328,6 +329,8 @@ export class BrokerReplicas implements ReplicaManager {
   }
 
   #createAppendContext(together: AppendContext['together']): AppendContext {
+    const { config, image } = this.options;
+    const schemasTopic = config.server.string('schema.registry.topic');
     return {
       ...this.options.platform,
       hosted: this.#hosted,
@@ -340,6 +343,7 @@ export class BrokerReplicas implements ReplicaManager {
       subjectIds: this.options.subjectIds,
       schemaValidator: new SchemaValidator(this.options.platform.meter),
       verifyWithCoordinator: this.options.verifyWithCoordinator,
+      reservationError: (topic) => (topic === schemasTopic ? reservedTopicError(image(), topic) : undefined),
       together,
     };
   }

@@ -5,13 +5,17 @@ import type {
   CreateMirrorLinkRequest,
   DeleteMirrorLinkRequest,
   FailMirrorTopicsRequest,
+  LinkCoordinatorRequest,
   MirrorAdminRequest,
   MirrorBatchResponse,
   MirrorChange,
   MirrorPartitionEvent,
   MirrorResponse,
   MirrorTopicCutover,
+  ReplaceSchemasTopicRequest,
   ReportMirrorPartitionsRequest,
+  SyncMirroredAclsRequest,
+  SyncMirroredQuotasRequest,
   SyncMirrorTopicsRequest,
   UpdateMirrorLinkRequest,
 } from '@milena/controller';
@@ -20,6 +24,9 @@ import {
   mirrorLinkSettingsOnWire,
   mirrorPromotionOnWire,
   mirrorStopOnWire,
+  numberedAcl,
+  readAcl,
+  recordMessageOf,
 } from '@milena/metadata';
 import { unreachable, type Offset } from '@milena/model';
 import {
@@ -38,6 +45,7 @@ interface WireResponse {
 }
 
 const METHODS = MirrorControlService.method;
+const quotaMessage = recordMessageOf('ClientQuotaRecord');
 
 const SINGLE_RESPONSE = {
   toWire: (response: MirrorResponse) => ({ outcome: responseToWire(response) }),
@@ -141,9 +149,7 @@ export const syncMirrorTopicsRpc = defineRpc(
       })),
     }),
     fromWire: (message): SyncMirrorTopicsRequest => ({
-      principal: message.principal,
-      linkId: uuidFromWire(message.linkId),
-      linkVersion: offsetFromWire(message.linkVersion),
+      ...coordinatorFromWire(message),
       topics: message.topics.map((topic) => ({
         name: topic.name,
         sourceTopicId: uuidFromWire(topic.sourceTopicId),
@@ -224,6 +230,63 @@ export const reportMirrorPartitionsRpc = defineRpc(
   },
   BATCH_RESPONSE,
 );
+
+/** Creates ACLs of a link's source, or deletes those that the link has created. */
+export const syncMirroredAclsRpc = defineRpc(
+  METHODS.syncMirroredAcls,
+  {
+    toWire: (request: SyncMirroredAclsRequest) => ({
+      ...request,
+      linkVersion: BigInt(request.linkVersion),
+      acls: request.acls.map(numberedAcl),
+    }),
+    fromWire: (message): SyncMirroredAclsRequest => ({
+      ...coordinatorFromWire(message),
+      acls: message.acls.map(readAcl),
+      isRevoked: message.isRevoked,
+    }),
+  },
+  SINGLE_RESPONSE,
+);
+
+/** Sets client quotas of a link's source, or removes those that the link has set. */
+export const syncMirroredQuotasRpc = defineRpc(
+  METHODS.syncMirroredQuotas,
+  {
+    toWire: (request: SyncMirroredQuotasRequest) => ({
+      ...request,
+      linkVersion: BigInt(request.linkVersion),
+      quotas: request.quotas.map(quotaMessage.toMessage),
+    }),
+    fromWire: (message): SyncMirroredQuotasRequest => ({
+      ...coordinatorFromWire(message),
+      quotas: message.quotas.map(quotaMessage.fromMessage),
+    }),
+  },
+  BATCH_RESPONSE,
+);
+
+/** Replaces the empty topic of the schema registry with a mirror topic. */
+export const replaceSchemasTopicRpc = defineRpc(
+  METHODS.replaceSchemasTopic,
+  {
+    toWire: (request: ReplaceSchemasTopicRequest) => ({ ...request, linkVersion: BigInt(request.linkVersion) }),
+    fromWire: (message): ReplaceSchemasTopicRequest => ({
+      ...coordinatorFromWire(message),
+      topicId: uuidFromWire(message.topicId),
+      sourceTopicId: uuidFromWire(message.sourceTopicId),
+    }),
+  },
+  SINGLE_RESPONSE,
+);
+
+function coordinatorFromWire({
+  principal,
+  linkId,
+  linkVersion,
+}: Omit<LinkCoordinatorRequest, 'linkVersion'> & { readonly linkVersion: bigint }): LinkCoordinatorRequest {
+  return { principal, linkId: uuidFromWire(linkId), linkVersion: offsetFromWire(linkVersion) };
+}
 
 function responseToWire({ result, metadataOffset }: MirrorResponse<unknown>) {
   return { ...outcomeToWire(result), metadataOffset: BigInt(metadataOffset) };

@@ -1,4 +1,10 @@
-import { quotaEntityOnWire, type ClientQuotaRecord, type MetadataImage, type QuotaEntity } from '@milena/metadata';
+import {
+  quotaEntityOnWire,
+  quotaKey,
+  type ClientQuotaRecord,
+  type MetadataImage,
+  type QuotaEntity,
+} from '@milena/metadata';
 import { addressBytes, failure, NO_OFFSET, success, type Offset, type Result } from '@milena/model';
 import type { Decision } from '../decision';
 import { quotaKeys, type QuotaRange } from './quota-keys';
@@ -48,7 +54,7 @@ export function alterClientQuotas(
     if ((counts.get(names[index] ?? '') ?? 0) > 1) {
       return failure('INVALID_REQUEST', 'duplicate quota entity in the request');
     }
-    const changes = changesOf(image, entry);
+    const changes = quotaRecords(image, entry);
     if (!changes.ok) return changes;
     records.push(...changes.value);
     return success(null);
@@ -59,7 +65,8 @@ export function alterClientQuotas(
   };
 }
 
-function changesOf(
+/** The records that change the quotas of one entity. Fails with INVALID_REQUEST. */
+export function quotaRecords(
   image: MetadataImage,
   { entity, alterations }: ClientQuotaAlteration,
 ): Result<readonly ClientQuotaRecord[]> {
@@ -77,7 +84,8 @@ function changesOf(
     seen.add(key);
     const reason = value === undefined ? undefined : quotaValueError(keys, key, value);
     if (reason !== undefined) return failure('INVALID_REQUEST', `${key}: ${reason}`);
-    if (image.clientQuota(entity, key) === value) continue;
+    // Setting a quota that a link has mirrored makes it local, also if its value stays.
+    if (image.clientQuota(entity, key) === value && !image.mirroredQuotas.has(quotaKey({ entity, key }))) continue;
     records.push({ type: 'ClientQuotaRecord', entity, key, ...(value === undefined ? {} : { value }) });
   }
   return success(records);

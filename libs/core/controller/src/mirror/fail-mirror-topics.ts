@@ -3,7 +3,7 @@ import { failure, success } from '@milena/model';
 import type { Decision } from '../decision';
 import { batchDecision, retainedMessage, topicLabel } from './mirror-decision';
 import { topicRecord } from './mirror-records';
-import { MIRROR_REPORTS_MAX, type FailMirrorTopicsRequest, type MirrorBatchResponse } from './mirror-requests';
+import type { FailMirrorTopicsRequest, MirrorBatchResponse } from './mirror-requests';
 
 /**
  * Marks read-only mirrors whose source topic was deleted or re-created as `failed`. They retain their records. A topic
@@ -14,7 +14,8 @@ export function failMirrorTopics(
   { topics }: FailMirrorTopicsRequest,
   changedAtMs: number,
 ): Decision<MirrorBatchResponse> {
-  return batchDecision(topics, { itemsMax: MIRROR_REPORTS_MAX, keyOf: ({ topicId }) => topicId }, (item) => {
+  const keyOf = ({ topicId }: { readonly topicId: string }): string => topicId;
+  return batchDecision(topics, keyOf, (item) => {
     const topic = image.mirrorTopic(item.topicId);
     const label = topicLabel(image, item.topicId);
     if (topic === undefined) return failure('UNKNOWN_TOPIC_ID', `${label} is not a mirror topic`);

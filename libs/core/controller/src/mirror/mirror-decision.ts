@@ -1,7 +1,12 @@
 import type { MetadataImage, MetadataRecord, MirrorLink } from '@milena/metadata';
 import { failure, NO_OFFSET, success, type Result, type Uuid } from '@milena/model';
 import type { Decision } from '../decision';
-import type { MirrorBatchResponse, MirrorResponse } from './mirror-requests';
+import {
+  MIRROR_REPORTS_MAX,
+  type LinkCoordinatorRequest,
+  type MirrorBatchResponse,
+  type MirrorResponse,
+} from './mirror-requests';
 
 /** The records of a change, or the reason why it is rejected. */
 export type Outcome = Result<readonly MetadataRecord[]>;
@@ -24,11 +29,11 @@ export function singleDecision(outcome: Outcome, validateOnly: boolean): Decisio
 /** The decision of a request whose items fail independently. An item with the key of an earlier one fails. */
 export function batchDecision<Item>(
   items: readonly Item[],
-  { itemsMax, keyOf }: { readonly itemsMax: number; readonly keyOf: (item: Item) => string },
+  keyOf: (item: Item) => string,
   decideItem: (item: Item) => Outcome,
 ): Decision<MirrorBatchResponse> {
-  if (items.length > itemsMax)
-    return mirrorDecision([], failure('INVALID_REQUEST', `more than ${itemsMax} items in one request`));
+  if (items.length > MIRROR_REPORTS_MAX)
+    return mirrorDecision([], failure('INVALID_REQUEST', `more than ${MIRROR_REPORTS_MAX} items in one request`));
   const seen = new Set<string>();
   const outcomes = items.map((item) => {
     const key = keyOf(item);
@@ -48,6 +53,13 @@ export function findLink(image: MetadataImage, linkId: Uuid, version?: number): 
   if (link === undefined) return failure('RESOURCE_NOT_FOUND', `there is no mirror link with id ${linkId}`);
   if (version === undefined || version === link.version) return success(link);
   return failure('INVALID_UPDATE_VERSION', `mirror link '${link.name}' has changed meanwhile; try again`);
+}
+
+/** Like `findLink`, but also fails with INVALID_UPDATE_VERSION unless the link is active or promoting. */
+export function findSyncedLink(image: MetadataImage, request: LinkCoordinatorRequest): Result<MirrorLink> {
+  const link = findLink(image, request.linkId, request.linkVersion);
+  if (!link.ok || link.value.state === 'active' || link.value.state === 'promoting') return link;
+  return failure('INVALID_UPDATE_VERSION', `mirror link '${link.value.name}' is ${link.value.state}`);
 }
 
 /** The name of a topic for a message; its id if it does not exist. */

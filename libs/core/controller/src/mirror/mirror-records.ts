@@ -2,6 +2,7 @@ import type {
   MetadataImage,
   MetadataRecord,
   MirrorCutover,
+  MirrorLink,
   MirrorPartition,
   MirrorStop,
   MirrorTopic,
@@ -29,6 +30,16 @@ const UNCHANGED_PARTITION: MirrorPartition = {
   lastLossAtMs: -1,
   cutover: undefined,
 };
+
+/** The record that makes a new topic a mirror. A topic of a promoting link joins the promotion. */
+export function newMirrorRecord(
+  { id: linkId, promotion }: MirrorLink,
+  topic: Pick<MirrorTopic, 'topicId' | 'sourceTopicId' | 'changedAtMs'>,
+): MetadataRecord {
+  const state = promotion === undefined ? 'mirroring' : 'promoting';
+  const initial = { version: 1, failure: '', firstWritableEpoch: undefined };
+  return { type: 'MirrorTopicRecord', ...topic, linkId, state, promotion, ...initial };
+}
 
 /** The record that gives a mirror topic its next state and version. */
 export function topicRecord(topic: MirrorTopic, change: TopicChange): MetadataRecord {

@@ -1,10 +1,17 @@
-import type { MirrorCutover, MirrorLinkSettings, MirrorPromotion, MirrorStop } from '@milena/metadata';
+import type {
+  Acl,
+  ClientQuotaRecord,
+  MirrorCutover,
+  MirrorLinkSettings,
+  MirrorPromotion,
+  MirrorStop,
+} from '@milena/metadata';
 import type { Offset, Result, Uuid } from '@milena/model';
 
 /** Maximum number of topics in a SyncMirrorTopics request, whose records, with all configs, are one batch. */
 export const MIRROR_SYNC_TOPICS_MAX = 250;
 
-/** Maximum number of items in a FailMirrorTopics or ReportMirrorPartitions request. */
+/** Maximum number of items in a broker's other requests: failed topics, reports, ACLs or quotas. */
 export const MIRROR_REPORTS_MAX = 1_000;
 
 /** The response to a request about links or mirror topics. */
@@ -84,11 +91,16 @@ export interface SyncedMirrorTopic {
   readonly configs: readonly { readonly name: string; readonly value: string | undefined }[];
 }
 
-/** SyncMirrorTopics request. */
-export interface SyncMirrorTopicsRequest {
+/** The fields of every request with which the link coordinator copies something from the source. */
+export interface LinkCoordinatorRequest {
   readonly principal: string;
   readonly linkId: Uuid;
+  /** The version of the link when the sender began to read the source. */
   readonly linkVersion: number;
+}
+
+/** SyncMirrorTopics request. */
+export interface SyncMirrorTopicsRequest extends LinkCoordinatorRequest {
   /** At most MIRROR_SYNC_TOPICS_MAX, with at most MAX_NEW_PARTITIONS new partitions together. */
   readonly topics: readonly SyncedMirrorTopic[];
 }
@@ -133,4 +145,24 @@ export interface ReportMirrorPartitionsRequest {
   readonly brokerEpoch: number;
   /** At most MIRROR_REPORTS_MAX, and one per partition. */
   readonly reports: readonly MirrorPartitionReport[];
+}
+
+/** SyncMirroredAcls request. */
+export interface SyncMirroredAclsRequest extends LinkCoordinatorRequest {
+  /** At most MIRROR_REPORTS_MAX. */
+  readonly acls: readonly Acl[];
+  /** True if the source no longer has the ACLs, false if it has them. */
+  readonly isRevoked: boolean;
+}
+
+/** SyncMirroredQuotas request. */
+export interface SyncMirroredQuotasRequest extends LinkCoordinatorRequest {
+  /** At most MIRROR_REPORTS_MAX. A quota without a value is one that the source no longer has. */
+  readonly quotas: readonly ClientQuotaRecord[];
+}
+
+/** ReplaceSchemasTopic request. The topic's leader had applied `linkVersion` when it reported an empty log. */
+export interface ReplaceSchemasTopicRequest extends LinkCoordinatorRequest {
+  readonly topicId: Uuid;
+  readonly sourceTopicId: Uuid;
 }

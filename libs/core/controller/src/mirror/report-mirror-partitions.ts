@@ -4,12 +4,7 @@ import { checkBrokerEpoch } from '../cluster/check-broker-epoch';
 import type { Decision } from '../decision';
 import { batchDecision, mirrorDecision, retainedMessage, topicLabel, type Outcome } from './mirror-decision';
 import { partitionRecord, partitionState, safeSum, truncationRecords, type PartitionKey } from './mirror-records';
-import {
-  MIRROR_REPORTS_MAX,
-  type MirrorBatchResponse,
-  type MirrorPartitionReport,
-  type ReportMirrorPartitionsRequest,
-} from './mirror-requests';
+import type { MirrorBatchResponse, MirrorPartitionReport, ReportMirrorPartitionsRequest } from './mirror-requests';
 
 /** The highest epoch of a mirrored batch. Epochs have 31 bits, and elections and quorum recoveries need the rest. */
 const SOURCE_EPOCH_MAX = 2_000_000_000;
@@ -28,7 +23,7 @@ export function reportMirrorPartitions(
   const sender = checkBrokerEpoch(image, request);
   if (!sender.ok) return mirrorDecision([], sender);
   const keyOf = ({ topicId, partition }: MirrorPartitionReport): string => `${topicId}-${partition}`;
-  return batchDecision(request.reports, { itemsMax: MIRROR_REPORTS_MAX, keyOf }, (report) => {
+  return batchDecision(request.reports, keyOf, (report) => {
     const { topicId, partition: partitionId, leaderEpoch } = report;
     const partition = image.partition(topicId, partitionId);
     const label = `partition ${partitionId} of ${topicLabel(image, topicId)}`;

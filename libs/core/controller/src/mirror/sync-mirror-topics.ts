@@ -12,7 +12,8 @@ import { errorOf, type Decision, type UnfinishedSweep } from '../decision';
 import { addPartitions } from '../topics/create-partitions';
 import { createTopics, MAX_NEW_PARTITIONS, type CreateTopicsContext } from '../topics/create-topics';
 import { reachableReplicationFactor } from '../topics/reachable-replication-factor';
-import { findLink, mirrorDecision } from './mirror-decision';
+import { findSyncedLink, mirrorDecision } from './mirror-decision';
+import { newMirrorRecord } from './mirror-records';
 import {
   MIRROR_SYNC_TOPICS_MAX,
   type MirrorBatchResponse,
@@ -42,14 +43,13 @@ const NO_CALLER = { principal: '', validateOnly: false, timeoutMs: 0 };
  */
 export function syncMirrorTopics(
   image: MetadataImage,
-  { linkId, linkVersion, topics }: SyncMirrorTopicsRequest,
+  request: SyncMirrorTopicsRequest,
   context: SyncMirrorTopicsContext,
 ): Decision<MirrorBatchResponse> {
-  const found = findLink(image, linkId, linkVersion);
+  const { topics } = request;
+  const found = findSyncedLink(image, request);
   if (!found.ok) return mirrorDecision([], found);
   const link = found.value;
-  if (link.state !== 'active' && link.state !== 'promoting')
-    return mirrorDecision([], failure('INVALID_UPDATE_VERSION', `mirror link '${link.name}' is ${link.state}`));
   if (topics.length > MIRROR_SYNC_TOPICS_MAX || new Set(topics.map(({ name }) => name)).size < topics.length)
     return mirrorDecision([], failure('INVALID_REQUEST', `more than ${MIRROR_SYNC_TOPICS_MAX} topics, or duplicates`));
   const errors = new Map(topics.map((topic) => [topic.name, topicError(image, link, topic)]));
@@ -87,7 +87,7 @@ function topicError(image: MetadataImage, link: MirrorLink, topic: SyncedMirrorT
 
 function creationStep(
   image: MetadataImage,
-  { id: linkId, settings, promotion }: MirrorLink,
+  link: MirrorLink,
   topics: readonly SyncedMirrorTopic[],
   context: SyncMirrorTopicsContext,
 ): Step {
@@ -95,7 +95,7 @@ function creationStep(
     name,
     partitions: partitionCount,
     replicationFactor:
-      settings.replicationFactor || reachableReplicationFactor(image, replicationFactor, context.defaults),
+      link.settings.replicationFactor || reachableReplicationFactor(image, replicationFactor, context.defaults),
     assignments: [],
     configs: configs.filter(({ value }) => value !== undefined),
   }));
@@ -104,10 +104,9 @@ function creationStep(
   const states = topics.flatMap(({ sourceTopicId }, index): MetadataRecord[] => {
     const result = results[index]?.result;
     const topicId = result?.ok === true ? result.value.topicId : undefined;
-    if (topicId === undefined) return [];
-    const state = promotion === undefined ? 'mirroring' : 'promoting';
-    const fresh = { version: 1, changedAtMs: context.wallMs, failure: '', firstWritableEpoch: undefined };
-    return [{ type: 'MirrorTopicRecord', topicId, linkId, sourceTopicId, state, promotion, ...fresh }];
+    return topicId === undefined
+      ? []
+      : [newMirrorRecord(link, { topicId, sourceTopicId, changedAtMs: context.wallMs })];
   });
   return { records: [...creation.records, ...states], results };
 }

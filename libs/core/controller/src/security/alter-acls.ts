@@ -73,8 +73,9 @@ export function alterAcls(
     return rejected('POLICY_VIOLATION', 'too many filters in one request');
   const isMeant = (acl: Acl): boolean => deletions.some((filter) => matchesAcl(filter, acl));
   const deleted = deletions.length === 0 ? [] : [...acls.values()].filter(isMeant);
+  // Creating an ACL that a link has mirrored makes it local, so that the link does not delete it.
   const added = [...new Map(creations.map((acl) => [aclKey(acl), acl]))].filter(
-    ([key, acl]) => !acls.has(key) || isMeant(acl),
+    ([key, acl]) => !acls.has(key) || isMeant(acl) || image.mirroredAcls.has(key),
   );
   if (deleted.length + added.length > CHANGES_MAX)
     return rejected('POLICY_VIOLATION', `more than ${CHANGES_MAX} ACLs in one request`);

@@ -9,12 +9,14 @@ import { idNamed, nameOf, type Scenario } from './scenario';
 
 type Command = (scenario: Scenario, target: string, words: readonly string[]) => Result<null>;
 
-function numberOption(words: readonly string[], key: string): number | undefined {
+/** The value of the option `key=` of a command. */
+export function numberOption(words: readonly string[], key: string): number | undefined {
   const text = words.find((word) => word.startsWith(`${key}=`))?.slice(key.length + 1);
   return text === undefined ? undefined : Number(text);
 }
 
-function sender(scenario: Scenario, words: readonly string[]) {
+/** The broker that sends a request: `by=`, at its current broker epoch or at `epoch=`. */
+export function sender(scenario: Scenario, words: readonly string[]) {
   const brokerId = numberOption(words, 'by') ?? 1;
   return {
     principal: 'User:broker',

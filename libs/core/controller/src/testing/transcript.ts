@@ -4,6 +4,7 @@ import { alterPartition } from '../partitions/alter-partition';
 import { minInsyncReplicasOf } from '../partitions/partition-rules';
 import { BALANCING_COMMANDS, balancingText } from './balancing-commands';
 import { configChange, resourceOf } from './config-commands';
+import { MIRROR_COMMANDS, mirrorText } from './mirror-commands';
 import { elect, movingText, PLACEMENTS } from './placement-commands';
 import { REMOTE_LOG_COMMANDS, remoteLogText } from './remote-log-commands';
 import { nameOf, Scenario } from './scenario';
@@ -29,6 +30,7 @@ import { nameOf, Scenario } from './scenario';
  * [recovering]`
  * - `configured-topic NAME key=value...`; `claim-storage ID [by=]`; `remove-tombstone TOPIC-ID [by=] [epoch=]`
  * - `commit TOPIC-P vVERSION START..END [upload=] [last-epoch=] [by=] [leader-epoch=] [epoch=]`
+ * - the commands of `MIRROR_COMMANDS`
  */
 export function playTranscript(text: string): string {
   const output: string[] = [];
@@ -141,7 +143,7 @@ function createPartitions(scenario: Scenario, target: string, words: readonly st
 }
 
 function commandNamed(name = '') {
-  const command = PLACEMENTS[name] ?? BALANCING_COMMANDS[name] ?? REMOTE_LOG_COMMANDS[name];
+  const command = PLACEMENTS[name] ?? BALANCING_COMMANDS[name] ?? REMOTE_LOG_COMMANDS[name] ?? MIRROR_COMMANDS[name];
   if (command === undefined) throw new Error(`unknown command ${name}`);
   return command;
 }
@@ -217,7 +219,7 @@ function outcome(result: Result<unknown>): string[] {
 function formatRecords(scenario: Scenario): string[] {
   return scenario.lastRecords.map(
     (record) =>
-      `+ ${balancingText(scenario, record) ?? remoteLogText(scenario, record) ?? recordText(scenario, record)}`,
+      `+ ${balancingText(scenario, record) ?? remoteLogText(scenario, record) ?? mirrorText(scenario, record) ?? recordText(scenario, record)}`,
   );
 }
 

@@ -55,3 +55,10 @@ export function aclKey({
 }: Acl): string {
   return JSON.stringify([resourceType, resourceName, patternType, principal, host, operation, permissionType]);
 }
+
+/** An ACL as text for messages, such as `ALLOW READ on TOPIC orders* for User:alice from *`. */
+export function aclText(acl: Acl): string {
+  const literalNote = /.\*$/.test(acl.resourceName) ? ' (a literal name)' : '';
+  const resource = `${acl.resourceType} ${acl.resourceName}${acl.patternType === 'PREFIXED' ? '*' : literalNote}`;
+  return `${acl.permissionType} ${acl.operation} on ${resource} for ${acl.principal} from ${acl.host}`;
+}

@@ -7,10 +7,11 @@ import {
 } from '@milena/proto/metadata/records';
 import { aclKey, type Acl } from '../acls/acl';
 import { numberedAcl, readAcl } from '../acls/acl-forms';
-import { quotaEntityKey, type QuotaEntity } from '../client-quotas';
+import { quotaEntityKey, quotaKey, type QuotaEntity } from '../client-quotas';
 import { recordMessage } from '../codec/record-message';
 import { quotaEntityOnWire, scramMechanismOnWire } from '../codec/wire-values';
 import { scramCredentialKey, type ScramCredential } from '../scram-credential';
+import type { MirroredClientParts } from './mirrored-client-record-types';
 import type { PartTable, RecordTypes } from './record-type';
 import { sortedBy } from './sorted-by';
 
@@ -55,7 +56,7 @@ export interface ClientParts {
   acls: Map<string, Acl>;
 }
 
-export interface ClientDraft extends ClientParts {
+export interface ClientDraft extends ClientParts, MirroredClientParts {
   /** The replayed records, in order. */
   readonly clientRecords: ClientRecord[];
 }
@@ -84,6 +85,7 @@ export const CLIENT_RECORD_TYPES: RecordTypes<ClientRecord, ClientDraft> = {
       const before = quotas.get(entityKey)?.limits ?? Map<string, number>();
       const limits = value === undefined ? before.delete(key) : before.set(key, value);
       draft.clientQuotas = limits.isEmpty() ? quotas.delete(entityKey) : quotas.set(entityKey, { entity, limits });
+      draft.mirroredQuotas = draft.mirroredQuotas.delete(quotaKey(record));
       draft.clientRecords.push(record);
     },
   },
@@ -144,7 +146,9 @@ export const CLIENT_RECORD_TYPES: RecordTypes<ClientRecord, ClientDraft> = {
     ),
     replay: (draft, record) => {
       const { type: _type, ...acl } = record;
-      draft.acls = draft.acls.set(aclKey(acl), acl);
+      const key = aclKey(acl);
+      draft.acls = draft.acls.set(key, acl);
+      draft.mirroredAcls = draft.mirroredAcls.delete(key);
       draft.clientRecords.push(record);
     },
   },
@@ -156,7 +160,9 @@ export const CLIENT_RECORD_TYPES: RecordTypes<ClientRecord, ClientDraft> = {
       (message) => ({ type: 'RemoveAccessControlEntryRecord', ...readAcl(message) }),
     ),
     replay: (draft, record) => {
-      draft.acls = draft.acls.delete(aclKey(record));
+      const key = aclKey(record);
+      draft.acls = draft.acls.delete(key);
+      draft.mirroredAcls = draft.mirroredAcls.delete(key);
       draft.clientRecords.push(record);
     },
   },

@@ -17,6 +17,7 @@ import {
   mirrorStopOnWire,
 } from '../mirror/mirror-wire-values';
 import type { TopicsDelta } from '../topics-delta';
+import type { MirroredClientParts } from './mirrored-client-record-types';
 import type { PartTable, RecordTypes } from './record-type';
 import { sortedBy } from './sorted-by';
 
@@ -25,7 +26,7 @@ export interface MirrorLinkRecord extends MirrorLink {
   readonly type: 'MirrorLinkRecord';
 }
 
-/** Deletes a link. Its topics, which are all writable, retain their mirror state. */
+/** Deletes a link. Its topics, which are all writable, retain their mirror state. Its ACLs and quotas become local. */
 export interface RemoveMirrorLinkRecord {
   readonly type: 'RemoveMirrorLinkRecord';
   readonly linkId: Uuid;
@@ -52,7 +53,7 @@ export interface MirrorParts {
   mirrorPartitions: Map<Uuid, Map<number, MirrorPartition>>;
 }
 
-export interface MirrorDraft extends MirrorParts {
+export interface MirrorDraft extends MirrorParts, MirroredClientParts {
   readonly topics: TopicsDelta;
   readonly changedMirrorTopics: Set<Uuid>;
 }
@@ -99,6 +100,8 @@ export const MIRROR_RECORD_TYPES: RecordTypes<AnyMirrorRecord, MirrorDraft> = {
     ),
     replay: (draft, { linkId }) => {
       draft.mirrorLinks = draft.mirrorLinks.delete(linkId);
+      draft.mirroredAcls = draft.mirroredAcls.filter((mark) => mark.linkId !== linkId);
+      draft.mirroredQuotas = draft.mirroredQuotas.filter((mark) => mark.linkId !== linkId);
     },
   },
   MirrorTopicRecord: {

@@ -38,7 +38,8 @@ const CLAIMS: readonly Claim[] = [
       ZkMigrationService: 'AnnounceZkBroker',
       ControllerService: 'AlterPartition AssignDirectories AllocateProducerIds',
       RemoteLogService: 'CommitRemoteLogs ClaimStorageId RemoveRemoteTombstone',
-      MirrorControlService: 'SyncMirrorTopics FailMirrorTopics CompleteMirrorPromotion ReportMirrorPartitions',
+      MirrorControlService:
+        'SyncMirrorTopics FailMirrorTopics CompleteMirrorPromotion ReportMirrorPartitions SyncMirroredAcls SyncMirroredQuotas ReplaceSchemasTopic',
       ReplicaService: 'Fetch OffsetForLeaderEpoch ReadRange',
       TransactionService: 'AddPartitions',
       ShareStateService: 'ReadState WriteState',

@@ -94,6 +94,7 @@ describe('BrokerAdminService: logs and configs', () => {
     });
     expect(await callBroker(fixture, 2, brokerAdminRpcs.describeReplicaLogs, { partitions: [partition] })).toEqual({
       logs: [{ ...log, isLeader: false, epochStarts: [{ epoch: 0, startOffset: 0 }] }],
+      metadataOffset: expect.any(Number),
     });
   });
 
@@ -141,6 +142,7 @@ describe('BrokerAdminService: logs and configs', () => {
     const strange = { topic: TOPIC.name, partition: 7 };
     expect(await callBroker(fixture, 1, brokerAdminRpcs.describeReplicaLogs, { partitions: [strange] })).toEqual({
       logs: [],
+      metadataOffset: expect.any(Number),
     });
     expect(await callBroker(fixture, 1, brokerAdminRpcs.listReplicaLogs, { after: partition, limit: 10 })).toEqual({
       totalCount: 1,

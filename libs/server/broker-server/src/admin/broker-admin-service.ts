@@ -87,7 +87,10 @@ export function serveBrokerAdmin(
     listReplicaLogs: (request) =>
       success({ logs: replicaLogs.list(request.after, bounded(request).limit), totalCount: replicaLogs.count() }),
     describeReplicaLogs: ({ partitions }) =>
-      success({ logs: partitions.slice(0, PARTITIONS_MAX).flatMap((partition) => replicaLogs.find(partition) ?? []) }),
+      success({
+        logs: partitions.slice(0, PARTITIONS_MAX).flatMap((partition) => replicaLogs.find(partition) ?? []),
+        metadataOffset: broker.image().provenance.offset,
+      }),
     readChecksums: (request) => scrubber.readChecksums(request),
     discardCorruptRecords: (request) => scrubber.discardCorrupt(request),
     getReplicationConfig: () =>

@@ -1,14 +1,20 @@
 import {
   completeMirrorPromotionRpc,
   failMirrorTopicsRpc,
+  replaceSchemasTopicRpc,
   reportMirrorPartitionsRpc,
+  syncMirroredAclsRpc,
+  syncMirroredQuotasRpc,
   syncMirrorTopicsRpc,
   type Rpc,
 } from '@milena/cluster-protocol';
 import {
   completeMirrorPromotion,
   failMirrorTopics,
+  replaceSchemasTopic,
   reportMirrorPartitions,
+  syncMirroredAcls,
+  syncMirroredQuotas,
   syncMirrorTopics,
   topicConfigRules,
   type Decision,
@@ -39,6 +45,11 @@ export function serveMirrorBrokerApis(host: ServiceHost, controller: QuorumContr
     });
   serve(reportMirrorPartitionsRpc, 'report mirror partitions', reportMirrorPartitions);
   serve(failMirrorTopicsRpc, 'fail mirror topics', failMirrorTopics);
+  serve(syncMirroredAclsRpc, 'sync mirrored ACLs', syncMirroredAcls);
+  serve(syncMirroredQuotasRpc, 'sync mirrored quotas', syncMirroredQuotas);
+  serve(replaceSchemasTopicRpc, 'replace schemas topic', (image, request) =>
+    replaceSchemasTopic(image, request, { newTopicId: newTopicId(controller), wallMs: wallMs() }),
+  );
   serve(syncMirrorTopicsRpc, 'sync mirror topics', (image, request) =>
     syncMirrorTopics(image, request, {
       defaults: controller.defaults,

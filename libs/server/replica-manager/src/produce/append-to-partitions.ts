@@ -30,6 +30,8 @@ export interface AppendContext extends EntriesContext {
   readonly tracer: Tracer;
   readonly tracedAppends: TracedAppends;
   readonly verifyWithCoordinator: VerifyTransaction;
+  /** Returns the error for the first record of a topic that a mirror link is about to replace. */
+  readonly reservationError: (topic: string) => ReturnType<typeof failure> | undefined;
   /** Runs `work`, and completes delayed fetches only afterwards. */
   readonly together: (work: () => void) => void;
 }
@@ -113,10 +115,12 @@ function appendEntry(
 
 /** Returns the error if a leader cannot accept `bytes` at the moment, whatever they contain. */
 function unavailability(
-  { pendingAcks }: AppendContext,
+  { pendingAcks, reservationError }: AppendContext,
   acks: RequiredAcks,
   { partition, state, bytes }: { readonly partition: Partition; readonly state: LeaderState; readonly bytes: number },
 ): ReturnType<typeof failure> | undefined {
+  const reserved = partition.log.logEndOffset === 0 ? reservationError(partition.topicPartition.topic) : undefined;
+  if (reserved !== undefined) return reserved;
   if (acks === -1 && !state.hasMinIsr) return failure('NOT_ENOUGH_REPLICAS', state.minIsrMessage);
   if (acks !== 0 && !pendingAcks.hasCapacity) {
     const message = 'Too many produce requests are waiting for acknowledgements on this broker. Retry later.';

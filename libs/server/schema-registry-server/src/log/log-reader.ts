@@ -56,7 +56,17 @@ export class LogReader<State> {
     const leader = await this.partition.leader();
     if (this.#replica === undefined) return leader;
     if (!leader.ok) return leader.error.code === 'UNKNOWN_TOPIC_OR_PARTITION' ? this.#lost('was deleted') : leader;
-    return leader.value.topicId === this.#replica.topicId ? leader : this.#lost('was deleted and created again');
+    const { topicId } = leader.value;
+    // A mirror link replaces a topic that has never had a record, and an empty state has nothing to lose.
+    if (topicId !== this.#replica.topicId && this.#replica.position.offset === 0)
+      this.#replica = {
+        ...this.#replica,
+        state: this.consumer.createState(),
+        topicId,
+        leaderEpoch: NO_EPOCH,
+        needsReload: true,
+      };
+    return topicId === this.#replica.topicId ? leader : this.#lost('was deleted and created again');
   }
 
   /** Applies the next records, or builds the state. Waits up to 500 ms for new records. */

@@ -236,4 +236,13 @@ describe('TopicSchemaLog', () => {
     expect(brokers.records).toHaveLength(2);
     expect(brokers.requests).not.toContain('CreateTopics');
   });
+
+  it('reads the topic that has replaced one without records, as a mirror link does', async () => {
+    const { brokers, log } = await following();
+    brokers.records = [record('x'), record('y')];
+    brokers.topicId = idOf(2);
+    await brokers.time.advance(1_000);
+    expect(log.view).toEqual({ state: new Set(['x', 'y']), endOffset: 2 });
+    expect(log.problem).toBeUndefined();
+  });
 });

@@ -207,6 +207,9 @@ export class RegistryStore {
       if (!appended.ok) {
         const { code, message } = appended.error;
         if (code === 'MESSAGE_TOO_LARGE') return registryFailure('SCHEMA_TOO_LARGE', message);
+        // The topic is a read-only mirror, or is reserved for one.
+        if (code === 'POLICY_VIOLATION')
+          return registryFailure('OPERATION_NOT_PERMITTED', `The registry is read-only. ${message}`);
         if (!errorInfo(code).retriable && code !== 'BROKER_NOT_AVAILABLE')
           return registryFailure('STORE_ERROR', message);
       }

@@ -8,13 +8,15 @@ import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegen
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
 import type { MirrorCutover, MirrorLinkSettings, MirrorPromotion, MirrorStop } from "../../metadata/v1/mirror_records_pb";
 import { file_milena_metadata_v1_mirror_records } from "../../metadata/v1/mirror_records_pb";
+import type { AccessControlEntry, ClientQuotaRecord } from "../../metadata/v1/records_pb";
+import { file_milena_metadata_v1_records } from "../../metadata/v1/records_pb";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file milena/controller/v1/mirror.proto.
  */
 export const file_milena_controller_v1_mirror: GenFile = /*@__PURE__*/
-  fileDesc("CiFtaWxlbmEvY29udHJvbGxlci92MS9taXJyb3IucHJvdG8SFG1pbGVuYS5jb250cm9sbGVyLnYxIr8BCg1NaXJyb3JPdXRjb21lEhIKCmVycm9yX2NvZGUYASABKBESFQoNZXJyb3JfbWVzc2FnZRgCIAEoCRIXCg9tZXRhZGF0YV9vZmZzZXQYAyABKBISNwoFaXRlbXMYBCADKAsyKC5taWxlbmEuY29udHJvbGxlci52MS5NaXJyb3JPdXRjb21lLkl0ZW0aMQoESXRlbRISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkiugEKF0NyZWF0ZU1pcnJvckxpbmtSZXF1ZXN0EhEKCXByaW5jaXBhbBgBIAEoCRIMCgRuYW1lGAIgASgJEhkKEXNvdXJjZV9jbHVzdGVyX2lkGAMgASgJEjgKCHNldHRpbmdzGAQgASgLMiYubWlsZW5hLm1ldGFkYXRhLnYxLk1pcnJvckxpbmtTZXR0aW5ncxIVCg12YWxpZGF0ZV9vbmx5GAUgASgIEhIKCnRpbWVvdXRfbXMYBiABKAUiUAoYQ3JlYXRlTWlycm9yTGlua1Jlc3BvbnNlEjQKB291dGNvbWUYASABKAsyIy5taWxlbmEuY29udHJvbGxlci52MS5NaXJyb3JPdXRjb21lIrgBChdVcGRhdGVNaXJyb3JMaW5rUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSDwoHbGlua19pZBgCIAEoCRIUCgxsaW5rX3ZlcnNpb24YAyABKAMSOAoIc2V0dGluZ3MYBCABKAsyJi5taWxlbmEubWV0YWRhdGEudjEuTWlycm9yTGlua1NldHRpbmdzEhUKDXZhbGlkYXRlX29ubHkYBSABKAgSEgoKdGltZW91dF9tcxgGIAEoBSJQChhVcGRhdGVNaXJyb3JMaW5rUmVzcG9uc2USNAoHb3V0Y29tZRgBIAEoCzIjLm1pbGVuYS5jb250cm9sbGVyLnYxLk1pcnJvck91dGNvbWUiaAoXRGVsZXRlTWlycm9yTGlua1JlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEg8KB2xpbmtfaWQYAiABKAkSFQoNdmFsaWRhdGVfb25seRgDIAEoCBISCgp0aW1lb3V0X21zGAQgASgFIlAKGERlbGV0ZU1pcnJvckxpbmtSZXNwb25zZRI0CgdvdXRjb21lGAEgASgLMiMubWlsZW5hLmNvbnRyb2xsZXIudjEuTWlycm9yT3V0Y29tZSJdChJNaXJyb3JUb3BpY0N1dG92ZXISEAoIdG9waWNfaWQYASABKAkSNQoKcGFydGl0aW9ucxgCIAMoCzIhLm1pbGVuYS5tZXRhZGF0YS52MS5NaXJyb3JDdXRvdmVyIpMCChhDaGFuZ2VNaXJyb3JTdGF0ZVJlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEg8KB2xpbmtfaWQYAiABKAkSEQoJdG9waWNfaWRzGAMgAygJEg4KBmFjdGlvbhgEIAEoCRIRCgl0cnVuY2F0ZXMYBSABKAgSNgoJcHJvbW90aW9uGAYgASgLMiMubWlsZW5hLm1ldGFkYXRhLnYxLk1pcnJvclByb21vdGlvbhI6CghjdXRvdmVycxgHIAMoCzIoLm1pbGVuYS5jb250cm9sbGVyLnYxLk1pcnJvclRvcGljQ3V0b3ZlchIVCg12YWxpZGF0ZV9vbmx5GAggASgIEhIKCnRpbWVvdXRfbXMYCSABKAUiUQoZQ2hhbmdlTWlycm9yU3RhdGVSZXNwb25zZRI0CgdvdXRjb21lGAEgASgLMiMubWlsZW5hLmNvbnRyb2xsZXIudjEuTWlycm9yT3V0Y29tZSKMAwoXU3luY01pcnJvclRvcGljc1JlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEg8KB2xpbmtfaWQYAiABKAkSFAoMbGlua192ZXJzaW9uGAMgASgDEkMKBnRvcGljcxgEIAMoCzIzLm1pbGVuYS5jb250cm9sbGVyLnYxLlN5bmNNaXJyb3JUb3BpY3NSZXF1ZXN0LlRvcGljGjQKBkNvbmZpZxIMCgRuYW1lGAEgASgJEhIKBXZhbHVlGAIgASgJSACIAQFCCAoGX3ZhbHVlGrsBCgVUb3BpYxIMCgRuYW1lGAEgASgJEhcKD3NvdXJjZV90b3BpY19pZBgCIAEoCRIPCgd2ZXJzaW9uGAMgASgDEhcKD3BhcnRpdGlvbl9jb3VudBgEIAEoBRIaChJyZXBsaWNhdGlvbl9mYWN0b3IYBSABKAUSRQoHY29uZmlncxgGIAMoCzI0Lm1pbGVuYS5jb250cm9sbGVyLnYxLlN5bmNNaXJyb3JUb3BpY3NSZXF1ZXN0LkNvbmZpZyJQChhTeW5jTWlycm9yVG9waWNzUmVzcG9uc2USNAoHb3V0Y29tZRgBIAEoCzIjLm1pbGVuYS5jb250cm9sbGVyLnYxLk1pcnJvck91dGNvbWUirgEKF0ZhaWxNaXJyb3JUb3BpY3NSZXF1ZXN0EhEKCXByaW5jaXBhbBgBIAEoCRJDCgZ0b3BpY3MYAiADKAsyMy5taWxlbmEuY29udHJvbGxlci52MS5GYWlsTWlycm9yVG9waWNzUmVxdWVzdC5Ub3BpYxo7CgVUb3BpYxIQCgh0b3BpY19pZBgBIAEoCRIPCgd2ZXJzaW9uGAIgASgDEg8KB2ZhaWx1cmUYAyABKAkiUAoYRmFpbE1pcnJvclRvcGljc1Jlc3BvbnNlEjQKB291dGNvbWUYASABKAsyIy5taWxlbmEuY29udHJvbGxlci52MS5NaXJyb3JPdXRjb21lIqoBCh5Db21wbGV0ZU1pcnJvclByb21vdGlvblJlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEg8KB2xpbmtfaWQYAiABKAkSFAoMcHJvbW90aW9uX2lkGAMgASgJEjoKCGN1dG92ZXJzGAQgAygLMigubWlsZW5hLmNvbnRyb2xsZXIudjEuTWlycm9yVG9waWNDdXRvdmVyEhIKCnRpbWVvdXRfbXMYBSABKAUiVwofQ29tcGxldGVNaXJyb3JQcm9tb3Rpb25SZXNwb25zZRI0CgdvdXRjb21lGAEgASgLMiMubWlsZW5hLmNvbnRyb2xsZXIudjEuTWlycm9yT3V0Y29tZSLRAwodUmVwb3J0TWlycm9yUGFydGl0aW9uc1JlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEhEKCWJyb2tlcl9pZBgCIAEoBRIUCgxicm9rZXJfZXBvY2gYAyABKAMSSwoHcmVwb3J0cxgEIAMoCzI6Lm1pbGVuYS5jb250cm9sbGVyLnYxLlJlcG9ydE1pcnJvclBhcnRpdGlvbnNSZXF1ZXN0LlJlcG9ydBo3CgtNaXNzZWRSYW5nZRIUCgxzdGFydF9vZmZzZXQYASABKAMSEgoKZW5kX29mZnNldBgCIAEoAxrtAQoGUmVwb3J0EhAKCHRvcGljX2lkGAEgASgJEhcKD3BhcnRpdGlvbl9pbmRleBgCIAEoBRIUCgxsZWFkZXJfZXBvY2gYAyABKAUSFgoMc291cmNlX2Vwb2NoGAQgASgFSAASLgoEc3RvcBgFIAEoCzIeLm1pbGVuYS5tZXRhZGF0YS52MS5NaXJyb3JTdG9wSAASUQoGbWlzc2VkGAYgASgLMj8ubWlsZW5hLmNvbnRyb2xsZXIudjEuUmVwb3J0TWlycm9yUGFydGl0aW9uc1JlcXVlc3QuTWlzc2VkUmFuZ2VIAEIHCgVldmVudCJWCh5SZXBvcnRNaXJyb3JQYXJ0aXRpb25zUmVzcG9uc2USNAoHb3V0Y29tZRgBIAEoCzIjLm1pbGVuYS5jb250cm9sbGVyLnYxLk1pcnJvck91dGNvbWUy2gcKFE1pcnJvckNvbnRyb2xTZXJ2aWNlEnEKEENyZWF0ZU1pcnJvckxpbmsSLS5taWxlbmEuY29udHJvbGxlci52MS5DcmVhdGVNaXJyb3JMaW5rUmVxdWVzdBouLm1pbGVuYS5jb250cm9sbGVyLnYxLkNyZWF0ZU1pcnJvckxpbmtSZXNwb25zZRJxChBVcGRhdGVNaXJyb3JMaW5rEi0ubWlsZW5hLmNvbnRyb2xsZXIudjEuVXBkYXRlTWlycm9yTGlua1JlcXVlc3QaLi5taWxlbmEuY29udHJvbGxlci52MS5VcGRhdGVNaXJyb3JMaW5rUmVzcG9uc2UScQoQRGVsZXRlTWlycm9yTGluaxItLm1pbGVuYS5jb250cm9sbGVyLnYxLkRlbGV0ZU1pcnJvckxpbmtSZXF1ZXN0Gi4ubWlsZW5hLmNvbnRyb2xsZXIudjEuRGVsZXRlTWlycm9yTGlua1Jlc3BvbnNlEnQKEUNoYW5nZU1pcnJvclN0YXRlEi4ubWlsZW5hLmNvbnRyb2xsZXIudjEuQ2hhbmdlTWlycm9yU3RhdGVSZXF1ZXN0Gi8ubWlsZW5hLmNvbnRyb2xsZXIudjEuQ2hhbmdlTWlycm9yU3RhdGVSZXNwb25zZRJxChBTeW5jTWlycm9yVG9waWNzEi0ubWlsZW5hLmNvbnRyb2xsZXIudjEuU3luY01pcnJvclRvcGljc1JlcXVlc3QaLi5taWxlbmEuY29udHJvbGxlci52MS5TeW5jTWlycm9yVG9waWNzUmVzcG9uc2UScQoQRmFpbE1pcnJvclRvcGljcxItLm1pbGVuYS5jb250cm9sbGVyLnYxLkZhaWxNaXJyb3JUb3BpY3NSZXF1ZXN0Gi4ubWlsZW5hLmNvbnRyb2xsZXIudjEuRmFpbE1pcnJvclRvcGljc1Jlc3BvbnNlEoYBChdDb21wbGV0ZU1pcnJvclByb21vdGlvbhI0Lm1pbGVuYS5jb250cm9sbGVyLnYxLkNvbXBsZXRlTWlycm9yUHJvbW90aW9uUmVxdWVzdBo1Lm1pbGVuYS5jb250cm9sbGVyLnYxLkNvbXBsZXRlTWlycm9yUHJvbW90aW9uUmVzcG9uc2USgwEKFlJlcG9ydE1pcnJvclBhcnRpdGlvbnMSMy5taWxlbmEuY29udHJvbGxlci52MS5SZXBvcnRNaXJyb3JQYXJ0aXRpb25zUmVxdWVzdBo0Lm1pbGVuYS5jb250cm9sbGVyLnYxLlJlcG9ydE1pcnJvclBhcnRpdGlvbnNSZXNwb25zZWIGcHJvdG8z", [file_milena_metadata_v1_mirror_records]);
+  fileDesc("CiFtaWxlbmEvY29udHJvbGxlci92MS9taXJyb3IucHJvdG8SFG1pbGVuYS5jb250cm9sbGVyLnYxIr8BCg1NaXJyb3JPdXRjb21lEhIKCmVycm9yX2NvZGUYASABKBESFQoNZXJyb3JfbWVzc2FnZRgCIAEoCRIXCg9tZXRhZGF0YV9vZmZzZXQYAyABKBISNwoFaXRlbXMYBCADKAsyKC5taWxlbmEuY29udHJvbGxlci52MS5NaXJyb3JPdXRjb21lLkl0ZW0aMQoESXRlbRISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkiugEKF0NyZWF0ZU1pcnJvckxpbmtSZXF1ZXN0EhEKCXByaW5jaXBhbBgBIAEoCRIMCgRuYW1lGAIgASgJEhkKEXNvdXJjZV9jbHVzdGVyX2lkGAMgASgJEjgKCHNldHRpbmdzGAQgASgLMiYubWlsZW5hLm1ldGFkYXRhLnYxLk1pcnJvckxpbmtTZXR0aW5ncxIVCg12YWxpZGF0ZV9vbmx5GAUgASgIEhIKCnRpbWVvdXRfbXMYBiABKAUiUAoYQ3JlYXRlTWlycm9yTGlua1Jlc3BvbnNlEjQKB291dGNvbWUYASABKAsyIy5taWxlbmEuY29udHJvbGxlci52MS5NaXJyb3JPdXRjb21lIrgBChdVcGRhdGVNaXJyb3JMaW5rUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSDwoHbGlua19pZBgCIAEoCRIUCgxsaW5rX3ZlcnNpb24YAyABKAMSOAoIc2V0dGluZ3MYBCABKAsyJi5taWxlbmEubWV0YWRhdGEudjEuTWlycm9yTGlua1NldHRpbmdzEhUKDXZhbGlkYXRlX29ubHkYBSABKAgSEgoKdGltZW91dF9tcxgGIAEoBSJQChhVcGRhdGVNaXJyb3JMaW5rUmVzcG9uc2USNAoHb3V0Y29tZRgBIAEoCzIjLm1pbGVuYS5jb250cm9sbGVyLnYxLk1pcnJvck91dGNvbWUiaAoXRGVsZXRlTWlycm9yTGlua1JlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEg8KB2xpbmtfaWQYAiABKAkSFQoNdmFsaWRhdGVfb25seRgDIAEoCBISCgp0aW1lb3V0X21zGAQgASgFIlAKGERlbGV0ZU1pcnJvckxpbmtSZXNwb25zZRI0CgdvdXRjb21lGAEgASgLMiMubWlsZW5hLmNvbnRyb2xsZXIudjEuTWlycm9yT3V0Y29tZSJdChJNaXJyb3JUb3BpY0N1dG92ZXISEAoIdG9waWNfaWQYASABKAkSNQoKcGFydGl0aW9ucxgCIAMoCzIhLm1pbGVuYS5tZXRhZGF0YS52MS5NaXJyb3JDdXRvdmVyIpMCChhDaGFuZ2VNaXJyb3JTdGF0ZVJlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEg8KB2xpbmtfaWQYAiABKAkSEQoJdG9waWNfaWRzGAMgAygJEg4KBmFjdGlvbhgEIAEoCRIRCgl0cnVuY2F0ZXMYBSABKAgSNgoJcHJvbW90aW9uGAYgASgLMiMubWlsZW5hLm1ldGFkYXRhLnYxLk1pcnJvclByb21vdGlvbhI6CghjdXRvdmVycxgHIAMoCzIoLm1pbGVuYS5jb250cm9sbGVyLnYxLk1pcnJvclRvcGljQ3V0b3ZlchIVCg12YWxpZGF0ZV9vbmx5GAggASgIEhIKCnRpbWVvdXRfbXMYCSABKAUiUQoZQ2hhbmdlTWlycm9yU3RhdGVSZXNwb25zZRI0CgdvdXRjb21lGAEgASgLMiMubWlsZW5hLmNvbnRyb2xsZXIudjEuTWlycm9yT3V0Y29tZSKMAwoXU3luY01pcnJvclRvcGljc1JlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEg8KB2xpbmtfaWQYAiABKAkSFAoMbGlua192ZXJzaW9uGAMgASgDEkMKBnRvcGljcxgEIAMoCzIzLm1pbGVuYS5jb250cm9sbGVyLnYxLlN5bmNNaXJyb3JUb3BpY3NSZXF1ZXN0LlRvcGljGjQKBkNvbmZpZxIMCgRuYW1lGAEgASgJEhIKBXZhbHVlGAIgASgJSACIAQFCCAoGX3ZhbHVlGrsBCgVUb3BpYxIMCgRuYW1lGAEgASgJEhcKD3NvdXJjZV90b3BpY19pZBgCIAEoCRIPCgd2ZXJzaW9uGAMgASgDEhcKD3BhcnRpdGlvbl9jb3VudBgEIAEoBRIaChJyZXBsaWNhdGlvbl9mYWN0b3IYBSABKAUSRQoHY29uZmlncxgGIAMoCzI0Lm1pbGVuYS5jb250cm9sbGVyLnYxLlN5bmNNaXJyb3JUb3BpY3NSZXF1ZXN0LkNvbmZpZyJQChhTeW5jTWlycm9yVG9waWNzUmVzcG9uc2USNAoHb3V0Y29tZRgBIAEoCzIjLm1pbGVuYS5jb250cm9sbGVyLnYxLk1pcnJvck91dGNvbWUirgEKF0ZhaWxNaXJyb3JUb3BpY3NSZXF1ZXN0EhEKCXByaW5jaXBhbBgBIAEoCRJDCgZ0b3BpY3MYAiADKAsyMy5taWxlbmEuY29udHJvbGxlci52MS5GYWlsTWlycm9yVG9waWNzUmVxdWVzdC5Ub3BpYxo7CgVUb3BpYxIQCgh0b3BpY19pZBgBIAEoCRIPCgd2ZXJzaW9uGAIgASgDEg8KB2ZhaWx1cmUYAyABKAkiUAoYRmFpbE1pcnJvclRvcGljc1Jlc3BvbnNlEjQKB291dGNvbWUYASABKAsyIy5taWxlbmEuY29udHJvbGxlci52MS5NaXJyb3JPdXRjb21lIqoBCh5Db21wbGV0ZU1pcnJvclByb21vdGlvblJlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEg8KB2xpbmtfaWQYAiABKAkSFAoMcHJvbW90aW9uX2lkGAMgASgJEjoKCGN1dG92ZXJzGAQgAygLMigubWlsZW5hLmNvbnRyb2xsZXIudjEuTWlycm9yVG9waWNDdXRvdmVyEhIKCnRpbWVvdXRfbXMYBSABKAUiVwofQ29tcGxldGVNaXJyb3JQcm9tb3Rpb25SZXNwb25zZRI0CgdvdXRjb21lGAEgASgLMiMubWlsZW5hLmNvbnRyb2xsZXIudjEuTWlycm9yT3V0Y29tZSLRAwodUmVwb3J0TWlycm9yUGFydGl0aW9uc1JlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEhEKCWJyb2tlcl9pZBgCIAEoBRIUCgxicm9rZXJfZXBvY2gYAyABKAMSSwoHcmVwb3J0cxgEIAMoCzI6Lm1pbGVuYS5jb250cm9sbGVyLnYxLlJlcG9ydE1pcnJvclBhcnRpdGlvbnNSZXF1ZXN0LlJlcG9ydBo3CgtNaXNzZWRSYW5nZRIUCgxzdGFydF9vZmZzZXQYASABKAMSEgoKZW5kX29mZnNldBgCIAEoAxrtAQoGUmVwb3J0EhAKCHRvcGljX2lkGAEgASgJEhcKD3BhcnRpdGlvbl9pbmRleBgCIAEoBRIUCgxsZWFkZXJfZXBvY2gYAyABKAUSFgoMc291cmNlX2Vwb2NoGAQgASgFSAASLgoEc3RvcBgFIAEoCzIeLm1pbGVuYS5tZXRhZGF0YS52MS5NaXJyb3JTdG9wSAASUQoGbWlzc2VkGAYgASgLMj8ubWlsZW5hLmNvbnRyb2xsZXIudjEuUmVwb3J0TWlycm9yUGFydGl0aW9uc1JlcXVlc3QuTWlzc2VkUmFuZ2VIAEIHCgVldmVudCJWCh5SZXBvcnRNaXJyb3JQYXJ0aXRpb25zUmVzcG9uc2USNAoHb3V0Y29tZRgBIAEoCzIjLm1pbGVuYS5jb250cm9sbGVyLnYxLk1pcnJvck91dGNvbWUinQEKF1N5bmNNaXJyb3JlZEFjbHNSZXF1ZXN0EhEKCXByaW5jaXBhbBgBIAEoCRIPCgdsaW5rX2lkGAIgASgJEhQKDGxpbmtfdmVyc2lvbhgDIAEoAxI0CgRhY2xzGAQgAygLMiYubWlsZW5hLm1ldGFkYXRhLnYxLkFjY2Vzc0NvbnRyb2xFbnRyeRISCgppc19yZXZva2VkGAUgASgIIlAKGFN5bmNNaXJyb3JlZEFjbHNSZXNwb25zZRI0CgdvdXRjb21lGAEgASgLMiMubWlsZW5hLmNvbnRyb2xsZXIudjEuTWlycm9yT3V0Y29tZSKMAQoZU3luY01pcnJvcmVkUXVvdGFzUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSDwoHbGlua19pZBgCIAEoCRIUCgxsaW5rX3ZlcnNpb24YAyABKAMSNQoGcXVvdGFzGAQgAygLMiUubWlsZW5hLm1ldGFkYXRhLnYxLkNsaWVudFF1b3RhUmVjb3JkIlIKGlN5bmNNaXJyb3JlZFF1b3Rhc1Jlc3BvbnNlEjQKB291dGNvbWUYASABKAsyIy5taWxlbmEuY29udHJvbGxlci52MS5NaXJyb3JPdXRjb21lIoEBChpSZXBsYWNlU2NoZW1hc1RvcGljUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSDwoHbGlua19pZBgCIAEoCRIUCgxsaW5rX3ZlcnNpb24YAyABKAMSEAoIdG9waWNfaWQYBCABKAkSFwoPc291cmNlX3RvcGljX2lkGAUgASgJIlMKG1JlcGxhY2VTY2hlbWFzVG9waWNSZXNwb25zZRI0CgdvdXRjb21lGAEgASgLMiMubWlsZW5hLmNvbnRyb2xsZXIudjEuTWlycm9yT3V0Y29tZTLCCgoUTWlycm9yQ29udHJvbFNlcnZpY2UScQoQQ3JlYXRlTWlycm9yTGluaxItLm1pbGVuYS5jb250cm9sbGVyLnYxLkNyZWF0ZU1pcnJvckxpbmtSZXF1ZXN0Gi4ubWlsZW5hLmNvbnRyb2xsZXIudjEuQ3JlYXRlTWlycm9yTGlua1Jlc3BvbnNlEnEKEFVwZGF0ZU1pcnJvckxpbmsSLS5taWxlbmEuY29udHJvbGxlci52MS5VcGRhdGVNaXJyb3JMaW5rUmVxdWVzdBouLm1pbGVuYS5jb250cm9sbGVyLnYxLlVwZGF0ZU1pcnJvckxpbmtSZXNwb25zZRJxChBEZWxldGVNaXJyb3JMaW5rEi0ubWlsZW5hLmNvbnRyb2xsZXIudjEuRGVsZXRlTWlycm9yTGlua1JlcXVlc3QaLi5taWxlbmEuY29udHJvbGxlci52MS5EZWxldGVNaXJyb3JMaW5rUmVzcG9uc2USdAoRQ2hhbmdlTWlycm9yU3RhdGUSLi5taWxlbmEuY29udHJvbGxlci52MS5DaGFuZ2VNaXJyb3JTdGF0ZVJlcXVlc3QaLy5taWxlbmEuY29udHJvbGxlci52MS5DaGFuZ2VNaXJyb3JTdGF0ZVJlc3BvbnNlEnEKEFN5bmNNaXJyb3JUb3BpY3MSLS5taWxlbmEuY29udHJvbGxlci52MS5TeW5jTWlycm9yVG9waWNzUmVxdWVzdBouLm1pbGVuYS5jb250cm9sbGVyLnYxLlN5bmNNaXJyb3JUb3BpY3NSZXNwb25zZRJxChBGYWlsTWlycm9yVG9waWNzEi0ubWlsZW5hLmNvbnRyb2xsZXIudjEuRmFpbE1pcnJvclRvcGljc1JlcXVlc3QaLi5taWxlbmEuY29udHJvbGxlci52MS5GYWlsTWlycm9yVG9waWNzUmVzcG9uc2UShgEKF0NvbXBsZXRlTWlycm9yUHJvbW90aW9uEjQubWlsZW5hLmNvbnRyb2xsZXIudjEuQ29tcGxldGVNaXJyb3JQcm9tb3Rpb25SZXF1ZXN0GjUubWlsZW5hLmNvbnRyb2xsZXIudjEuQ29tcGxldGVNaXJyb3JQcm9tb3Rpb25SZXNwb25zZRKDAQoWUmVwb3J0TWlycm9yUGFydGl0aW9ucxIzLm1pbGVuYS5jb250cm9sbGVyLnYxLlJlcG9ydE1pcnJvclBhcnRpdGlvbnNSZXF1ZXN0GjQubWlsZW5hLmNvbnRyb2xsZXIudjEuUmVwb3J0TWlycm9yUGFydGl0aW9uc1Jlc3BvbnNlEnEKEFN5bmNNaXJyb3JlZEFjbHMSLS5taWxlbmEuY29udHJvbGxlci52MS5TeW5jTWlycm9yZWRBY2xzUmVxdWVzdBouLm1pbGVuYS5jb250cm9sbGVyLnYxLlN5bmNNaXJyb3JlZEFjbHNSZXNwb25zZRJ3ChJTeW5jTWlycm9yZWRRdW90YXMSLy5taWxlbmEuY29udHJvbGxlci52MS5TeW5jTWlycm9yZWRRdW90YXNSZXF1ZXN0GjAubWlsZW5hLmNvbnRyb2xsZXIudjEuU3luY01pcnJvcmVkUXVvdGFzUmVzcG9uc2USegoTUmVwbGFjZVNjaGVtYXNUb3BpYxIwLm1pbGVuYS5jb250cm9sbGVyLnYxLlJlcGxhY2VTY2hlbWFzVG9waWNSZXF1ZXN0GjEubWlsZW5hLmNvbnRyb2xsZXIudjEuUmVwbGFjZVNjaGVtYXNUb3BpY1Jlc3BvbnNlYgZwcm90bzM", [file_milena_metadata_v1_mirror_records, file_milena_metadata_v1_records]);
 
 /**
  * The outcome of a request of MirrorControlService.
@@ -888,6 +890,209 @@ export const ReportMirrorPartitionsResponseSchema: GenMessage<ReportMirrorPartit
   messageDesc(file_milena_controller_v1_mirror, 17);
 
 /**
+ * Request to create or delete mirrored ACLs, all or none.
+ *
+ * @generated from message milena.controller.v1.SyncMirroredAclsRequest
+ */
+export type SyncMirroredAclsRequest = Message<"milena.controller.v1.SyncMirroredAclsRequest"> & {
+  /**
+   * Principal of the caller, e.g. `User:broker-1`.
+   *
+   * @generated from field: string principal = 1;
+   */
+  principal: string;
+
+  /**
+   * Id (UUID) of the link.
+   *
+   * @generated from field: string link_id = 2;
+   */
+  linkId: string;
+
+  /**
+   * Version of the link that the sender has seen.
+   *
+   * @generated from field: int64 link_version = 3;
+   */
+  linkVersion: bigint;
+
+  /**
+   * At most 1,000 ACLs.
+   *
+   * @generated from field: repeated milena.metadata.v1.AccessControlEntry acls = 4;
+   */
+  acls: AccessControlEntry[];
+
+  /**
+   * True if the source no longer has the ACLs, false if it has them.
+   *
+   * @generated from field: bool is_revoked = 5;
+   */
+  isRevoked: boolean;
+};
+
+/**
+ * Describes the message milena.controller.v1.SyncMirroredAclsRequest.
+ * Use `create(SyncMirroredAclsRequestSchema)` to create a new message.
+ */
+export const SyncMirroredAclsRequestSchema: GenMessage<SyncMirroredAclsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_controller_v1_mirror, 18);
+
+/**
+ * Result of SyncMirroredAcls.
+ *
+ * @generated from message milena.controller.v1.SyncMirroredAclsResponse
+ */
+export type SyncMirroredAclsResponse = Message<"milena.controller.v1.SyncMirroredAclsResponse"> & {
+  /**
+   * Outcome of the request.
+   *
+   * @generated from field: milena.controller.v1.MirrorOutcome outcome = 1;
+   */
+  outcome?: MirrorOutcome | undefined;
+};
+
+/**
+ * Describes the message milena.controller.v1.SyncMirroredAclsResponse.
+ * Use `create(SyncMirroredAclsResponseSchema)` to create a new message.
+ */
+export const SyncMirroredAclsResponseSchema: GenMessage<SyncMirroredAclsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_controller_v1_mirror, 19);
+
+/**
+ * Request to set or remove mirrored client quotas.
+ *
+ * @generated from message milena.controller.v1.SyncMirroredQuotasRequest
+ */
+export type SyncMirroredQuotasRequest = Message<"milena.controller.v1.SyncMirroredQuotasRequest"> & {
+  /**
+   * Principal of the caller, e.g. `User:broker-1`.
+   *
+   * @generated from field: string principal = 1;
+   */
+  principal: string;
+
+  /**
+   * Id (UUID) of the link.
+   *
+   * @generated from field: string link_id = 2;
+   */
+  linkId: string;
+
+  /**
+   * Version of the link that the sender has seen.
+   *
+   * @generated from field: int64 link_version = 3;
+   */
+  linkVersion: bigint;
+
+  /**
+   * At most 1,000 quotas, without a value if the source no longer has them.
+   *
+   * @generated from field: repeated milena.metadata.v1.ClientQuotaRecord quotas = 4;
+   */
+  quotas: ClientQuotaRecord[];
+};
+
+/**
+ * Describes the message milena.controller.v1.SyncMirroredQuotasRequest.
+ * Use `create(SyncMirroredQuotasRequestSchema)` to create a new message.
+ */
+export const SyncMirroredQuotasRequestSchema: GenMessage<SyncMirroredQuotasRequest> = /*@__PURE__*/
+  messageDesc(file_milena_controller_v1_mirror, 20);
+
+/**
+ * Result of SyncMirroredQuotas.
+ *
+ * @generated from message milena.controller.v1.SyncMirroredQuotasResponse
+ */
+export type SyncMirroredQuotasResponse = Message<"milena.controller.v1.SyncMirroredQuotasResponse"> & {
+  /**
+   * Outcome of the request, with one item per quota.
+   *
+   * @generated from field: milena.controller.v1.MirrorOutcome outcome = 1;
+   */
+  outcome?: MirrorOutcome | undefined;
+};
+
+/**
+ * Describes the message milena.controller.v1.SyncMirroredQuotasResponse.
+ * Use `create(SyncMirroredQuotasResponseSchema)` to create a new message.
+ */
+export const SyncMirroredQuotasResponseSchema: GenMessage<SyncMirroredQuotasResponse> = /*@__PURE__*/
+  messageDesc(file_milena_controller_v1_mirror, 21);
+
+/**
+ * Request to replace the empty topic of the schema registry with a mirror topic.
+ *
+ * @generated from message milena.controller.v1.ReplaceSchemasTopicRequest
+ */
+export type ReplaceSchemasTopicRequest = Message<"milena.controller.v1.ReplaceSchemasTopicRequest"> & {
+  /**
+   * Principal of the caller, e.g. `User:broker-1`.
+   *
+   * @generated from field: string principal = 1;
+   */
+  principal: string;
+
+  /**
+   * Id (UUID) of the link.
+   *
+   * @generated from field: string link_id = 2;
+   */
+  linkId: string;
+
+  /**
+   * A version of the link that the topic's leader had applied when it reported that the topic has never had a record.
+   *
+   * @generated from field: int64 link_version = 3;
+   */
+  linkVersion: bigint;
+
+  /**
+   * Id (UUID) of the local topic.
+   *
+   * @generated from field: string topic_id = 4;
+   */
+  topicId: string;
+
+  /**
+   * Id (UUID) of the topic in the source cluster.
+   *
+   * @generated from field: string source_topic_id = 5;
+   */
+  sourceTopicId: string;
+};
+
+/**
+ * Describes the message milena.controller.v1.ReplaceSchemasTopicRequest.
+ * Use `create(ReplaceSchemasTopicRequestSchema)` to create a new message.
+ */
+export const ReplaceSchemasTopicRequestSchema: GenMessage<ReplaceSchemasTopicRequest> = /*@__PURE__*/
+  messageDesc(file_milena_controller_v1_mirror, 22);
+
+/**
+ * Result of ReplaceSchemasTopic.
+ *
+ * @generated from message milena.controller.v1.ReplaceSchemasTopicResponse
+ */
+export type ReplaceSchemasTopicResponse = Message<"milena.controller.v1.ReplaceSchemasTopicResponse"> & {
+  /**
+   * Outcome of the request.
+   *
+   * @generated from field: milena.controller.v1.MirrorOutcome outcome = 1;
+   */
+  outcome?: MirrorOutcome | undefined;
+};
+
+/**
+ * Describes the message milena.controller.v1.ReplaceSchemasTopicResponse.
+ * Use `create(ReplaceSchemasTopicResponseSchema)` to create a new message.
+ */
+export const ReplaceSchemasTopicResponseSchema: GenMessage<ReplaceSchemasTopicResponse> = /*@__PURE__*/
+  messageDesc(file_milena_controller_v1_mirror, 23);
+
+/**
  * Changes links and mirror topics (decision 88). Served by the active controller; any other node returns
  * NOT_CONTROLLER. Every request may be repeated.
  *
@@ -973,6 +1178,36 @@ export const MirrorControlService: GenService<{
     methodKind: "unary";
     input: typeof ReportMirrorPartitionsRequestSchema;
     output: typeof ReportMirrorPartitionsResponseSchema;
+  },
+  /**
+   * Creates ACLs of the source, or deletes those that the link has created, for the link coordinator.
+   *
+   * @generated from rpc milena.controller.v1.MirrorControlService.SyncMirroredAcls
+   */
+  syncMirroredAcls: {
+    methodKind: "unary";
+    input: typeof SyncMirroredAclsRequestSchema;
+    output: typeof SyncMirroredAclsResponseSchema;
+  },
+  /**
+   * Sets client quotas of the source, or removes those that the link has set, for the link coordinator.
+   *
+   * @generated from rpc milena.controller.v1.MirrorControlService.SyncMirroredQuotas
+   */
+  syncMirroredQuotas: {
+    methodKind: "unary";
+    input: typeof SyncMirroredQuotasRequestSchema;
+    output: typeof SyncMirroredQuotasResponseSchema;
+  },
+  /**
+   * Replaces the empty topic of the schema registry with a mirror topic, for the link coordinator.
+   *
+   * @generated from rpc milena.controller.v1.MirrorControlService.ReplaceSchemasTopic
+   */
+  replaceSchemasTopic: {
+    methodKind: "unary";
+    input: typeof ReplaceSchemasTopicRequestSchema;
+    output: typeof ReplaceSchemasTopicResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_milena_controller_v1_mirror, 0);
