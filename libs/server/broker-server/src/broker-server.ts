@@ -10,7 +10,7 @@ import {
   type Registrar,
 } from '@milena/broker-lifecycle';
 import { ClusterBackup } from '@milena/cluster-backup';
-import { mirrorFetcherRpcs } from '@milena/cluster-protocol';
+import { mirrorFetcherRpcs, mirrorVerificationRpcs } from '@milena/cluster-protocol';
 import { layeredServerConfig, withoutDynamicConfigs, type EffectiveServerConfig } from '@milena/config-schema';
 import { createQuorumLeaderChannel, RemoteLogClient, type ActiveControllerChannel } from '@milena/controller-client';
 import { GroupCoordinators } from '@milena/group-coordinator';
@@ -327,6 +327,9 @@ export class BrokerServer {
     serveService(serviceHost, mirrorFetcherRpcs, {
       describeMirrorPartitions: (request) => success({ partitions: this.mirrorFetchers.describe(request) }),
     });
+    serveService(serviceHost, mirrorVerificationRpcs, {
+      verifyMirrorPartition: (request) => this.mirrorFetchers.verify(request),
+    });
     serveMirrorCoordinator(serviceHost, this.mirrorCoordinator);
     serveBrokerAdmin(serviceHost, {
       broker: this.context,
@@ -378,6 +381,8 @@ export class BrokerServer {
       principal,
       brokerEpoch: () => this.#lifecycle.brokerEpoch,
       leaders: this.#replicas.mirrors,
+      replicas: this.#replicas,
+      partition: (topicId, index) => this.#replicas.hosted.byId(topicId, index),
       sources: this.sourceClients,
     });
   }

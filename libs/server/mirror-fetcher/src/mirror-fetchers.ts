@@ -1,19 +1,23 @@
 import type { BrokerConfig } from '@milena/broker-lifecycle';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
-import type { Uuid } from '@milena/model';
+import { failure, type Result, type Uuid } from '@milena/model';
 import { RateLimitedWarning, type Platform } from '@milena/platform';
-import type { MirrorLeader, MirrorLeaders } from '@milena/replica-manager';
+import type { MirrorLeader, MirrorLeaders, Partition, ReplicaManager } from '@milena/replica-manager';
 import { fetchSettings, type FetcherContext } from './fetcher-context';
 import { LinkFetcher } from './link-fetcher';
 import { registerMirrorMetrics } from './mirror-metrics';
 import { MirrorReporter, type MirrorReporterOptions } from './mirror-reporter';
 import { MirroredPartition, type MirrorPartitionStatus } from './mirrored-partition';
 import type { SourceClients } from './source-clients';
+import { verifyPartition, type VerifyRequest, type VerifyResponse } from './verify-partition';
 
 export interface MirrorFetchersOptions extends MirrorReporterOptions {
   readonly platform: Platform;
   readonly config: BrokerConfig;
   readonly leaders: MirrorLeaders;
+  readonly replicas: Pick<ReplicaManager, 'fetch'>;
+  /** Finds a local replica. Unlike `leaders`, it also finds the partitions of a promoted topic. */
+  readonly partition: (topicId: Uuid, index: number) => Partition | undefined;
   readonly sources: SourceClients;
 }
 
@@ -66,6 +70,18 @@ export class MirrorFetchers {
     const isSelected = ({ linkId, leader }: MirroredPartition): boolean =>
       (filter.linkId === '' || filter.linkId === linkId) && (topicIds.size === 0 || topicIds.has(leader.topicId));
     return [...this.#partitions.values()].filter(isSelected).map((mirrored) => mirrored.status());
+  }
+
+  /** Handles VerifyMirrorPartition. */
+  async verify(request: VerifyRequest): Promise<Result<VerifyResponse>> {
+    const partition = this.options.partition(request.topicId, request.partition);
+    if (partition?.role.kind !== 'leader' || this.#image?.topicById(request.topicId) === undefined)
+      return failure('NOT_LEADER_OR_FOLLOWER', 'The broker does not lead the partition.');
+    const topic = this.#image.mirrorTopic(request.topicId);
+    const link = topic && this.#links.get(topic.linkId);
+    if (topic === undefined || link === undefined)
+      return failure('INVALID_REQUEST', `Topic '${partition.topicPartition.topic}' has no mirror link.`);
+    return verifyPartition({ link, topic, partition, replicas: this.options.replicas }, request);
   }
 
   close(): void {

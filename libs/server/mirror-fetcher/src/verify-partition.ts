@@ -1,50 +1,43 @@
 import type { Plain } from '@milena/cluster-protocol';
 import { PartitionClient, recordsOf, type KafkaClient } from '@milena/kafka-client';
-import type { MetadataImage, MirrorTopic } from '@milena/metadata';
+import type { MirrorTopic } from '@milena/metadata';
 import { pairBatches, PartitionComparison, type BatchPair, type FetchedRange } from '@milena/mirror';
-import { failure, NO_EPOCH, offset, success, type Result, type Uuid } from '@milena/model';
-import { TimeSlicer, type Platform } from '@milena/platform';
+import { failure, NO_EPOCH, offset, success, type Result } from '@milena/model';
+import { TimeSlicer } from '@milena/platform';
 import type {
   VerifyMirrorPartitionRequest,
   VerifyMirrorPartitionResponse,
 } from '@milena/proto/broker/mirror_verification';
 import { batchesOf, type BatchView } from '@milena/record-batch';
 import { readCommittedBatches, type Partition, type ReplicaManager } from '@milena/replica-manager';
-import type { SourceClients } from './source-clients';
+import type { LinkContext } from './link-context';
 
 const READ_BYTES = 1024 * 1024;
 /** Time after which a call responds with what it has compared. */
 const STEP_MS = 2_000;
 
-type Request = Plain<VerifyMirrorPartitionRequest>;
-type Response = Plain<VerifyMirrorPartitionResponse>;
+export type VerifyRequest = Plain<VerifyMirrorPartitionRequest>;
+export type VerifyResponse = Plain<VerifyMirrorPartitionResponse>;
 
-/** The parts of a broker that a verification uses. */
-export interface VerificationContext {
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'compressor'>;
-  readonly image: () => MetadataImage;
-  readonly partition: (topicId: Uuid, index: number) => Partition | undefined;
+/** What the verification of one partition uses. */
+interface Verification {
+  readonly link: LinkContext;
+  readonly topic: MirrorTopic;
+  readonly partition: Partition;
   readonly replicas: Pick<ReplicaManager, 'fetch'>;
-  readonly sources: SourceClients;
 }
 
-/** Handles VerifyMirrorPartition: compares what one fetch from the source returns with the local log. */
-export async function verifyMirrorPartition(context: VerificationContext, request: Request): Promise<Result<Response>> {
-  const image = context.image();
-  const { topicId } = request;
-  const partition = context.partition(topicId, request.partition);
-  if (partition?.role.kind !== 'leader')
-    return failure('NOT_LEADER_OR_FOLLOWER', 'The broker does not lead the partition.');
-  const topic = image.mirrorTopic(topicId);
-  const link = topic && image.mirrorLink(topic.linkId);
-  if (topic === undefined || link === undefined)
-    return failure('INVALID_REQUEST', `Topic '${partition.topicPartition.topic}' has no mirror link.`);
-  const endOffset = request.endOffset < 0 ? mirroredEnd(partition, topic) : request.endOffset;
-  if (partition.highWatermark < partition.role.state.epochStartOffset)
+/** Compares what one fetch from the source returns with the local log. The fetch counts towards the link's rate limit. */
+export async function verifyPartition(
+  verification: Verification,
+  request: VerifyRequest,
+): Promise<Result<VerifyResponse>> {
+  const { link, topic, partition } = verification;
+  if (partition.highWatermark < (partition.leaderState?.epochStartOffset ?? 0))
     return failure('OFFSET_NOT_AVAILABLE', "The new leader's high watermark is not current yet.");
-  return context.sources.use(link, (client) =>
-    new VerificationStep(context, partition, { ...request, endOffset }).run(client, topic.sourceTopicId),
-  );
+  const endOffset = request.endOffset < 0 ? mirroredEnd(partition, topic) : request.endOffset;
+  const step = new VerificationStep(verification, { ...request, endOffset });
+  return link.context.sources.use(link.link, (client) => step.run(client));
 }
 
 /** Returns the end of the committed records that came from the source. */
@@ -61,24 +54,28 @@ interface SourceRange extends FetchedRange {
 }
 
 class VerificationStep {
+  readonly #partition: Partition;
+  readonly #platform: LinkContext['context']['platform'];
   readonly #comparison: PartitionComparison;
   readonly #slicer: TimeSlicer;
 
   constructor(
-    private readonly context: VerificationContext,
-    private readonly partition: Partition,
-    private readonly request: Request,
+    private readonly verification: Verification,
+    private readonly request: VerifyRequest,
   ) {
+    const { partition, link } = verification;
+    this.#partition = partition;
+    this.#platform = link.context.platform;
     const { isCompacted } = partition.settings;
     const mirrorCleanOffset = isCompacted ? partition.log.cleanOffset : 0;
     this.#comparison = new PartitionComparison({ isCompacted, mirrorCleanOffset, unresolved: request.unresolved });
-    this.#slicer = new TimeSlicer(context.platform);
+    this.#slicer = new TimeSlicer(this.#platform);
   }
 
-  async run(client: KafkaClient, sourceTopicId: Uuid): Promise<Result<Response>> {
-    const { clock } = this.context.platform;
+  async run(client: KafkaClient): Promise<Result<VerifyResponse>> {
+    const { clock } = this.#platform;
     const { endOffset } = this.request;
-    const source = await this.#fetchSource(new PartitionClient(client, this.partition.topicPartition), sourceTopicId);
+    const source = await this.#fetchSource(new PartitionClient(client, this.#partition.topicPartition));
     if (!source.ok) return source;
     const { startOffset, sourceStartOffset, sourceEndOffset } = source.value;
     const deadlineMs = clock.monotonicMs() + STEP_MS;
@@ -95,32 +92,38 @@ class VerificationStep {
     return success({ ...offsets, equalBatchCount, equalBytes, compactedBatchCount, differences, unresolved });
   }
 
-  async #fetchSource(source: PartitionClient, sourceTopicId: Uuid): Promise<Result<SourceRange>> {
+  async #fetchSource(source: PartitionClient): Promise<Result<SourceRange>> {
     const { fromOffset, endOffset } = this.request;
+    const { link, topic } = this.verification;
     const leader = await source.leader();
     if (!leader.ok) return leader;
-    if (leader.value.topicId !== sourceTopicId)
+    if (leader.value.topicId !== topic.sourceTopicId)
       return failure('INCONSISTENT_TOPIC_ID', `Topic '${source.partition.topic}' was re-created at the source.`);
     const [start, end] = await Promise.all([source.logStartOffset(leader.value), source.highWatermark(leader.value)]);
     if (!start.ok) return start;
     if (!end.ok) return end;
-    const startOffset = Math.min(Math.max(fromOffset, start.value, this.partition.log.logStartOffset), endOffset);
+    const startOffset = Math.min(Math.max(fromOffset, start.value, this.#partition.log.logStartOffset), endOffset);
     const offsets = { startOffset, sourceStartOffset: start.value, sourceEndOffset: end.value };
     if (startOffset >= Math.min(end.value, endOffset))
       return success({ ...offsets, batches: [], nextOffset: endOffset });
-    const fetched = await source.fetch(leader.value, { offset: startOffset, epoch: NO_EPOCH }, 0);
+    const bytesMax = link.link.settings.rateLimitBytesPerSecond || Infinity;
+    const fetched = await source.fetch(leader.value, { offset: startOffset, epoch: NO_EPOCH }, 0, bytesMax);
     if (!fetched.ok) return retriableIfOutOfRange(fetched);
     const { batches, nextOffset, highWatermark } = fetched.value;
+    await link.throttle(
+      batches.reduce((total, { bytes }) => total + bytes.length, 0),
+      0,
+    );
     // Without batches, compaction has removed everything up to the high watermark.
     return success({ ...offsets, batches, nextOffset: batches.length > 0 ? nextOffset : highWatermark });
   }
 
   /** Compares one read of the local log, and returns the offset that follows it. */
   async #compareFrom(from: number, source: FetchedRange): Promise<Result<number>> {
-    const { topicPartition, topicId } = this.partition;
+    const { topicPartition, topicId } = this.#partition;
     const { endOffset } = this.request;
     const position = { topicPartition, topicId, fetchOffset: offset(from), maxBytes: READ_BYTES };
-    const read = await readCommittedBatches(this.context.replicas, position);
+    const read = await readCommittedBatches(this.verification.replicas, position);
     if (!read.ok) return retriableIfOutOfRange(read);
     const batches = [...batchesOf(read.value)];
     const mirror = { batches, nextOffset: batches.at(-1)?.header.nextOffset ?? endOffset };
@@ -137,7 +140,7 @@ class VerificationStep {
     const needsRecords = this.#comparison.needsRecords(pair);
     const decode = (batch: BatchView | undefined) =>
       needsRecords && batch !== undefined && batch.header.recordCount > 0
-        ? recordsOf(batch, this.partition.topicPartition, this.context.platform.compressor)
+        ? recordsOf(batch, this.#partition.topicPartition, this.#platform.compressor)
         : success([]);
     const source = await decode(pair.source);
     if (!source.ok) return source;

@@ -93,10 +93,11 @@ export class PartitionClient {
     leader: Leader,
     { offset, epoch }: LogPosition,
     waitMs: number,
+    bytesMax = FETCH_BYTES_MAX,
   ): Promise<Result<FetchedBatches & { readonly divergesAt: number | undefined }>> {
     const { topic, partition } = this.partition;
     const position = { currentLeaderEpoch: leader.epoch, fetchOffset: offset, lastFetchedEpoch: epoch };
-    const partitions = [{ partition, ...position, partitionMaxBytes: FETCH_BYTES_MAX }];
+    const partitions = [{ partition, ...position, partitionMaxBytes: Math.min(bytesMax, FETCH_BYTES_MAX) }];
     const body = { maxWaitMs: waitMs, minBytes: 1, topics: [{ topic, topicId: leader.topicId, partitions }] };
     const part = await this.#call(leader, 'fetch', async (connection) => {
       const sent = await connection.request(fetch, body);
