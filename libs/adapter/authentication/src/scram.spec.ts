@@ -33,6 +33,12 @@ describe('SCRAM', () => {
     expect(client.next('v=AAAA').value).toBe(false);
   });
 
+  it('does not hash for a server that demands more iterations than Kafka allows', () => {
+    const client = scramClient(hashes, { user: 'a', nonce: 'client' }, () => Buffer.alloc(32));
+    client.next();
+    expect(client.next('r=clientserver,s=c2FsdA==,i=16385')).toEqual({ done: true, value: false });
+  });
+
   it('rejects a replayed exchange (CVE-2024-56128)', () => {
     const { first, final } = begin('pencil');
     const other = server('another');

@@ -63,6 +63,11 @@ describe('a connection', () => {
     expect(reported).toEqual(['open', 'short', 'closed: invalid packet length 21: the limit is 20 bytes']);
   });
 
+  it('reports an invalid port instead of throwing', async () => {
+    port = 70_000;
+    expect(await recordEvents(() => undefined)).toEqual([expect.stringMatching(/^closed: .*70000/)]);
+  });
+
   it('reports why it failed to connect', async () => {
     await new Promise((resolve) => server.close(resolve));
     expect(await recordEvents(() => undefined)).toEqual([`closed: connect ECONNREFUSED 127.0.0.1:${port}`]);

@@ -45,6 +45,16 @@ describe('a connection over TLS', () => {
     expect(await outcome({ trusted: pem, own: pem, checksHost: false }, '127.0.0.2')).toBe('hi');
   });
 
+  it('sends the server name', async () => {
+    const named = new Promise((resolve) => server.once('secureConnection', ({ servername }) => resolve(servername)));
+    await outcome({ trusted: pem, own: pem, checksHost: true });
+    expect(await named).toBe('localhost');
+  });
+
+  it('reports an invalid key instead of throwing', async () => {
+    expect(await outcome({ own: Buffer.from('no PEM'), checksHost: true })).toMatch(/PEM|DECODER/);
+  });
+
   it('is rejected without a client certificate if the server requires one', async () => {
     expect(await outcome({ trusted: pem, checksHost: true })).not.toBe('hi');
   });

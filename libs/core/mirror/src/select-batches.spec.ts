@@ -1,3 +1,4 @@
+import { crc32c } from '@milena/bytes';
 import { offset, timestampMs } from '@milena/model';
 import { encodeBatch } from '@milena/record-batch';
 import { selectBatches } from './select-batches';
@@ -10,6 +11,13 @@ function batch(at: number, partitionLeaderEpoch: number, magic = 2): Buffer {
   const records = [{ value: null }, { value: null }];
   const bytes = encodeBatch({ baseOffset: offset(at), partitionLeaderEpoch, timestamp: timestampMs(at), records });
   bytes[16] = magic;
+  return bytes;
+}
+
+function withUnsafeTimestamp(): Buffer {
+  const bytes = batch(14, 4);
+  bytes.writeBigInt64BE(2n ** 53n, 35);
+  bytes.writeUInt32BE(crc32c(bytes.subarray(21)), 17);
   return bytes;
 }
 
@@ -30,6 +38,7 @@ describe('selectBatches', () => {
     ['a lower epoch', [batch(20, 3)], { kind: 'invalid', offset: 20 }],
     ['an overlap', [batch(13, 4)], { kind: 'invalid', offset: 14 }],
     ['a short message of format v1', [batch(14, 4, 1).subarray(0, 34)], { kind: 'invalid', offset: 14 }],
+    ['an intact batch with a timestamp of 2^53', [withUnsafeTimestamp()], { kind: 'invalid', offset: 14 }],
     ['an unknown format', [batch(14, 4, 77)], { kind: 'corrupt' }],
   ])('stops before %s', (_name, rest, obstacle) => {
     expect(selectBatches(Buffer.concat([FIRST, ...rest]), LOG)).toMatchObject({ bytes: FIRST.length, obstacle });

@@ -1,5 +1,11 @@
 import { NO_TIMESTAMP, offset, type Offset, type TimestampMs } from '@milena/model';
-import { BATCH_HEADER_BYTES, tryReadBatchHeader, type BatchHeader } from '@milena/record-batch';
+import {
+  BATCH_HEADER_BYTES,
+  LOG_OVERHEAD_BYTES,
+  tryReadBatchHeader,
+  verifyCrc,
+  type BatchHeader,
+} from '@milena/record-batch';
 
 /** The position of the magic byte, which is the same in all message formats. */
 const MAGIC_AT = 16;
@@ -72,6 +78,8 @@ function readNext(
   if (magic === 0 || magic === 1) return invalid(`has message format v${magic}, and only v2 can be mirrored`);
   if (bytes.length < BATCH_HEADER_BYTES) return undefined;
   const header = tryReadBatchHeader(bytes);
+  if (header === undefined && isIntact(bytes))
+    return invalid('has a header that Milena cannot store, such as a timestamp or producer id above 2^53');
   if (header === undefined) return { kind: 'corrupt', message: `The source's batch at offset ${at} is malformed.` };
   if (header.sizeInBytes > bytes.length) return undefined;
   const { baseOffset, nextOffset, partitionLeaderEpoch: epoch } = header;
@@ -82,4 +90,11 @@ function readNext(
   if (baseOffset < at && !(mayBeginEarlier && nextOffset > at))
     return invalid(`overlaps the mirrored records, which end at offset ${at}`, baseOffset);
   return header;
+}
+
+/** Whether the first batch is complete, has the current format and passes its CRC check. */
+function isIntact(bytes: Buffer): boolean {
+  const end = LOG_OVERHEAD_BYTES + bytes.readInt32BE(LOG_OVERHEAD_BYTES - 4);
+  const isComplete = end >= BATCH_HEADER_BYTES && end <= bytes.length;
+  return isComplete && bytes[MAGIC_AT] === 2 && verifyCrc(bytes, 0, end);
 }

@@ -33,6 +33,15 @@ describe('the Kafka client', () => {
     expect(cluster.requests.filter((name) => name === 'SaslAuthenticate')).toHaveLength(1);
   });
 
+  it('does not decode a response with millions of elements', async () => {
+    const partitions = [
+      { errorCode: 0, partitionIndex: 0, leaderId: 1, replicaNodes: Array(4e6).fill(1), isrNodes: [] },
+    ];
+    cluster.on(metadata, () => ({ brokers: [], topics: [{ errorCode: 0, name: 'orders', partitions }] }));
+    const result = await cluster.time.resolve(cluster.client().pool.requestAny(metadata, { topics: [] }));
+    expect(result.ok || result.error.message).toContain('more than 4000000 elements');
+  });
+
   it('gives up when no broker is reachable, although it retries other errors for ever', async () => {
     cluster.on(metadata, () => 'disconnect');
     const client = cluster.client();

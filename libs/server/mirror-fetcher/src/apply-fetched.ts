@@ -21,7 +21,7 @@ export function applyFetched(link: LinkContext, entry: SessionEntry, part: Fetch
     return DONE;
   }
   if (code === OFFSET_OUT_OF_RANGE) {
-    mirrored.lookup = 'range';
+    mirrored.lookup = 'out-of-range';
     return DONE;
   }
   // The log start offset makes the mirror delete records, so an impossible one must have no effect.

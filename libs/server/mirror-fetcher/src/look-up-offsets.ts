@@ -8,11 +8,13 @@ import { reportToController, reportTruncation } from './report-to-controller';
 import { metadataRequest, SourceMetadata } from './source-metadata';
 
 const CONSUMER_REPLICA_ID = -1;
+const BLOCKED_LOOKUP_INTERVAL_MS = 1_000;
 
 interface Lookup {
   readonly topic: string;
   readonly mirrored: MirroredPartition;
   readonly source: SourceLeader;
+  readonly reason: MirroredPartition['lookup'] | 'blocked';
   /** The link's start timestamp, or `LOG_ENDS.start`. */
   readonly timestamp: number;
 }
@@ -23,18 +25,18 @@ interface SourceRange {
   readonly logEndOffset: Offset;
 }
 
-/** Lists the offsets that these partitions of one source broker need (`lookup`), and moves each to where it continues. */
+/** Lists the source's offsets for partitions of one source broker that have a `lookup` or cannot append, and acts on them. */
 export async function lookUpOffsets(
   link: LinkContext,
   endpoint: Endpoint,
   partitions: readonly MirroredPartition[],
 ): Promise<void> {
   const lookups = partitions.flatMap((mirrored): Lookup[] => {
-    const { topic, source, lookup } = mirrored;
-    const timestamp = lookup === 'range' ? LOG_ENDS.start : link.link.settings.startTimestampMs;
-    mirrored.lookup = undefined;
+    const { topic, source, leader } = mirrored;
+    const reason = leader.blocker === undefined ? mirrored.lookup : 'blocked';
+    const timestamp = reason === 'start-timestamp' ? link.link.settings.startTimestampMs : LOG_ENDS.start;
     mirrored.heldUntilMs = Infinity;
-    return source === undefined ? [] : [{ topic, mirrored, source, timestamp }];
+    return source === undefined ? [] : [{ topic, mirrored, source, reason, timestamp }];
   });
   const { timeoutMs } = link.context.settings;
   const listed = await link.withBroker(endpoint, 'mirror-offsets', (connection) =>
@@ -44,7 +46,8 @@ export async function lookUpOffsets(
     if (lookup.mirrored.source !== lookup.source) continue;
     const range = listed.ok ? listed.value(lookup) : listed;
     if (!range.ok) link.fail(lookup.mirrored, range.error);
-    else if (lookup.timestamp === LOG_ENDS.start) continueInRange(link, lookup.mirrored, range.value);
+    else if (lookup.reason === 'blocked') followWhileBlocked(link, lookup.mirrored, range.value);
+    else if (lookup.reason === 'out-of-range') continueInRange(link, lookup.mirrored, range.value);
     else restart(link, lookup.mirrored, range.value.logStartOffset);
   }
 }
@@ -89,6 +92,16 @@ async function listRanges(connection: BrokerConnection, lookups: readonly Lookup
   });
 }
 
+/** A mirror has no retention of its own, so a full disk would otherwise stay full. The lag must keep growing too. */
+function followWhileBlocked(link: LinkContext, mirrored: MirroredPartition, range: SourceRange): void {
+  const followed = mirrored.leader.followLogStart(range.logStartOffset);
+  if (!followed.ok) return link.fail(mirrored, followed.error);
+  mirrored.sourceStartOffset = range.logStartOffset;
+  mirrored.sourceEndOffset = range.logEndOffset;
+  mirrored.isConfirmed = false;
+  mirrored.heldUntilMs = link.context.platform.clock.monotonicMs() + BLOCKED_LOOKUP_INTERVAL_MS;
+}
+
 /** Handles OFFSET_OUT_OF_RANGE. Whatever the mirror loses or skips is in the metadata log before it happens. */
 function continueInRange(link: LinkContext, mirrored: MirroredPartition, range: SourceRange): void {
   const { logEndOffset, topicPartition } = mirrored.leader;
@@ -112,6 +125,7 @@ function restart(link: LinkContext, mirrored: MirroredPartition, startOffset: Of
   const restarted = startOffset > mirrored.leader.logEndOffset ? mirrored.leader.restartAt(startOffset) : undefined;
   if (restarted?.ok === false) return link.fail(mirrored, restarted.error);
   mirrored.hasStart = true;
+  mirrored.lookup = undefined;
   mirrored.probe = undefined;
   mirrored.heldUntilMs = 0;
 }

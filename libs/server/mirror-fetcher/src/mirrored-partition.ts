@@ -38,8 +38,8 @@ export class MirroredPartition {
   isConfirmed = false;
   /** Set while the fetcher searches for the end of the common prefix with `source`. */
   probe: FetchPosition | undefined;
-  /** The offsets that must be listed at the source before the next fetch. */
-  lookup: 'start-timestamp' | 'range' | undefined;
+  /** Why the source's offsets must be listed before the next fetch. */
+  lookup: 'start-timestamp' | 'out-of-range' | undefined;
   /** Whether the log is known to begin at the link's start timestamp. */
   hasStart = false;
   /** The partition is not fetched before this monotonic time. */

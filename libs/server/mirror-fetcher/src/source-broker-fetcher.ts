@@ -111,14 +111,21 @@ export class SourceBrokerFetcher {
       // A busy partition must not wait for the long poll of the idle ones.
       if (blocker === 'replicating') waitMs = Math.min(waitMs, Math.max(1, settings.intervalMs));
       if (blocker === undefined) (mirrored.lookup === undefined ? ready : lookups).push(mirrored);
+      else if (blocker === 'disk-full' || blocker === 'under-min-isr') lookups.push(mirrored);
     }
-    if (lookups.length > 0 && !this.#isLookingUp) {
-      this.#isLookingUp = true;
-      void lookUpOffsets(this.link, this.endpoint, lookups.slice(0, LOOKUPS_MAX)).then(
-        () => (this.#isLookingUp = false),
-      );
-    }
+    if (lookups.length > 0 && !this.#isLookingUp) void this.#lookUp(lookups.slice(0, LOOKUPS_MAX));
     return { ready, waitMs };
+  }
+
+  async #lookUp(partitions: readonly MirroredPartition[]): Promise<void> {
+    for (const mirrored of partitions) this.#served(mirrored);
+    this.#isLookingUp = true;
+    await lookUpOffsets(this.link, this.endpoint, partitions);
+    this.#isLookingUp = false;
+  }
+
+  #served(mirrored: MirroredPartition): void {
+    if (this.#partitions.delete(mirrored)) this.#partitions.add(mirrored);
   }
 
   /** Runs before every fetch, because the log start offset can advance only as far as the mirror's high watermark. */
@@ -185,7 +192,7 @@ export class SourceBrokerFetcher {
       hasMore ||= mirrored.leader.logEndOffset < part.highWatermark;
       if (mirrored.leader.logEndOffset === position.offset) continue;
       hasAppended = true;
-      if (this.#partitions.delete(mirrored)) this.#partitions.add(mirrored);
+      this.#served(mirrored);
     }
     return { bytes, hasBacklog: hasAppended && hasMore };
   }

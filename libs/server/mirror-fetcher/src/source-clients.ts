@@ -19,7 +19,7 @@ export interface SourceClientsOptions {
 
 interface SharedClient {
   readonly client: KafkaClient;
-  readonly link: MirrorLink;
+  link: MirrorLink;
   users: number;
   expiry: Timer | undefined;
 }
@@ -39,7 +39,7 @@ export class SourceClients {
    */
   async use<T>(link: MirrorLink, work: (client: KafkaClient) => Promise<Result<T>>): Promise<Result<T>> {
     const known = this.#shared.get(link.id);
-    if (known !== undefined && link.version > known.link.version) this.#closeIfOutdated(known, link);
+    if (known !== undefined) this.#closeIfOutdated(known, link);
     const shared = this.#shared.get(link.id) ?? this.#share(link);
     if (shared === undefined) return this.#unavailable();
     shared.expiry?.cancel();
@@ -107,9 +107,10 @@ export class SourceClients {
   }
 
   #closeIfOutdated(shared: SharedClient, current: MirrorLink | undefined): void {
-    if (current === shared.link) return;
+    if (current !== undefined && current.version <= shared.link.version) return;
     const [before, after] = [shared.link, current].map((link) => JSON.stringify(link?.settings.connection));
-    if (before !== after) this.#close(shared);
+    if (current === undefined || before !== after) this.#close(shared);
+    else shared.link = current;
   }
 
   #close({ client, link, expiry }: SharedClient): void {

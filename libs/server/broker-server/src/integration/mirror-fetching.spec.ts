@@ -1,6 +1,7 @@
 import { fetch, listOffsets, metadata, type ResponseOf } from '@milena/kafka-protocol';
 import type { MetadataRecord, MirrorLinkSettings } from '@milena/metadata';
-import { errorCode, offset } from '@milena/model';
+import { errorCode } from '@milena/model';
+import { noMeter, type ReadMetric } from '@milena/platform';
 import { replicaOn, testUuid, TOPIC, type ClusterFixtureOptions } from '@milena/replica-manager/testing';
 import { LINK, MirrorFixture } from '../testing/mirror-fixture';
 
@@ -118,10 +119,32 @@ describe('fetching a mirror partition', () => {
     fixture.changePartition({ isr: [1] });
     fixture.changeMirror({ state: 'mirroring' });
     await time.advance(2_000);
-    expect(status()).toMatchObject({ logEndOffset: 0, error: expect.stringContaining('min.insync.replicas') });
+    const error = expect.stringContaining('min.insync.replicas');
+    expect(status()).toMatchObject({ logEndOffset: 0, sourceEndOffset: 1, error });
     await fixture.start(2);
-    await time.advance(2_000);
+    await time.advance(3_000);
     expect(status()).toMatchObject({ highWatermark: 1, lagMs: 0, error: '' });
+  });
+
+  it('follows the log start offset while its disk is full, and fetches again after a restart', async () => {
+    const { fixture, source, time, write, mirror, status } = await start(
+      {},
+      { config: { 'log.dir.reserve.bytes': '10000' } },
+    );
+    await write('a', 'b');
+    await mirror();
+    fixture.disk(1).setCapacity(fixture.disk(1).usedBytes() + 5_000);
+    fixture.broker(1).server.checkFreeSpace();
+    await time.advance(1_000);
+    await write('c');
+    source.deleteRecords(1, 1);
+    await time.advance(3_000);
+    expect(status()).toMatchObject({ logStartOffset: 1, logEndOffset: 2, error: expect.stringContaining('is full') });
+    fixture.disk(1).setCapacity(1e12);
+    for (const id of [1, 2]) fixture.kill(id);
+    await fixture.start(1, 2);
+    await time.advance(3_000);
+    expect(status()).toMatchObject({ highWatermark: 3, error: '' });
   });
 
   it('retains the lag across a leader change while the source is down', async () => {
@@ -151,7 +174,10 @@ describe('fetching a mirror partition', () => {
   });
 
   it('skips offsets that the source has deleted only after they are counted, unless the log has had no record', async () => {
-    const { fixture, source, time, write, mirror, status, state } = await start();
+    const reads: ReadMetric[] = [];
+    const total = (name: string, _help: string, read: ReadMetric) =>
+      void (name === 'milena_mirror_missed_offsets_total' && reads.push(read));
+    const { fixture, source, time, write, mirror, status, state } = await start({}, { meter: { ...noMeter, total } });
     await write('a', 'b');
     source.deleteRecords(1, 1);
     await mirror();
@@ -168,6 +194,7 @@ describe('fetching a mirror partition', () => {
     await time.advance(10_000);
     expect(status()).toMatchObject({ logStartOffset: 4, highWatermark: 5 });
     expect(state()).toMatchObject({ missedOffsetCount: 2 });
+    expect(reads.flatMap((read) => read())).toEqual([2, 0].map((value) => ({ labels: { link: 'prod' }, value })));
   });
 
   it.each([
@@ -278,7 +305,7 @@ describe('fetching a mirror partition', () => {
     const partitions = [{ partitionIndex: 0, errorCode: 0, offset: Number.MAX_SAFE_INTEGER }];
     fixture.rewrite(listOffsets, () => ({ topics: [{ name: TOPIC.name, partitions }] }));
     await mirror();
-    expect(status()).toMatchObject({ logEndOffset: offset(0), error: expect.stringContaining('invalid offsets') });
+    expect(status()).toMatchObject({ logEndOffset: 0, error: expect.stringContaining('invalid offsets') });
   });
 
   it('stops at a batch of an old message format', async () => {

@@ -1,0 +1,37 @@
+import { offset } from '@milena/model';
+import { divergenceOf, LeaderEpochCache } from '@milena/replication';
+import fc from 'fast-check';
+import { positionBeforeDivergence, type FetchPosition } from './position-before-divergence';
+
+/** A log with one record of each of these leader epochs. */
+function logOf(epochs: readonly number[]) {
+  const cache = new LeaderEpochCache(epochs.map((epoch, at) => ({ epoch, startOffset: offset(at) })));
+  const logEndOffset = offset(epochs.length);
+  return {
+    logStartOffset: offset(0),
+    logEndOffset,
+    endOffsetForEpoch: (epoch: number) => cache.endOffsetFor(epoch, logEndOffset),
+    epochAt: cache.epochAt.bind(cache),
+  };
+}
+
+describe('positionBeforeDivergence', () => {
+  it('finds the end of the common prefix, also if the logs have alternating epochs after it', () => {
+    const epochs = (values: readonly number[]) =>
+      fc.array(fc.constantFrom(...values), { maxLength: 6 }).map((list) => list.sort((left, right) => left - right));
+    const histories = fc.tuple(epochs([0, 1]), epochs([2, 4, 6]), epochs([3, 5, 7]), fc.boolean());
+    fc.assert(
+      fc.property(histories, ([common, ofMirror, ofSource, hasLongerEpoch]) => {
+        const mirrored = [...common, ...(hasLongerEpoch ? [1] : []), ...ofMirror];
+        const [mirror, source] = [logOf(mirrored), logOf([...common, ...ofSource, 8])];
+        let position: FetchPosition = { offset: mirror.logEndOffset, epoch: mirrored.at(-1) ?? -1 };
+        for (;;) {
+          const diverging = divergenceOf(source, { fetchOffset: position.offset, lastFetchedEpoch: position.epoch });
+          if (typeof diverging !== 'object') break;
+          position = positionBeforeDivergence(mirror, position, diverging)!;
+        }
+        expect(position.offset).toBe(common.length);
+      }),
+    );
+  });
+});
