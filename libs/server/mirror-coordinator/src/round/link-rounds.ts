@@ -73,8 +73,9 @@ export class LinkRounds {
       ),
       isSyncing(link) && this.#sync(round, source.value),
     ]);
-    // The errors may come from the old metadata of one broker.
-    if (this.report.errors.length > 0) client.pool.rotate();
+    // The old metadata of one broker may be the cause.
+    const { errors, warnings } = this.report;
+    if (errors.length > 0 || warnings.some(({ kind }) => kind === 'topic-skipped')) client.pool.rotate();
     return success(undefined);
   }
 

@@ -1,0 +1,15 @@
+import { compileTopicSelector } from './compile-topic-selector';
+
+const NAMES = ['orders', '_schemas', '__consumer_offsets', '__transaction_state', '__remote_log_metadata'];
+
+describe('compileTopicSelector', () => {
+  it.each([
+    [['.*'], false, ['orders']],
+    [['__consumer_offsets'], false, []],
+    [['_schemas'], false, ['_schemas']],
+    [['orders'], true, ['orders', '_schemas']],
+  ])('with include %j and mirrorsSchemas %j selects %j', (include, mirrorsSchemas, selected) => {
+    const isSelected = compileTopicSelector({ topics: { include, exclude: [] }, mirrorsSchemas }, '_schemas');
+    expect(NAMES.filter(isSelected)).toEqual(selected);
+  });
+});

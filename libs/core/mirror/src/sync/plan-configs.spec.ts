@@ -1,0 +1,54 @@
+import { CONFIG_SOURCES } from '@milena/config-schema';
+import { LONG_MAX_TEXT } from '@milena/model';
+import { planConfigs } from './plan-configs';
+
+type Configs = Record<string, string>;
+
+function plan({ set = {}, inherited = {}, local = {} }: { set?: Configs; inherited?: Configs; local?: Configs }) {
+  const from = (configs: Configs, configSource: number) =>
+    Object.entries(configs).map(([name, value]) => ({ name, value, configSource }));
+  const source = [...from(set, CONFIG_SOURCES.topic), ...from(inherited, CONFIG_SOURCES.static)];
+  const { changes, skipped } = planConfigs(source, new Map(Object.entries(local)));
+  return { changes: Object.fromEntries(changes), skipped };
+}
+
+describe('planConfigs', () => {
+  it("takes the source's defaults only of the keys that decide what is retained or accepted", () => {
+    const inherited = { 'retention.ms': '-1', 'segment.ms': '5', 'message.format.version': '2.8-IV1' };
+    expect(plan({ inherited, set: { 'min.insync.replicas': '2' } })).toEqual({
+      changes: { 'retention.ms': '-1', 'min.insync.replicas': '2' },
+      skipped: [],
+    });
+  });
+
+  it('deletes what the source no longer sets, but never falls back to the retention of this cluster', () => {
+    const local = { 'segment.ms': '5', 'retention.ms': '-1', 'flush.ms': '1' };
+    expect(plan({ set: { 'flush.ms': '1' }, local }).changes).toStrictEqual({ 'segment.ms': undefined });
+  });
+
+  it('leaves throttles and tiering alone on both sides', () => {
+    const set = {
+      'remote.storage.enable': 'true',
+      'local.retention.ms': '1',
+      'leader.replication.throttled.replicas': '*',
+    };
+    expect(plan({ set, local: { 'reassignment.throttled.rate': '9' } })).toStrictEqual({ changes: {}, skipped: [] });
+  });
+
+  it('reports an unknown key and an invalid value, and mirrors the rest', () => {
+    expect(plan({ set: { constructor: 'x', 'segment.bytes': '100', 'segment.ms': '5' } })).toEqual({
+      changes: { 'segment.ms': '5' },
+      skipped: ['unknown topic config constructor', expect.stringContaining('segment.bytes')],
+    });
+  });
+
+  it('translates message.timestamp.difference.max.ms, unless its successors are set', () => {
+    const [before, after] = ['before', 'after'].map((side) => `message.timestamp.${side}.max.ms`) as [string, string];
+    const old = { 'message.timestamp.difference.max.ms': '7' };
+    expect(plan({ set: old })).toEqual({ changes: { [before]: '7', [after]: '7' }, skipped: [] });
+    expect(plan({ set: { ...old, [after]: '3' }, inherited: { [before]: LONG_MAX_TEXT } }).changes).toEqual({
+      [before]: '7',
+      [after]: '3',
+    });
+  });
+});

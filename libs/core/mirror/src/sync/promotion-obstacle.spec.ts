@@ -1,0 +1,26 @@
+import { offset } from '@milena/model';
+import { promotionObstacle, type PromotedPartition } from './promotion-obstacle';
+
+const SOURCE = { endOffset: 9, lastStableOffset: 9, unchangedSinceMs: 1_000 };
+const MIRROR = { highWatermark: 9, logEndOffset: 9, confirmedAtMs: 1_000, error: '' };
+const READY: PromotedPartition = { name: 'a-0', stop: undefined, source: SOURCE, mirror: MIRROR };
+const STOP = { reason: 'source-truncated', offset: offset(1), endOffset: offset(9), message: '' } as const;
+
+describe('promotionObstacle', () => {
+  it.each([
+    [undefined, {}],
+    ['stopped-partition', { stop: STOP }],
+    ['source-idle', { source: { ...SOURCE, unchangedSinceMs: 1_001 } }],
+    ['transactions', { source: { ...SOURCE, lastStableOffset: 8 } }],
+    ['catch-up', { mirror: undefined }],
+    ['catch-up', { mirror: { ...MIRROR, highWatermark: 8 } }],
+    ['catch-up', { mirror: { ...MIRROR, logEndOffset: 10 } }],
+    ['catch-up', { mirror: { ...MIRROR, confirmedAtMs: 999 } }],
+  ])('waits for %s if a partition has %j', (waitingFor, change) => {
+    const obstacle = promotionObstacle([READY, { ...READY, name: 'b-1', ...change }], {
+      idleMs: 5_000,
+      readAtMs: 6_000,
+    });
+    expect(obstacle).toEqual(waitingFor && { waitingFor, message: expect.stringContaining('b-1') });
+  });
+});

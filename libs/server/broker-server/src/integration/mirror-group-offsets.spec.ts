@@ -1,0 +1,110 @@
+import { listGroups, offsetFetch } from '@milena/kafka-protocol';
+import { errorCode } from '@milena/model';
+import { CoordinatedLink } from '../testing/coordinated-link';
+import { LINK } from '../testing/mirror-fixture';
+
+async function compare(fixture: CoordinatedLink) {
+  const request = { linkId: LINK.id, topicIds: [], afterGroupId: '' };
+  const compared = await fixture.time.resolve(fixture.coordinator.compareOffsets(request));
+  return compared.ok ? compared.value : compared.error;
+}
+
+describe('the group offsets of a link', () => {
+  it.each([7, 9])('follow the source with OffsetFetch %i, up to the end of the mirror', async (version) => {
+    const fixture = await CoordinatedLink.start();
+    const { source } = fixture;
+    fixture.limitVersion(offsetFetch, version);
+    await fixture.commit(source, '__proto__', 2, 'note');
+    await fixture.commit(source, 'ahead', 4, 'late');
+    await fixture.commit(source, 'huge', 2n ** 63n - 1n);
+    await fixture.commit(source, 'excluded', 1);
+    await fixture.link({ groups: { include: ['.*'], exclude: ['ex.*'] } });
+    const committed = async () => {
+      const offsets = [];
+      for (const groupId of ['__proto__', 'ahead', 'huge', 'excluded']) offsets.push(await fixture.committed(groupId));
+      return offsets;
+    };
+    expect(await committed()).toEqual(['2note', '3', '3', undefined]);
+    await source.produced(1, ['d']);
+    await fixture.commit(source, '__proto__', 1, 'reset');
+    await fixture.rounds(2);
+    expect(await committed()).toEqual(['1reset', '4late', '4', undefined]);
+    expect(fixture.status).toMatchObject({ groupCount: 3, errors: [], warnings: [] });
+  });
+
+  it('do not move back a group that has moved to this cluster', async () => {
+    const fixture = await CoordinatedLink.start();
+    await fixture.commit(fixture.source, 'g', 0);
+    await fixture.link();
+    await fixture.member(fixture, 'g', 'join');
+    await fixture.commit(fixture.source, 'g', 1);
+    await fixture.rounds(2);
+    expect([await fixture.committed('g'), fixture.warnings]).toEqual(['0', ['group-skipped g']]);
+    await fixture.member(fixture, 'g', 'leave');
+    await fixture.commit(fixture, 'g', 3);
+    await fixture.rounds(2);
+    expect(await fixture.committed('g')).toBe('3');
+    expect(fixture.status.warnings).toMatchObject([{ message: expect.stringContaining('ahead of the source') }]);
+  });
+
+  it('are synced although one source broker cannot list its groups', async () => {
+    const fixture = await CoordinatedLink.start();
+    for (const groupId of ['g0', 'g1']) await fixture.commit(fixture.source, groupId, 1);
+    const loading = { errorCode: errorCode('COORDINATOR_LOAD_IN_PROGRESS'), groups: [] };
+    fixture.rewrite(listGroups, (response, brokerId) => (brokerId === 2 ? loading : response));
+    await fixture.link();
+    expect([await fixture.committed('g0'), await fixture.committed('g1')].sort()).toEqual(['1', undefined]);
+    const { lastSuccessMs } = fixture.status;
+    await fixture.rounds(2);
+    expect(fixture.status).toMatchObject({ lastSuccessMs, errors: [{ step: 'groups' }] });
+    expect(await compare(fixture)).toMatchObject({ code: 'COORDINATOR_LOAD_IN_PROGRESS' });
+  });
+
+  it('reject a request that a newer one has overtaken, or that saw another state of the topic', async () => {
+    const fixture = await CoordinatedLink.start();
+    await fixture.commit(fixture.source, 'g', 2);
+    await fixture.link();
+    const { topicId, version } = fixture.mirror()!;
+    const located = await (await fixture.groupsOf(fixture, 'g')).locate('g');
+    const { mirrorCoordinator } = fixture.broker(located.ok ? located.value.nodeId : -1).server;
+    const send = (sequence: number, topicVersion: number) => {
+      const ends = { highWatermark: 3, logEndOffset: 3 };
+      const offsets = [
+        { topicId, topicVersion, partition: 0, sourceOffset: 1, metadata: '', hasChanged: true, ...ends },
+      ];
+      const header = {
+        linkId: LINK.id,
+        metadataOffset: fixture.log.image.provenance.offset,
+        sequence,
+        endsReadAtMs: 0,
+      };
+      return fixture.time.resolve(
+        mirrorCoordinator.commitOffsets({ ...header, validateOnly: false, groups: [{ groupId: 'g', offsets }] }),
+      );
+    };
+    expect(await send(1, version)).toMatchObject({ error: { code: 'NOT_COORDINATOR' } });
+    expect(await send(100, version - 1)).toMatchObject({ value: { groups: [{ error: 'UNKNOWN_TOPIC_ID' }] } });
+    expect(await fixture.committed('g')).toBe('2');
+    await send(100, version);
+    expect(await fixture.committed('g')).toBe('1');
+  });
+
+  it('are compared without counting those that the next round will sync', async () => {
+    const fixture = await CoordinatedLink.start();
+    for (const groupId of ['equal', 'moving', 'ahead', 'active']) await fixture.commit(fixture.source, groupId, 1);
+    await fixture.link();
+    await fixture.member(fixture, 'active', 'join');
+    await fixture.commit(fixture, 'ahead', 3);
+    const { lastSuccessMs } = fixture.status;
+    await fixture.time.runUntil(() => fixture.status.lastSuccessMs > lastSuccessMs);
+    await fixture.commit(fixture.source, 'moving', 2);
+    expect(await compare(fixture)).toMatchObject({
+      groupCount: 3,
+      pendingCount: 1,
+      differences: [{ groupId: 'ahead', topic: 'events', sourceOffset: 1, mirrorOffset: 3 }],
+      skippedGroups: [{ groupId: 'active' }],
+      nextAfter: '',
+    });
+    expect(await fixture.committed('moving')).toBe('1');
+  });
+});

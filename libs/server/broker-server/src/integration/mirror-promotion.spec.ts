@@ -1,0 +1,135 @@
+import { listGroups, offsetFetch } from '@milena/kafka-protocol';
+import { errorCode, type ErrorName } from '@milena/model';
+import { createRecordingTracer } from '@milena/platform/testing';
+import { endTransaction, testUuid, TOPIC, writeInTransaction } from '@milena/replica-manager/testing';
+import { CoordinatedLink } from '../testing/coordinated-link';
+import { LINK } from '../testing/mirror-fixture';
+
+const waitingFor = (fixture: CoordinatedLink) => fixture.status.promotions.map((each) => each.waitingFor);
+const promoted = (fixture: CoordinatedLink) =>
+  fixture.time.runUntil(() => fixture.mirror()?.state === 'promoted', 10_000);
+const cutover = (fixture: CoordinatedLink) => fixture.log.image.mirrorPartition(fixture.mirror()!.topicId, 0)?.cutover;
+
+/** Starts a link whose next round is far away, so that only a promotion syncs. */
+async function startWithoutRounds(): Promise<CoordinatedLink> {
+  const fixture = await CoordinatedLink.start({ config: { 'mirror.sync.interval.ms': '600000' } });
+  await fixture.commit(fixture.source, 'g', 1);
+  await fixture.link();
+  return fixture;
+}
+
+function failGroups(fixture: CoordinatedLink, error: ErrorName): void {
+  fixture.rewrite(offsetFetch, (response) => ({
+    ...response,
+    groups: response.groups.map((each) => ({ ...each, errorCode: errorCode(error) })),
+  }));
+}
+
+describe('a promotion', () => {
+  it('waits for producers and transactions, is one trace, and is followed by a report of later records', async () => {
+    const tracer = createRecordingTracer();
+    const fixture = await CoordinatedLink.start({ tracerOf: () => tracer });
+    const { source } = fixture;
+    await fixture.commit(source, 'g', 1);
+    await fixture.member(source, 'g', 'join');
+    await fixture.link();
+    const request = tracer.startSpan('promote');
+    fixture.promote({ traceparent: request.context!.traceparent });
+    for (let sequence = 0; sequence < 4; sequence++) await writeInTransaction(source, 'k', sequence);
+    expect(fixture.status.promotions).toMatchObject([{ waitingFor: 'source-idle', activeSourceGroups: ['g'] }]);
+    await fixture.rounds(3);
+    expect(waitingFor(fixture)).toEqual(['transactions']);
+    await endTransaction(source, 'commit');
+    expect(await promoted(fixture)).toBe(true);
+    expect(cutover(fixture)).toEqual({ mirrorEndOffset: 8, sourceEndOffset: 8 });
+    expect(fixture.log.image.mirrorLink(LINK.id)?.state).toBe('promoted');
+
+    await source.produced(1, ['late', 'later']);
+    fixture.createSourceTopic('other', testUuid(51));
+    await fixture.rounds(2);
+    expect(fixture.status).toMatchObject({ promotions: [], warnings: [{ kind: 'source-written', offsetCount: 2 }] });
+    expect(fixture.mirror('other')).toBeUndefined();
+    expect(tracer.outline(tracer.spans.find(({ name }) => name === 'promote')!)).toEqual([
+      'promote',
+      '  mirror promotion',
+      ...['source-idle', 'transactions', 'source-idle'].map((reason) => `    wait for ${reason}`),
+      ...['sync topics', 'sync configs', 'sync group offsets', 'check end offsets', 'make writable'].map(
+        (step) => `    ${step}`,
+      ),
+    ]);
+  });
+
+  it('of a link takes along the topics, configs and offsets of the last moment', async () => {
+    const fixture = await startWithoutRounds();
+    fixture.promote();
+    await fixture.time.advance(1_000);
+    fixture.createSourceTopic('last', testUuid(51));
+    fixture.source.log.append([
+      { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: TOPIC.name, name: 'retention.ms', value: '-1' },
+    ]);
+    await fixture.commit(fixture.source, 'g', 3, 'end');
+    expect(await promoted(fixture)).toBe(true);
+    expect(fixture.mirror('last')?.state).toBe('promoted');
+    expect(fixture.log.image.configValue({ type: 'TOPIC', name: TOPIC.name }, 'retention.ms')).toBe('-1');
+    expect(await fixture.committed('g')).toBe('3end');
+  });
+
+  it.each<[string, (fixture: CoordinatedLink) => void]>([
+    [
+      'a broker cannot list its groups',
+      (fixture) =>
+        fixture.rewrite(listGroups, (response, id) =>
+          id === 2 ? { errorCode: errorCode('COORDINATOR_NOT_AVAILABLE') } : response,
+        ),
+    ],
+    ['a group may not be read', (fixture) => failGroups(fixture, 'GROUP_AUTHORIZATION_FAILED')],
+    ['a transaction commits an offset', (fixture) => failGroups(fixture, 'UNSTABLE_OFFSET_COMMIT')],
+    [
+      'a known group has no coordinator',
+      (fixture) => {
+        fixture.rewrite(listGroups, (response) => ({ ...response, groups: [] }));
+        failGroups(fixture, 'NOT_COORDINATOR');
+      },
+    ],
+  ])('waits while %s', async (_, disturb) => {
+    const fixture = await CoordinatedLink.start();
+    await fixture.commit(fixture.source, 'g', 1);
+    await fixture.link();
+    disturb(fixture);
+    fixture.promote({ idleMs: 0, names: [TOPIC.name] });
+    await fixture.rounds(4);
+    expect(waitingFor(fixture)).toEqual(['group-offsets']);
+    fixture.rewrite(listGroups, undefined);
+    fixture.rewrite(offsetFetch, undefined);
+    expect(await promoted(fixture)).toBe(true);
+    expect(fixture.log.image.mirrorLink(LINK.id)?.state).toBe('active');
+  });
+
+  it('begins again if the source is written while the offsets are synced', async () => {
+    const fixture = await startWithoutRounds();
+    fixture.rewrite(listGroups, (response) => {
+      fixture.rewrite(listGroups, undefined);
+      fixture.source.produce(1, ['late']);
+      return response;
+    });
+    fixture.promote({ names: [TOPIC.name] });
+    expect(await promoted(fixture)).toBe(true);
+    expect(cutover(fixture)?.mirrorEndOffset).toBe(4);
+  });
+
+  it('is cancelled by resume, and is completed by the next coordinator', async () => {
+    const fixture = await CoordinatedLink.start();
+    await fixture.link({ replicationFactor: 2 });
+    fixture.promote();
+    await fixture.rounds();
+    fixture.change({ action: 'resume', truncates: false });
+    await fixture.rounds(3);
+    expect([fixture.mirror()?.state, waitingFor(fixture)]).toEqual(['mirroring', []]);
+    fixture.promote();
+    await fixture.rounds();
+    const { coordinatorId } = fixture;
+    fixture.kill(coordinatorId);
+    fixture.controller.fence(coordinatorId);
+    expect(await promoted(fixture)).toBe(true);
+  });
+});
