@@ -22,9 +22,9 @@ export class PromotionTrace {
     });
   }
 
-  /** Begins a step, and returns the parent of its spans; undefined if the step is not recorded. */
+  /** Begins a step, and returns the parent of its RPCs, which are its siblings; undefined if it is not recorded. */
   step(name: string): TraceContext | undefined {
-    return this.#enter(name)?.context;
+    return this.#enter(name) && this.#root.context;
   }
 
   wait({ waitingFor, message }: PromotionObstacle): void {
