@@ -14,9 +14,14 @@ function plan({ set = {}, inherited = {}, local = {} }: { set?: Configs; inherit
 
 describe('planConfigs', () => {
   it("takes the source's defaults only of the keys that decide what is retained or accepted", () => {
-    const inherited = { 'retention.ms': '-1', 'segment.ms': '5', 'message.format.version': '2.8-IV1' };
+    const inherited = {
+      'retention.ms': '-1',
+      'cleanup.policy': '',
+      'segment.ms': '5',
+      'message.format.version': '2.8-IV1',
+    };
     expect(plan({ inherited, set: { 'min.insync.replicas': '2' } })).toEqual({
-      changes: { 'retention.ms': '-1', 'min.insync.replicas': '2' },
+      changes: { 'retention.ms': '-1', 'cleanup.policy': '', 'min.insync.replicas': '2' },
       skipped: [],
     });
   });

@@ -1,4 +1,5 @@
 import { mirrorCoordinatorRpcs, type Plain } from '@milena/cluster-protocol';
+import { OFFSETS_TOPIC } from '@milena/metadata';
 import { inBatches, type Failure } from '@milena/model';
 import type * as Rpc from '@milena/proto/broker/broker_mirror_coordinator';
 import type { Round } from '../round/round';
@@ -26,7 +27,7 @@ interface SentOffsets<Each extends Offset> {
 
 /** Sends offsets to the coordinators of their groups in this cluster, to all of them at once. */
 export async function sendOffsets<Each extends Offset>(
-  { groups: coordinators, peers, link, signal, trace }: Round,
+  { groups: coordinators, image, peers, link, signal, trace }: Round,
   header: Omit<Plain<Rpc.CommitMirrorOffsetsRequest>, 'groups' | 'linkId'>,
   groups: readonly GroupOffsets<Each>[],
 ): Promise<SentOffsets<Each>> {
@@ -37,6 +38,8 @@ export async function sendOffsets<Each extends Offset>(
     const located = await coordinators.locate(groupId);
     if (!located.ok) {
       error ??= { code: located.error.code, message: `Group ${located.error.message}.` };
+      // Each further call would try to create the topic, and wait for the controller.
+      if (image().topicByName(OFFSETS_TOPIC) === undefined) break;
       continue;
     }
     const parts = byCoordinator.get(located.value.nodeId) ?? [];

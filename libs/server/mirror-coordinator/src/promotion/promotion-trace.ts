@@ -34,6 +34,9 @@ export class PromotionTrace {
   /** `error` is why this broker has not completed the promotion. */
   end(topicCount: number, error: string | undefined): void {
     this.#stage?.span.end();
+    this.#stage = undefined;
+    // A step that is still in flight adds no span.
+    this.#stageCount = STAGES_MAX;
     this.#root.setAttribute('milena.mirror.topic_count', topicCount);
     this.#root.end(error);
   }
