@@ -368,7 +368,7 @@ describe('BrokerAdminService: groups', () => {
 it('BrokerAdminService reports why the offsets of a non-empty group cannot be changed', async () => {
   const rejected = (error: ErrorName) => [{ topic: 't', partitions: [{ partition: 0, error }] }];
   const call = administered({
-    commitOffsets: () => Promise.resolve({ topics: rejected('UNKNOWN_MEMBER_ID') }),
+    commitWithoutMember: () => Promise.resolve('NON_EMPTY_GROUP'),
     deleteOffsets: () => Promise.resolve({ error: 'NONE', topics: rejected('GROUP_SUBSCRIBED_TO_TOPIC') }),
   });
   const names = { groupId: 'g', topic: 't' };
