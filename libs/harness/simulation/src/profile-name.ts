@@ -9,6 +9,7 @@ export type ProfileName =
   | 'kafka-client'
   | 'schema-registry'
   | 'tiered-storage'
+  | 'mirror'
   | 'balancing'
   | 'machines'
   | 'zookeeper-mode'

@@ -10,6 +10,7 @@ import { runFencingSeed } from './profiles/fencing-profile';
 import { runKafkaClientSeed } from './profiles/kafka-client-profile';
 import { runMachinesSeed } from './profiles/machines-profile';
 import { runMigrationSeed } from './profiles/migration-profile';
+import { runMirrorSeed } from './profiles/mirror-profile';
 import type { ProfileOptions } from './profiles/profile-options';
 import { runQuorumSeed } from './profiles/quorum-profile';
 import { runSchemaRegistrySeed } from './profiles/schema-registry-profile';
@@ -45,6 +46,7 @@ export const PROFILES: readonly Profile[] = [
   profile('kafka-client', runKafkaClientSeed),
   profile('schema-registry', runSchemaRegistrySeed),
   profile('tiered-storage', runTieredStorageSeed),
+  profile('mirror', runMirrorSeed),
   profile('balancing', runBalancingSeed),
   profile('machines', runMachinesSeed),
   profile('zookeeper-mode', runZookeeperModeSeed),

@@ -136,6 +136,20 @@ const OF_TIERING = [
   'a lookup by time ended in the remote log',
 ] as const;
 
+/** Rare states of mirror topics. */
+const OF_MIRRORS = [
+  'a mirror fetched a compacted batch',
+  'a mirror topic got a new partition',
+  'a mirror stopped at a truncation of its source',
+  'a mirror truncated committed batches',
+  'a mirror fell behind the log start of its source',
+  'a mirror topic failed',
+  'a topic was promoted during the faults',
+  'the source was destroyed',
+  'a failover aborted a transaction',
+  'a local producer had the id of a mirrored one',
+] as const;
+
 /** The mark that records that a kind of fault was injected. */
 type FaultMark = `storm: ${FaultAction['do']}`;
 
@@ -182,6 +196,7 @@ export const RARE_STATES = {
     'a concurrent version was rejected',
   ],
   'tiered-storage': [...FAULT_MARKS, ...MACHINE_FAULT_MARKS, ...OF_TIERING],
+  mirror: [...FAULT_MARKS, ...MACHINE_FAULT_MARKS, ...OF_MIRRORS],
   balancing: [...FAULT_MARKS, ...OF_BALANCING],
   machines: [
     'a machine was killed with the active controller',

@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Disk } from '@milena/platform';
 import type { MemoryDisk } from '@milena/platform/testing';
-import { batchesOf, verifyCrc, type BatchHeader } from '@milena/record-batch';
+import { batchesOf, verifyCrc, type BatchHeader, type BatchView } from '@milena/record-batch';
 
 /** What identifies a batch in a log. */
 export interface BatchMark {
@@ -19,6 +19,12 @@ export function readLog(disk: Disk, dir: string): readonly BatchMark[] {
     for (const { header } of batchesOf(contentOf(disk, `${dir}/${name}`))) marks.push(markOf(header));
   }
   return marks;
+}
+
+/** Yields the batches in a partition directory from the last to the first, and reads only the segments that it needs. */
+export function* newestBatchesFirst(disk: Disk, dir: string): Generator<BatchView> {
+  const segments = disk.list(dir).filter((name) => name.endsWith('.log'));
+  for (const name of segments.toReversed()) yield* [...batchesOf(contentOf(disk, `${dir}/${name}`))].reverse();
 }
 
 /**

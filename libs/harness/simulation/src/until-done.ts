@@ -1,3 +1,4 @@
+import { sleep } from '@milena/platform';
 import type { World } from './world';
 
 /** A liveness requirement that applies after healing. */
@@ -22,4 +23,17 @@ export async function untilDone(
   if (isDone) return;
   const text = typeof complaint === 'string' ? complaint : complaint();
   world.violated('L1 progress after healing', `${text} within ${withinMs} ms`);
+}
+
+/** Checks L1: advances time until `find` describes no more problem, and reports the one that remains after `withinMs`. */
+export function untilNone(
+  world: World,
+  run: (forMs: number) => Promise<void>,
+  find: () => string | undefined,
+  withinMs: number,
+): Promise<void> {
+  const solved = async (): Promise<void> => {
+    while (find() !== undefined) await sleep(world.time.timers, 100);
+  };
+  return untilDone(world, run, solved(), { withinMs, complaint: () => `${find()}` });
 }

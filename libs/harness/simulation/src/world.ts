@@ -17,6 +17,8 @@ import { createWorldLogger, type LogSink } from './world-log';
 
 /** What all machines of a run share: time, randomness, the network, and the record of what happened. */
 export interface World {
+  /** What the host names of nodes begin with; empty unless the world has several clusters (`scopeWorld`). */
+  readonly hostPrefix: string;
   readonly time: VirtualTime;
   readonly random: SeededRandom;
   /** Records the run's settings and actions. Every decision that a script should control goes through it. */
@@ -83,6 +85,7 @@ export function createWorld(seed: number, { onLog, script }: WorldOptions = {}):
     get violation() {
       return violation;
     },
+    hostPrefix: '',
     time,
     random,
     choices: new Choices(time, script),

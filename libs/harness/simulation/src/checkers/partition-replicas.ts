@@ -1,3 +1,4 @@
+import type { PartitionLog } from '@milena/log-store';
 import { NO_EPOCH, offset, topicPartitionName, type TopicPartition } from '@milena/model';
 import type { BrokerNode } from '../nodes/broker-node';
 import type { BatchMark } from '../read-log';
@@ -5,41 +6,38 @@ import type { World } from '../world';
 import { comparableParts } from './compacted-logs';
 import { checkLogMatching } from './log-matching';
 
+/** Whether the log start offset of a replica may have been above a batch that is in its files again. */
+type MayHaveReturned = (log: PartitionLog, batch: BatchMark) => boolean;
+
 /**
  * Checks log matching (P4) and the leader epoch caches (P6) on the files of running brokers. A cache need not have the
- * epoch of a batch that `mayBeDeleted`: a crash can take the log start offset back, but not the cache.
+ * epoch of a batch below the log start offset, nor of one that `mayHaveReturned`: the start can move back, but not the cache.
  */
 export function checkReplicasMatch(
   world: World,
   brokers: readonly BrokerNode[],
   partitions: readonly TopicPartition[],
-  mayBeDeleted: (partition: TopicPartition, batch: BatchMark) => boolean = () => false,
+  mayHaveReturned: MayHaveReturned = () => false,
 ): void {
   for (const partition of partitions) {
     const replicas = replicasOf(brokers, partition);
     checkLogMatching(world, replicas);
     for (const broker of brokers) {
-      const batches = replicas.get(broker.host) ?? [];
       const log = broker.replica(partition);
-      const isKnown = (batch: BatchMark): boolean => log?.epochAt(offset(batch.baseOffset)) !== NO_EPOCH;
-      checkEpochs(
-        world,
-        broker,
-        partition,
-        batches.filter((batch) => isKnown(batch) || !mayBeDeleted(partition, batch)),
-      );
+      if (log === undefined || log.failure !== undefined) continue;
+      const wrong = replicas.get(broker.host)?.find((batch) => hasWrongEpoch(log, batch, mayHaveReturned));
+      if (wrong === undefined) continue;
+      const text = `the batch at ${wrong.baseOffset} has epoch ${wrong.epoch}, but the cache has ${log.epochAt(offset(wrong.lastOffset))}`;
+      world.report('P6 leader epoch cache matches the log', `${broker.host} ${topicPartitionName(partition)}: ${text}`);
     }
   }
 }
 
-/** Checks P6: a log's leader epoch cache agrees with the epochs of its batches. */
-function checkEpochs(world: World, broker: BrokerNode, partition: TopicPartition, batches: readonly BatchMark[]): void {
-  const log = broker.replica(partition);
-  if (log === undefined || log.failure !== undefined) return;
-  const wrong = batches.find(({ baseOffset, epoch }) => log.epochAt(offset(baseOffset)) !== epoch);
-  if (wrong === undefined) return;
-  const text = `the batch at ${wrong.baseOffset} has epoch ${wrong.epoch}, but the cache has ${log.epochAt(offset(wrong.baseOffset))}`;
-  world.report('P6 leader epoch cache matches the log', `${broker.host} ${topicPartitionName(partition)}: ${text}`);
+function hasWrongEpoch(log: PartitionLog, batch: BatchMark, mayHaveReturned: MayHaveReturned): boolean {
+  const first = offset(Math.min(Math.max(batch.baseOffset, log.logStartOffset), batch.lastOffset));
+  const cached = log.epochAt(first);
+  if (cached !== NO_EPOCH) return cached !== batch.epoch;
+  return first >= log.logStartOffset && !mayHaveReturned(log, batch);
 }
 
 /** Checks log matching (P4) for compacted partitions, on the batches that all replicas still have. */

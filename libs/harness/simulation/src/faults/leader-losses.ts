@@ -1,5 +1,6 @@
+import type { PartitionLog } from '@milena/log-store';
 import type { MetadataImage } from '@milena/metadata';
-import { unreachable } from '@milena/model';
+import { unreachable, type TopicPartition, type Uuid } from '@milena/model';
 import { sleep } from '@milena/platform';
 import type { SeededRandom, StoreRequest } from '@milena/platform/testing';
 import type { ChoiceStream } from '../choices/choice-stream';
@@ -17,12 +18,15 @@ const WAIT_MS_MAX = 4_000;
 type LeaderLoss =
   /** A broker that is writing to the store is killed, paused, or cut off from all nodes but not from the store. */
   | { readonly do: 'kill' | 'pause' | 'isolate'; readonly host: string; readonly forMs: number }
-  /** A broker runs without the others and the store for `aloneMs`, is down until it has missed an upload, and then leads. */
+  /** A broker runs without the others and the store for `aloneMs`, is down until it has missed something, and then leads. */
   | { readonly do: 'fail over'; readonly host: string; readonly aloneMs: number }
   /** All brokers but this one get empty disks. */
   | { readonly do: 'lose other disks'; readonly host: string }
   /** A broker gets an empty disk, and then leads. */
   | { readonly do: 'lose disk'; readonly host: string };
+
+/** The end of a replica's log when its broker was killed. */
+type EndOfLog = Pick<PartitionLog, 'logEndOffset' | 'latestEpoch'> & TopicPartition & { readonly topicId: Uuid };
 
 /** Options of `LeaderLosses`. */
 export interface LeaderLossesOptions {
@@ -31,8 +35,10 @@ export interface LeaderLossesOptions {
   readonly controllerHosts: readonly string[];
   /** Whether the topics allow unclean elections. */
   readonly forcesUncleanElections: boolean;
-  /** Makes the object store unreachable for one broker. */
-  readonly cutOffStore: (host: string, forMs: number) => void;
+  /** Makes the object store unreachable for one broker. Default: the cluster has no store. */
+  readonly cutOffStore?: (host: string, forMs: number) => void;
+  /** Whether a replica that is down has missed enough for its election to matter. */
+  readonly hasMissed: (log: EndOfLog) => boolean;
   /** Returns the latest committed metadata image. */
   readonly image: () => MetadataImage;
 }
@@ -126,8 +132,8 @@ export class LeaderLosses {
   }
 
   async #failOver(broker: BrokerNode, others: readonly BrokerNode[], aloneMs: number): Promise<void> {
-    const { cutOffStore, image } = this.options;
-    cutOffStore(broker.host, aloneMs);
+    const { cutOffStore, hasMissed } = this.options;
+    cutOffStore?.(broker.host, aloneMs);
     this.#cut(
       broker,
       others.map(({ host }) => host),
@@ -137,12 +143,7 @@ export class LeaderLosses {
     const logs = broker.replicas().map(({ topicId = '', topicPartition, logEndOffset, latestEpoch }) => {
       return { topicId, ...topicPartition, logEndOffset, latestEpoch };
     });
-    const hasMissedUpload = (): boolean =>
-      logs.some(({ topicId, partition, logEndOffset, latestEpoch }) => {
-        const { endOffset = 0, lastEpoch = -1 } = image().remoteLog(topicId, partition) ?? {};
-        return endOffset > logEndOffset || lastEpoch > latestEpoch;
-      });
-    await this.#killUntil([broker], hasMissedUpload, WAIT_MS_MAX);
+    await this.#killUntil([broker], () => logs.some(hasMissed), WAIT_MS_MAX);
     await this.#leaveTo(broker, others);
   }
 

@@ -7,6 +7,7 @@ import { topicPartitionName, type Endpoint, type TopicPartition, type Uuid } fro
 import { DiskError, type ObjectStore, type Platform, type ServiceHost } from '@milena/platform';
 import { formatStorage, type MetadataLog } from '@milena/raft-driver';
 import type { WatchedBroker } from '../checkers/acknowledged-records';
+import { KAFKA_PACKETS, packetConnectorOf } from '../clients/packet-connector';
 import { serveKafkaClients } from '../clients/serve-kafka-clients';
 import type { AlterPartitionFaults } from '../faults/alter-partition-faults';
 import { NoSpaceForRecovery } from '../faults/disk-error-injector';
@@ -133,7 +134,7 @@ export class BrokerNode implements WatchedBroker {
 
   constructor(readonly options: BrokerNodeOptions) {
     const { world, nodeId, syncLatencyMs, readLatencyMs, onRename } = options;
-    const host = `broker-${nodeId}`;
+    const host = `${world.hostPrefix}broker-${nodeId}`;
     this.endpoint = { host, port: KAFKA_PORT };
     const start = (incarnation: ProcessIncarnation): void => this.#start(incarnation);
     const logger = world.logger.child({ host });
@@ -358,7 +359,12 @@ export class BrokerNode implements WatchedBroker {
       remoteStore: this.options.openRemoteStore?.(this.host, incarnation),
       restoreStore: undefined,
       backupCipher: undefined,
-      sourceAccess: undefined,
+      sourceAccess: {
+        connector: () => packetConnectorOf(network.connector, platform.timers, KAFKA_PACKETS),
+        scramHashes: () => {
+          throw new Error('no simulated link has SASL');
+        },
+      },
       requestHandler: (context) => {
         const { port } = this.options;
         const groups = plantInGroups(context.groups, port);

@@ -82,8 +82,8 @@ export class ControllerNode {
 
   constructor(readonly options: ControllerNodeOptions) {
     const { world, nodeId, syncLatencyMs, clockError, checkers } = options;
-    this.endpoint = controllerEndpoint(nodeId);
-    const { host } = this.endpoint;
+    const host = `${world.hostPrefix}${controllerEndpoint(nodeId).host}`;
+    this.endpoint = { host, port: CONTROLLER_PORT };
     this.#directoryId = uuidFromBytes(world.random.fork(`directory ${host}`).bytes(16));
     const start = (incarnation: ProcessIncarnation): void => this.#start(incarnation);
     const logger = world.logger.child({ host });

@@ -2,6 +2,7 @@ import type { MetadataImage } from '@milena/metadata';
 import { uuidFromBytes } from '@milena/model';
 import { sleep } from '@milena/platform';
 import { createMemoryObjectService, type SeededRandom } from '@milena/platform/testing';
+import { findUnhealthy } from '../checkers/find-unhealthy';
 import { checkReplicasMatch } from '../checkers/partition-replicas';
 import { createQuorumCheckers, type QuorumCheckers } from '../checkers/quorum-checkers';
 import { STORE_URL, StoredObjects } from '../checkers/tiering/stored-objects';
@@ -14,7 +15,7 @@ import { ObjectStoreFaults, STORE_TIMEOUT_MS } from '../faults/object-store-faul
 import { createClusterNodes, type ClusterNodes } from '../nodes/cluster-nodes';
 import { drawDiskReads } from '../nodes/disk-reads';
 import type { SeedReport } from '../seed-report';
-import { untilDone } from '../until-done';
+import { untilDone, untilNone } from '../until-done';
 import { TieredTraffic } from '../workload/tiering/tiered-traffic';
 import { createWorld, type World } from '../world';
 import { playWorld } from '../world-run';
@@ -106,6 +107,10 @@ class TieredStorageCluster {
       controllerHosts,
       image,
       forcesUncleanElections: isUnclean,
+      hasMissed: ({ topicId, partition, logEndOffset, latestEpoch }) => {
+        const { endOffset = 0, lastEpoch = -1 } = image().remoteLog(topicId, partition) ?? {};
+        return endOffset > logEndOffset || lastEpoch > latestEpoch;
+      },
       cutOffStore: (host, forMs) =>
         this.#storeFaults.beginOutage({ do: 'store outage', fault: 'unavailable', host, forMs }),
     });
@@ -136,7 +141,7 @@ class TieredStorageCluster {
     const lastLateWrite = sleep(world.time.timers, this.#storeFaults.deleteDelayMs);
     traffic.stop();
     await until('not every write has ended', writing);
-    await this.#untilNone(run, () => this.#findUnhealthy());
+    await this.#untilNone(run, () => findUnhealthy(brokers, this.#image));
     await this.#untilNone(run, findLostMarker);
     await until('T7: not every partition could be read to its end', traffic.conclude());
     await until('time has stopped', lastLateWrite);
@@ -201,20 +206,7 @@ class TieredStorageCluster {
     const { brokers } = this.#nodes;
     const hasWrongClocks = world.marks.has('storm: jump clock');
     const problem = (): string | undefined => find({ checkers, brokers, image: this.#image, hasWrongClocks });
-    const solved = async (): Promise<void> => {
-      while (problem() !== undefined) await sleep(world.time.timers, 100);
-    };
-    await untilDone(world, run, solved(), { withinMs: RECOVERY_MS, complaint: () => `${problem()}` });
-  }
-
-  #findUnhealthy(): string | undefined {
-    const down = this.#nodes.brokers.find(({ isHealthy }) => !isHealthy);
-    if (down !== undefined) return `${down.host} was not back`;
-    for (const topic of this.#image.topics()) {
-      const isInSync = [...topic.partitions()].every(({ isr, replicas }) => isr.length === replicas.length);
-      if (!isInSync) return `not every replica of ${topic.name} was in sync`;
-    }
-    return undefined;
+    await untilNone(world, run, problem, RECOVERY_MS);
   }
 
   /** The latest committed metadata image, even while no controller is running. */
@@ -227,8 +219,8 @@ class TieredStorageCluster {
     const { brokers } = this.#nodes;
     this.checkers.checkObjects();
     this.checkers.checkRestore();
-    checkReplicasMatch(this.world, brokers, this.traffic.partitions, (partition, { baseOffset }) =>
-      this.checkers.historyOf(partition).isPossibleLogStart(baseOffset + 1),
+    checkReplicasMatch(this.world, brokers, this.traffic.partitions, (log, { baseOffset }) =>
+      this.checkers.replicas.mayHaveDeleted(log, baseOffset),
     );
     for (const node of brokers) {
       const image = node.image();

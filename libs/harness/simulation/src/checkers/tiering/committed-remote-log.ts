@@ -3,7 +3,8 @@ import type { RemotePartition } from '@milena/remote-log';
 import type { World } from '../../world';
 import { TIERING, type PartitionHistory } from './partition-history';
 import { BrokenRemoteLog, type StoredLog, type StoredObjects, type StoredSegment } from './stored-objects';
-import { chainFrom, type WrittenBatch } from './written-batch';
+import { chainFrom } from '../batch-chain';
+import type { WrittenBatch } from './written-batch';
 
 const EMPTY_LOG: StoredLog = { segments: [], listings: new Map() };
 

@@ -4,7 +4,9 @@ import { createWorld } from '../../world';
 import { PartitionHistory, TIERING } from './partition-history';
 import { RetentionRules } from './retention-rules';
 import { checkFetch, checkLookup, type CheckedFetch } from './tiered-reads';
-import { chainFrom, type TransactionOutcome, type WrittenBatch } from './written-batch';
+import type { TransactionOutcome } from '@milena/record-batch';
+import { chainFrom } from '../batch-chain';
+import type { WrittenBatch } from './written-batch';
 
 interface Append {
   readonly epoch?: number;

@@ -1,7 +1,8 @@
 import { readTransactionMarker, type BatchHeader } from '@milena/record-batch';
 import type { World } from '../../world';
 import type { RetentionRules } from './retention-rules';
-import { batchAt, batchText, chainFrom, contains, outcomesOf, type WrittenBatch } from './written-batch';
+import { batchAt, batchText, chainFrom, contains, outcomesOf } from '../batch-chain';
+import type { WrittenBatch } from './written-batch';
 
 /** A batch as it was found in a file, an object or a response. */
 export interface FoundBatch {

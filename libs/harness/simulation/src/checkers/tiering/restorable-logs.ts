@@ -6,7 +6,7 @@ import type { World } from '../../world';
 import { batchesOfSegment, type TieredPartition } from './committed-remote-log';
 import { TIERING } from './partition-history';
 import { BrokenRemoteLog, STORE_URL, StoredObjects } from './stored-objects';
-import { contains } from './written-batch';
+import { contains } from '../batch-chain';
 
 /**
  * Checks TS9: if the cluster were lost now, a restore would find at least the committed remote log of the partition, and

@@ -1,4 +1,5 @@
-import { chainFrom, type WrittenBatch } from './written-batch';
+import { chainFrom } from '../batch-chain';
+import type { WrittenBatch } from './written-batch';
 
 /** Options of `RetentionRules`. */
 export interface RetentionRulesOptions {

@@ -1,7 +1,7 @@
 import type { ErrorName } from '@milena/model';
 import { batchesOf } from '@milena/record-batch';
 import { TIERING, type PartitionHistory } from './partition-history';
-import { batchAt, batchText, chainFrom, outcomesOf } from './written-batch';
+import { batchAt, batchText, chainFrom, outcomesOf } from '../batch-chain';
 
 /** A Fetch request for one partition, and the response of the leader of `epoch`. */
 export interface CheckedFetch {

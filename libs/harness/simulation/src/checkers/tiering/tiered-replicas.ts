@@ -1,11 +1,11 @@
 import type { PartitionLog } from '@milena/log-store';
 import { offset, type Uuid } from '@milena/model';
-import { batchesOf } from '@milena/record-batch';
 import type { BrokerNode } from '../../nodes/broker-node';
-import { contentOf } from '../../read-log';
+import { newestBatchesFirst } from '../../read-log';
 import type { World } from '../../world';
 import { TIERING, type FoundBatch, type PartitionHistory } from './partition-history';
-import { batchText, type WrittenBatch } from './written-batch';
+import { batchText } from '../batch-chain';
+import type { WrittenBatch } from './written-batch';
 
 /** Options of `TieredReplicas`. */
 export interface TieredReplicasOptions {
@@ -17,6 +17,9 @@ export interface TieredReplicasOptions {
 
 /** A replica's log at the last check. */
 interface SeenLog {
+  /** The log end offset when the log was first seen, and its highest log start offset since. */
+  readonly openedEnd: number;
+  logStartMax: number;
   logStart: number;
   localStart: number;
   end: number;
@@ -70,11 +73,27 @@ export class TieredReplicas {
         this.#markRestart(log, seen, isLeader);
       }
       Object.assign(seen, { logStart, localStart, end, truncations });
+      seen.logStartMax = Math.max(seen.logStartMax, logStart);
     }
   }
 
+  /** Whether the start of a log has been above `at`, or may have been before its broker restarted. */
+  mayHaveDeleted(log: PartitionLog, at: number): boolean {
+    const { openedEnd = Infinity, logStartMax = 0 } = this.#seen.get(log) ?? {};
+    const history = this.options.historyOf(log.topicId ?? '', log.topicPartition.partition);
+    return at < logStartMax || (at < openedEnd && history?.isPossibleLogStart(at + 1) === true);
+  }
+
   #track(log: PartitionLog): SeenLog {
-    const seen = { logStart: 0, localStart: 0, end: -1, truncations: 0, last: undefined };
+    const seen = {
+      openedEnd: log.logEndOffset,
+      logStartMax: 0,
+      logStart: 0,
+      localStart: 0,
+      end: -1,
+      truncations: 0,
+      last: undefined,
+    };
     this.#seen.set(log, seen);
     return seen;
   }
@@ -87,7 +106,7 @@ export class TieredReplicas {
     let last = history.find(end, log.epochAt(offset(end - 1)));
     if (last !== undefined) return last;
     const unknown: FoundBatch[] = [];
-    for (const found of newestFirst(broker, log)) {
+    for (const found of newestBatchesFirst(broker.machine.disk, log.dir)) {
       last = history.find(found.header.nextOffset, found.header.partitionLeaderEpoch);
       if (last?.bytes.equals(found.bytes) === false) {
         history.report('P4 log matching', `${broker.host} has other bytes in ${batchText(found)}`);
@@ -120,9 +139,4 @@ export class TieredReplicas {
     else if (seen.end < log.localLogStartOffset) world.mark('a leader that was behind restarted at the remote end');
     else world.mark('a leader that had diverged restarted at the remote end');
   }
-}
-
-function* newestFirst({ machine: { disk } }: BrokerNode, { dir }: PartitionLog): Generator<FoundBatch> {
-  const segments = disk.list(dir).filter((name) => name.endsWith('.log'));
-  for (const name of segments.toReversed()) yield* [...batchesOf(contentOf(disk, `${dir}/${name}`))].reverse();
 }

@@ -5,7 +5,7 @@ import type { BrokerNode } from '../../nodes/broker-node';
 import { contentOf } from '../../read-log';
 import type { TieredPartition } from './committed-remote-log';
 import { isEnabled, type TieringCheckers } from './tiering-checkers';
-import { chainFrom, outcomesOf } from './written-batch';
+import { chainFrom, outcomesOf } from '../batch-chain';
 
 /** The cluster whose progress after healing is checked. */
 export interface TieredCluster {

@@ -56,6 +56,12 @@ export interface IdempotentProducerOptions {
   readonly mayBeForgotten?: boolean;
   /** Fraction of the sends, 0 to 1, that repeat the last acknowledged batch, like a very late retry. 0 by default. */
   readonly repeatRate?: number;
+  /** Returns the key of a value. Default: records have no key. */
+  readonly keyOf?: (value: string) => string;
+  /** A producer id to use with epoch 0, as if InitProducerId had returned it. */
+  readonly producerId?: number;
+  /** An error that is retried although Kafka's producer would not. */
+  readonly alsoRetries?: ErrorName;
 }
 
 /** The batches that are sent to a partition at one time. */
@@ -116,7 +122,8 @@ export class IdempotentProducer {
   }
 
   async #identity(): Promise<Identity> {
-    const { client, partitions } = this.options;
+    const { client, partitions, producerId } = this.options;
+    if (producerId !== undefined) return { id: producerId, epoch: 0 };
     for (;;) {
       const [{ topic, partition } = { topic: '', partition: 0 }] = partitions;
       const broker = client.leader(topic, partition);
@@ -172,7 +179,7 @@ export class IdempotentProducer {
 
   /** Sends the batches without waiting in between. Resolves to those that must be retried. */
   async #sendAll(topicPartition: TopicPartition, batches: readonly Batch[]): Promise<readonly Batch[]> {
-    const { world, name, history } = this.options;
+    const { world, name, history, alsoRetries } = this.options;
     const responses = await Promise.all(batches.map(({ records }) => this.#send(topicPartition, records)));
     const unacknowledged: Batch[] = [];
     for (const [at, batch] of batches.entries()) {
@@ -183,6 +190,7 @@ export class IdempotentProducer {
       const isBehindGap = unacknowledged.length > 0 && response?.error === 'OUT_OF_ORDER_SEQUENCE_NUMBER';
       if (response?.error === 'NONE') history.acked(topicPartition, response.baseOffset, values, name);
       else if (response === undefined || isBehindGap || RETRIED.has(response.error)) unacknowledged.push(batch);
+      else if (response.error === alsoRetries) unacknowledged.push(batch);
       else if (this.options.mayBeForgotten === true && SEQUENCE_ERRORS.has(response.error))
         return this.#bumpEpoch(topicPartition);
       else {
@@ -211,10 +219,11 @@ export class IdempotentProducer {
   }
 
   #batch(values: readonly string[], baseSequence: number, { id, epoch }: Identity): Buffer {
+    const { keyOf } = this.options;
     return encodeBatch({
       baseOffset: ZERO_OFFSET,
       partitionLeaderEpoch: -1,
-      records: values.map((value) => ({ value: Buffer.from(value) })),
+      records: values.map((value) => ({ value: Buffer.from(value), ...(keyOf && { key: Buffer.from(keyOf(value)) }) })),
       timestamp: this.options.world.time.clock.wallMs(),
       producerId: toProducerId(id),
       producerEpoch: epoch,

@@ -4,7 +4,7 @@ import type { SeededRandom } from '@milena/platform/testing';
 import { batchesOf } from '@milena/record-batch';
 import type { PartitionHistory } from '../../checkers/tiering/partition-history';
 import { checkFetch, checkLookup } from '../../checkers/tiering/tiered-reads';
-import { batchAt } from '../../checkers/tiering/written-batch';
+import { batchAt } from '../../checkers/batch-chain';
 import type { KafkaClient } from '../../clients/kafka-client';
 import { pickOne } from '../../faults/pick-one';
 import type { World } from '../../world';

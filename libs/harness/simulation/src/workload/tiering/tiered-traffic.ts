@@ -8,8 +8,9 @@ import { PartitionMover } from '../partition-mover';
 import { IdempotentProducer } from '../records/idempotent-producer';
 import { RecreatedTopics } from '../recreated-topics';
 import { createTopics } from '../topics-of-cluster';
-import { abortOpenTransactions } from './abort-open-transactions';
-import { LongTransactions } from './long-transactions';
+import { abortOpenTransactions } from '../transactions/abort-open-transactions';
+import { LongTransactions } from '../transactions/long-transactions';
+import type { Worker } from '../worker';
 import { SeekingConsumer } from './seeking-consumer';
 import { drawTieredConfigs, type TieredConfigs } from './tiered-topics';
 import { TieringOperator } from './tiering-operator';
@@ -34,11 +35,6 @@ export interface TieredTrafficOptions {
   readonly allowsUncleanElections: boolean;
   /** Returns the latest committed metadata image. */
   readonly image: () => MetadataImage;
-}
-
-interface Worker {
-  run(): Promise<void>;
-  stop(): void;
 }
 
 /** The topics, clients and operators of the `tiered-storage` profile. */

@@ -30,8 +30,10 @@ export interface TransactionRequestsOptions {
   readonly name: string;
   /** `transaction.version` of the client (KIP-890). */
   readonly version: keyof typeof API_VERSIONS;
-  /** The partitions of one topic that every transaction writes to. Offsets are committed for the first one. */
+  /** The partitions that every transaction writes to, of one topic with version 1. Offsets are committed for the first one. */
   readonly partitions: readonly [TopicPartition, ...TopicPartition[]];
+  /** Returns the key of a value. Default: records have no key. */
+  readonly keyOf?: (value: string) => string;
   readonly bootstrap: readonly Endpoint[];
   /** Returns the latest committed metadata image. */
   readonly image: () => MetadataImage;
@@ -99,12 +101,12 @@ export class TransactionRequests {
     { topic, partition }: TopicPartition,
     { value, sequence }: { readonly value: string; readonly sequence: number },
   ): () => Promise<Attempt | undefined> {
-    const { client, world, name, version } = this.options;
+    const { client, world, name, version, keyOf } = this.options;
     const { producerEpoch } = identity;
     const records = encodeBatch({
       baseOffset: ZERO_OFFSET,
       partitionLeaderEpoch: -1,
-      records: [{ value: Buffer.from(value) }],
+      records: [{ value: Buffer.from(value), ...(keyOf && { key: Buffer.from(keyOf(value)) }) }],
       timestamp: world.time.clock.wallMs(),
       isTransactional: true,
       producerId: producerId(identity.producerId),

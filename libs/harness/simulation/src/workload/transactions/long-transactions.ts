@@ -5,7 +5,7 @@ import {
   type Attempt,
   type Identity,
   type TransactionRequestsOptions,
-} from '../transactions/transaction-requests';
+} from './transaction-requests';
 
 /** A transaction that writes `rounds` batches to each partition, `pauseMs` apart. */
 interface TransactAction {
@@ -13,6 +13,12 @@ interface TransactAction {
   readonly commits: boolean;
   readonly rounds: number;
   readonly pauseMs: number;
+}
+
+/** Options of `LongTransactions`. */
+export interface LongTransactionsOptions extends TransactionRequestsOptions {
+  /** Called with the first value of each transaction whose commit was acknowledged. */
+  readonly onCommitted?: (value: string) => void;
 }
 
 /** Errors after which the producer takes a new epoch, which aborts its transaction. */
@@ -36,9 +42,14 @@ export class LongTransactions {
   #identity: Identity | undefined;
   #count = 0;
 
-  constructor(private readonly options: TransactionRequestsOptions) {
+  constructor(private readonly options: LongTransactionsOptions) {
     this.#stream = options.world.choices.stream(options.name);
     this.#requests = new TransactionRequests(options);
+  }
+
+  /** Has the coordinator assign the producer id now, instead of before the first transaction. */
+  async initialize(): Promise<void> {
+    this.#identity = (await this.#retry(() => this.#requests.initProducerId())).next;
   }
 
   /** Resolves after `stop`, when the last transaction has ended. */
@@ -68,6 +79,7 @@ export class LongTransactions {
     const requests = this.#requests;
     const identity = this.#identity ?? (await this.#retry(() => requests.initProducerId())).next;
     this.#identity = undefined;
+    const firstValue = `${name}:${this.#count + 1}`;
     for (let sequence = 0; sequence < rounds; sequence += 1) {
       const record = { value: `${name}:${(this.#count += 1)}`, sequence };
       const writes = partitions.map((partition) => this.#retry(requests.produce(identity, partition, record)));
@@ -75,7 +87,9 @@ export class LongTransactions {
       await client.pause(pauseMs);
     }
     const { error, next } = await this.#retry(() => requests.endTxn(identity, commits));
-    if (error === 'NONE') this.#identity = next;
+    if (error !== 'NONE') return;
+    this.#identity = next;
+    if (commits) this.options.onCommitted?.(firstValue);
   }
 
   async #retry<Outcome extends Attempt>(send: () => Promise<Outcome | undefined>): Promise<Outcome> {

@@ -1,0 +1,133 @@
+import type { MirrorPartition } from '@milena/metadata';
+import { offset, producerId } from '@milena/model';
+import { encodeBatch, readBatchHeader, type BatchView } from '@milena/record-batch';
+import { createWorld } from '../../world';
+import type { ReplicaView } from './changed-logs';
+import { MIRROR } from './invariants';
+import { MirrorHistory } from './mirror-history';
+import { SourceHistory } from './source-history';
+
+const NO_LOSS: MirrorPartition = {
+  stop: undefined,
+  truncation: undefined,
+  missedOffsetCount: 0,
+  missedEndOffset: offset(0),
+  truncatedOffsetCount: 0,
+  lastLossAtMs: -1,
+  cutover: undefined,
+};
+
+/** A batch of one record. */
+function batch(at: number, epoch: number, { key = `${at}`, isTransactional = false } = {}): BatchView {
+  const bytes = encodeBatch({
+    baseOffset: offset(at),
+    partitionLeaderEpoch: epoch,
+    records: [{ key: Buffer.from(key), value: Buffer.from('value') }],
+    timestamp: createWorld(1).time.clock.wallMs(),
+    producerId: producerId(7),
+    producerEpoch: 0,
+    baseSequence: at,
+    isTransactional,
+  });
+  return { bytes, header: readBatchHeader(bytes) };
+}
+
+/** A leader that has committed all its batches. */
+function leader(epoch: number, batches: readonly BatchView[], logStart = 0): ReplicaView {
+  const logEnd = batches.at(-1)?.header.nextOffset ?? logStart;
+  const epochAt = (at: number) =>
+    batches.findLast(({ header }) => header.baseOffset <= at)?.header.partitionLeaderEpoch ?? -1;
+  const state = { epoch, highWatermark: logEnd, isServing: true };
+  return { host: 'broker', logStart, logEnd, epochAt, appended: batches, leader: state };
+}
+
+function setUp({ isCompacted = false } = {}) {
+  const world = createWorld(1);
+  const source = new SourceHistory(isCompacted);
+  const mirror = new MirrorHistory({ world, source, name: 'orders-0', hasRetention: false });
+  return { source, mirror, found: () => world.violation?.invariant };
+}
+
+describe('the history of a mirror partition', () => {
+  const [a, b, c] = [batch(0, 0), batch(1, 0), batch(2, 0)];
+
+  it.each([
+    ['the batches of its source', [a, b], undefined],
+    ['a batch with other bytes', [a, batch(1, 0, { key: 'other' })], MIRROR.batches],
+    ['a batch of another epoch', [a, batch(1, 1)], MIRROR.batches],
+    ['a gap', [a, c], MIRROR.gaps],
+  ])('judges a mirror with %s', (_, batches, invariant) => {
+    const { source, mirror, found } = setUp();
+    source.observe(leader(0, [a, b, c]));
+    mirror.observe(leader(1, batches));
+    expect(found()).toBe(invariant);
+  });
+
+  it.each([
+    [1, undefined],
+    [0, MIRROR.gaps],
+  ])('requires a report of the offsets that retention deleted first: %i reported', (missedOffsetCount, invariant) => {
+    const { source, mirror, found } = setUp();
+    source.observe(leader(0, [a, b, c], 2));
+    mirror.observe(leader(0, [a]));
+    mirror.recorded({ ...NO_LOSS, missedOffsetCount, missedEndOffset: offset(2 * missedOffsetCount) }, false);
+    mirror.observe(leader(0, [c], 2));
+    expect(found()).toBe(invariant);
+  });
+
+  it.each([
+    ['1', undefined],
+    ['2', MIRROR.gaps],
+  ])('accepts a gap in a compacted topic only before a later record with the same key: %s', (key, invariant) => {
+    const { source, mirror, found } = setUp({ isCompacted: true });
+    source.observe(leader(0, [a, b, batch(2, 0, { key })]));
+    mirror.observe(leader(0, [a, batch(2, 0, { key })]));
+    expect(found()).toBe(invariant);
+  });
+
+  describe('after the source has lost its last batch', () => {
+    function diverged() {
+      const all = setUp();
+      all.source.observe(leader(0, [a, b, c]));
+      all.mirror.observe(leader(0, [a, b, c]));
+      all.source.observe(leader(1, [a, b, batch(2, 1), batch(3, 1)]));
+      return all;
+    }
+
+    it('rejects a mirror that goes on without a truncation', () => {
+      const { mirror, found } = diverged();
+      mirror.observe(leader(1, [a, b, c, batch(3, 1)]));
+      expect(found()).toBe(MIRROR.batches);
+    });
+
+    it.each([
+      ['that is recorded', { to: 2, count: 1, isAllowed: true }, undefined],
+      ['that no operator has allowed', { to: 2, count: 1, isAllowed: false }, MIRROR.deletions],
+      ['that is not counted', { to: 2, count: 0, isAllowed: true }, MIRROR.deletions],
+      ['that deletes too much', { to: 1, count: 2, isAllowed: true }, MIRROR.deletions],
+      ['that deletes more than is recorded', { to: 3, count: 0, isAllowed: true }, MIRROR.deletions],
+    ])('judges a truncation %s', (_, { to, count, isAllowed }, invariant) => {
+      const { mirror, found } = diverged();
+      const truncation = { leaderEpoch: 1, offset: offset(to) };
+      mirror.recorded({ ...NO_LOSS, truncation, truncatedOffsetCount: count }, isAllowed);
+      mirror.observe(leader(1, [a, b, batch(2, 1)]));
+      expect(found()).toBe(invariant);
+    });
+  });
+
+  it('rejects a log start offset above that of the source', () => {
+    const { source, mirror, found } = setUp();
+    source.observe(leader(0, [a, b, c], 1));
+    mirror.observe(leader(0, [a, b, c], 2));
+    expect(found()).toBe(MIRROR.deletions);
+  });
+
+  it("rejects a local batch inside the source's transaction", () => {
+    const { source, mirror, found } = setUp();
+    const open = batch(0, 0, { isTransactional: true });
+    source.observe(leader(0, [open]));
+    mirror.firstWritableEpoch = 1;
+    mirror.observe(leader(1, [open, batch(1, 1)]));
+    expect(found()).toBe(MIRROR.outcomes);
+  });
+});

@@ -1,0 +1,253 @@
+import type { MirrorPartition } from '@milena/metadata';
+import { decodeRecords, readTransactionMarker, type BatchView } from '@milena/record-batch';
+import type { World } from '../../world';
+import { batchAt, batchText, chainFrom, outcomesOf, type ChainedBatch } from '../batch-chain';
+import type { LeaderView, ReplicaView } from './changed-logs';
+import { MIRROR } from './invariants';
+import { batchKey, type SourceBatch, type SourceHistory } from './source-history';
+
+/** A batch that a replica of the mirror has had. */
+export interface MirrorBatch extends ChainedBatch<MirrorBatch> {
+  /** The batch before it in the committed log. It is set when the batch is committed. */
+  previous: MirrorBatch | undefined;
+  /** The batch of the source; undefined for one that was written here. */
+  readonly original: SourceBatch | undefined;
+  /** Whether a truncation in the metadata has allowed the deletion of the batch. */
+  isReleased: boolean;
+}
+
+/** Options of `MirrorHistory`. */
+export interface MirrorHistoryOptions {
+  readonly world: Pick<World, 'report' | 'mark'>;
+  readonly name: string;
+  readonly source: SourceHistory;
+  /** Whether the source topic has a retention limit, which the mirror applies once it is writable. */
+  readonly hasRetention: boolean;
+}
+
+/** Everything that the replicas of one mirror partition have appended, committed and deleted (MR1 to MR4, MR8, MR9). */
+export class MirrorHistory {
+  /** The last batch of the committed log. */
+  committed: MirrorBatch | undefined;
+  /** The highest high watermark so far. */
+  highWatermarkMax = 0;
+  /** The highest log start offset of any replica since the last truncation. */
+  deletedEnd = 0;
+  /** The topic's first writable leader epoch; Infinity while it is read-only. */
+  firstWritableEpoch = Infinity;
+  readonly #batches = new Map<string, MirrorBatch>();
+  /** The last committed batch of each leader, by its epoch. */
+  readonly #committedBy = new Map<number, MirrorBatch | undefined>();
+  /** The highest leader epoch in which the committed log has changed. */
+  #epoch = -1;
+  #reported: MirrorPartition | undefined;
+  #missedEndMax = 0;
+  /** The offsets that the committed log has skipped. */
+  #missedCount = 0;
+
+  constructor(readonly options: MirrorHistoryOptions) {}
+
+  report(invariant: string, message: string): void {
+    this.options.world.report(invariant, `${this.options.name}: ${message}`);
+  }
+
+  /** The offset after the committed log. */
+  get end(): number {
+    return this.committed?.header.nextOffset ?? 0;
+  }
+
+  /** Returns the committed log as the leader of `epoch` has it. */
+  committedIn(epoch: number): MirrorBatch | undefined {
+    return this.#committedBy.get(epoch);
+  }
+
+  /** Whether some replica has had a marker of the batch's producer after it. */
+  hasMarkerAfter({ header }: BatchView): boolean {
+    return [...this.#batches.values()].some(
+      (other) =>
+        other.marker !== undefined &&
+        other.header.producerId === header.producerId &&
+        other.header.baseOffset > header.baseOffset,
+    );
+  }
+
+  /** Returns the committed batches of open transactions that have not been deleted. */
+  openTransactions(): readonly MirrorBatch[] {
+    const outcomes = [...outcomesOf(chainFrom(this.committed, this.deletedEnd))];
+    return outcomes.flatMap(([batch, outcome]) => (outcome === undefined ? [batch] : []));
+  }
+
+  observe(replica: ReplicaView): void {
+    for (const batch of replica.appended) this.#appended(replica.host, batch);
+    this.#checkLogStart(replica);
+    if (replica.leader !== undefined) this.#led(replica, replica.leader);
+  }
+
+  /** Checks a committed change of the partition's record in the metadata. */
+  recorded(now: MirrorPartition, mayTruncate: boolean): void {
+    const { world, source } = this.options;
+    const was = this.#reported;
+    this.#reported = now;
+    const { stop, truncation, missedEndOffset, missedOffsetCount, truncatedOffsetCount } = now;
+    if (stop !== undefined && was?.stop === undefined) {
+      world.mark('a mirror stopped at a truncation of its source');
+      if (stop.reason !== 'source-truncated' || !this.#isDivergedAt(stop.offset))
+        this.report(MIRROR.reports, `it stopped at ${stop.offset} without a cause: ${stop.message}`);
+    }
+    if (missedOffsetCount > (was?.missedOffsetCount ?? 0)) {
+      world.mark('a mirror fell behind the log start of its source');
+      if (missedEndOffset > source.logStartMax)
+        this.report(
+          MIRROR.reports,
+          `it missed up to ${missedEndOffset}, but the source starts at ${source.logStartMax}`,
+        );
+    }
+    this.#missedEndMax = Math.max(this.#missedEndMax, missedEndOffset);
+    if (truncation === undefined || truncation.leaderEpoch === was?.truncation?.leaderEpoch) return;
+    if (!mayTruncate) this.report(MIRROR.deletions, `no operator has allowed the truncation to ${truncation.offset}`);
+    this.#release(truncation.offset, truncatedOffsetCount - (was?.truncatedOffsetCount ?? 0));
+  }
+
+  /** Whether a batch that the mirror has had at or after `offset` is one that the source has lost. */
+  #isDivergedAt(offset: number): boolean {
+    const { source } = this.options;
+    return [...this.#batches.values()].some(
+      ({ header, original }) => header.nextOffset > offset && original !== undefined && source.isLost(original),
+    );
+  }
+
+  #release(offset: number, countedOffsets: number): void {
+    const { world, source } = this.options;
+    const deleted = chainFrom(this.committed, Math.max(offset, this.deletedEnd)).filter((each) => !each.isReleased);
+    const [first] = deleted;
+    if (first !== undefined) world.mark('a mirror truncated committed batches');
+    if (first?.original && first.header.baseOffset >= source.logStartMax && !source.isLost(first.original))
+      this.report(MIRROR.deletions, `the truncation to ${offset} deletes ${batchText(first)}, which the source has`);
+    const size = first === undefined ? 0 : this.end - Math.max(offset, first.header.baseOffset, this.deletedEnd);
+    if (countedOffsets < size)
+      this.report(MIRROR.deletions, `${size} offsets are truncated, ${countedOffsets} counted`);
+    for (const batch of this.#batches.values()) if (batch.header.nextOffset > offset) batch.isReleased = true;
+    this.deletedEnd = Math.min(this.deletedEnd, offset);
+  }
+
+  #appended(host: string, batch: BatchView): void {
+    const { header, bytes } = batch;
+    const { world, source } = this.options;
+    // After a failover the source goes on, and may use the same leader epochs as the mirror.
+    const isLocal = header.partitionLeaderEpoch >= this.firstWritableEpoch;
+    const original = isLocal ? undefined : source.find(header);
+    if (!isLocal && original === undefined)
+      return this.report(MIRROR.batches, `${host} has ${batchText(batch)}, which the source never had`);
+    const known = this.#batches.get(batchKey(header));
+    const expected = original ?? known;
+    if (expected !== undefined && !expected.bytes.equals(bytes) && !(source.isCompacted && isPartOf(batch, expected)))
+      return this.report(MIRROR.batches, `${host} has other bytes in ${batchText(batch)}`);
+    if (known !== undefined) return;
+    if (original !== undefined && !original.bytes.equals(bytes)) world.mark('a mirror fetched a compacted batch');
+    const marker = header.isControl ? readTransactionMarker(bytes)?.outcome : undefined;
+    this.#batches.set(batchKey(header), { header, bytes, marker, original, previous: undefined, isReleased: false });
+  }
+
+  #checkLogStart({ host, logStart }: ReplicaView): void {
+    const { source, hasRetention } = this.options;
+    this.deletedEnd = Math.max(this.deletedEnd, logStart);
+    if (logStart <= source.logStartMax || (hasRetention && this.firstWritableEpoch < Infinity)) return;
+    this.report(MIRROR.deletions, `${host} has log start offset ${logStart}, but the source ${source.logStartMax}`);
+  }
+
+  #led(replica: ReplicaView, { epoch, highWatermark, isServing }: LeaderView): void {
+    this.highWatermarkMax = Math.max(this.highWatermarkMax, highWatermark);
+    while (this.committed !== undefined && !holds(replica, this.committed)) {
+      // A deposed leader need not have what its successors have committed.
+      if (epoch < this.#epoch || !isServing) return;
+      if (!this.committed.isReleased)
+        return this.report(MIRROR.deletions, `${replica.host} leads without ${batchText(this.committed)}`);
+      this.committed = this.committed.previous;
+      this.#epoch = epoch;
+    }
+    for (const batch of this.#batchesOf(replica, highWatermark)) {
+      this.#commit(batch);
+      this.#epoch = Math.max(this.#epoch, epoch);
+    }
+    this.#committedBy.set(epoch, this.committed);
+  }
+
+  /** Returns the batches of a leader between the committed log and its high watermark. */
+  #batchesOf(replica: ReplicaView, highWatermark: number): readonly MirrorBatch[] {
+    const batches: MirrorBatch[] = [];
+    for (let nextOffset = Math.max(this.end, replica.logStart) + 1; nextOffset <= highWatermark; nextOffset += 1) {
+      const batch = this.#batches.get(batchKey({ nextOffset, partitionLeaderEpoch: replica.epochAt(nextOffset - 1) }));
+      if (batch !== undefined) batches.push(batch);
+    }
+    return batches;
+  }
+
+  #commit(batch: MirrorBatch): void {
+    if (batch.original === undefined) this.#checkLocal(batch);
+    else if (this.options.source.isCompacted) this.#checkCompactedGap(batch, batch.original);
+    else this.#checkGap(batch);
+    if (batch.original !== undefined) this.#checkChain(batch.original);
+    batch.previous = this.committed;
+    this.committed = batch;
+  }
+
+  /** Checks that the committed log stays one version of the source's, as far as the source could still tell. */
+  #checkChain(original: SourceBatch): void {
+    const last = this.committed;
+    if (last === undefined || this.end <= this.options.source.logStartMax) return;
+    if (last.original !== undefined && batchAt(original, last.header.baseOffset) === last.original) return;
+    this.report(MIRROR.batches, `${batchText(original)} follows ${batchText(last)}, which it never did at the source`);
+  }
+
+  #checkGap({ header: { baseOffset } }: MirrorBatch): void {
+    const { source } = this.options;
+    if (baseOffset <= this.end) return;
+    const gap = `the offsets from ${this.end} to ${baseOffset} are missing`;
+    if (baseOffset > source.logStartMax) return this.report(MIRROR.gaps, `${gap}, but the source has them`);
+    if (this.committed === undefined) return;
+    // What a leader has appended and then deleted like its source was mirrored, although it was never committed.
+    const ends = [...this.#batches.values()].map(({ header }) => header.nextOffset).filter((at) => at <= baseOffset);
+    const missed = baseOffset - Math.max(...ends);
+    this.#missedCount += missed;
+    const counted = this.#reported?.missedOffsetCount ?? 0;
+    if (missed > 0 && (this.#missedEndMax < baseOffset || counted < this.#missedCount))
+      this.report(MIRROR.gaps, `${gap}; ${counted} of ${this.#missedCount} are reported, up to ${this.#missedEndMax}`);
+  }
+
+  #checkCompactedGap(batch: MirrorBatch, original: SourceBatch): void {
+    const { source } = this.options;
+    for (const each of chainFrom(original, Math.max(this.end, source.logStartMax))) {
+      const missing = source.findMissingRecord(each, each === original ? batch : undefined);
+      if (missing !== undefined) this.report(MIRROR.gaps, `record ${missing} is missing, but was not compacted`);
+    }
+  }
+
+  #checkLocal(batch: MirrorBatch): void {
+    const { world } = this.options;
+    const { baseOffset, producerId } = batch.header;
+    if (baseOffset > Math.max(this.end, this.deletedEnd))
+      this.report(MIRROR.writes, `${batchText(batch)} leaves a gap after ${this.end}`);
+    const open = this.openTransactions().find(
+      ({ header, original }) => original !== undefined && header.producerId === producerId,
+    );
+    if (open === undefined) return;
+    if (batch.marker === 'abort') return world.mark('a failover aborted a transaction');
+    this.report(MIRROR.outcomes, `${batchText(batch)} continues the source's transaction of ${batchText(open)}`);
+  }
+}
+
+/** Whether a log has the batch, or has deleted it from its start. By log matching it then has the batches before it. */
+function holds(replica: ReplicaView, { header }: MirrorBatch): boolean {
+  if (replica.logStart >= header.nextOffset) return true;
+  return replica.logEnd >= header.nextOffset && replica.epochAt(header.lastOffset) === header.partitionLeaderEpoch;
+}
+
+/** Whether compaction can have turned `original` into `batch`. */
+function isPartOf(batch: BatchView, original: BatchView): boolean {
+  const identity = ({ header }: BatchView): string =>
+    `${header.baseOffset} ${header.producerId} ${header.producerEpoch} ${header.baseSequence} ${header.isTransactional}`;
+  const records = ({ bytes }: BatchView): readonly string[] =>
+    decodeRecords(bytes).map(({ offset, timestamp, key, value }) => `${offset} ${timestamp} ${key} ${value}`);
+  const known = new Set(records(original));
+  return identity(batch) === identity(original) && records(batch).every((record) => known.has(record));
+}
