@@ -41,6 +41,7 @@ export const NOT_SECURED = {
     'tiered-storage/dev-banner',
     'tracing/one-command',
   ],
+  'runs two Milena clusters; mirror/secrets runs the same commands on a secured one': ['mirror/commands'],
   'runs commands of the manual, which are written for plaintext': [
     'admin/manual-grpcurl-lines',
     'quorum/recover-as-documented',

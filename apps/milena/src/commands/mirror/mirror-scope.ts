@@ -38,8 +38,8 @@ export function withScope<Value>(
 }
 
 /** Lists the mirror topics of a scope, and warns of brokers that did not respond. */
-export async function topicsOf({ client, name, topics }: MirrorScope): Promise<readonly MirrorTopic[]> {
-  const pages = await allPages((page) => client.listMirrorTopics({ parent: name, topics, ...page }));
+export async function topicsOf({ client, name, topics }: MirrorScope, filter = ''): Promise<readonly MirrorTopic[]> {
+  const pages = await allPages((page) => client.listMirrorTopics({ parent: name, topics, filter, ...page }));
   warnOfUnreachable(pages);
   return pages.flatMap(({ mirrorTopics }) => mirrorTopics);
 }

@@ -7,7 +7,14 @@ import {
   type MirrorPartition,
 } from '@milena/proto/admin/mirror';
 import { printWarnings } from '../print-warnings';
-import { partitionsOf, topicsAfterCutover, withScope, type ScopeOptions } from './mirror-scope';
+import {
+  partitionsOf,
+  topicsAfterCutover,
+  topicsOf,
+  withScope,
+  type MirrorScope,
+  type ScopeOptions,
+} from './mirror-scope';
 import { counted, FAILOVER_COLUMNS, linesText, printTopics } from './mirror-text';
 
 interface StateOptions extends ScopeOptions {
@@ -31,7 +38,7 @@ export async function resume(link: string, options: StateOptions & { readonly tr
   const { output, dryRun, truncate } = options;
   const { response, diverged } = await withScope(link, options, async (scope) => {
     const { client, name, topics } = scope;
-    const diverged = (await partitionsOf(scope)).filter(({ stop }) => stop?.reason === Reason.SOURCE_TRUNCATED);
+    const diverged = await divergedPartitions(scope);
     return { diverged, response: await client.resumeMirror({ name, topics, truncate, validateOnly: dryRun }) };
   });
   if (!truncate)
@@ -40,6 +47,13 @@ export async function resume(link: string, options: StateOptions & { readonly tr
   const deleted = truncate ? diverged.map((each) => `${dryRun ? 'Would delete' : 'Deleting'} ${rangeText(each)}.`) : [];
   const resumed = `${dryRun ? 'Would resume' : 'Resumed'} ${counted(response.topicCount, 'topic')} of link ${link}.`;
   process.stdout.write(linesText([...deleted, resumed]));
+}
+
+/** The partitions that have stopped because their source was truncated. */
+async function divergedPartitions(scope: MirrorScope): Promise<readonly MirrorPartition[]> {
+  const topics = (await topicsOf(scope, 'stopped_partition_count > 0')).map(({ name }) => name);
+  const partitions = topics.length === 0 ? [] : await partitionsOf({ ...scope, topics });
+  return partitions.filter(({ stop }) => stop?.reason === Reason.SOURCE_TRUNCATED);
 }
 
 function rangeText({ topic, partitionIndex, stop }: MirrorPartition): string {

@@ -58,25 +58,27 @@ function stepSender(context: GatewayContext, call: AdminStreamCall): SendStep {
   const { clock } = context.platform;
   // Without the trace, which would otherwise get a span for every few megabytes.
   const untraced = { principal: call.principal, remoteAddress: call.remoteAddress, access: call.access };
-  // A broker that hangs, or cannot reach the source, must cost one wait, and not one per partition.
-  const failing = new Map<number, { readonly result: Result<never>; readonly atMs: number }>();
+  // A broker that hangs must cost one timeout, not one per partition.
+  const hung = new Map<number, Result<never>>();
+  // Likewise, a broker whose retries have failed gets one attempt per step until it succeeds again.
+  const failing = new Set<number>();
   return async (find, rpc, request) => {
     const deadlineMs = clock.monotonicMs() + RETRY_MS_MAX;
     while (!call.signal.aborted) {
       const metadata = context.metadata();
       if (!metadata.ok) return metadata;
       const brokerId = find(metadata.value.image) ?? NO_NODE;
-      const earlier = failing.get(brokerId);
-      if (earlier !== undefined && clock.monotonicMs() - earlier.atMs < RETRY_MS_MAX) return earlier.result;
+      const sentMs = clock.monotonicMs();
       const result =
         brokerId === NO_NODE
           ? failure('LEADER_NOT_AVAILABLE', 'no running broker is the leader')
-          : await context.callBroker(brokerId, rpc, request, untraced, STEP_TIMEOUT_MS);
+          : (hung.get(brokerId) ?? (await context.callBroker(brokerId, rpc, request, untraced, STEP_TIMEOUT_MS)));
+      if (result.ok) failing.delete(brokerId);
       if (result.ok || !isTransient(result.error) || result.error.code === 'INCONSISTENT_TOPIC_ID') return result;
-      if (clock.monotonicMs() >= deadlineMs) {
-        failing.set(brokerId, { result, atMs: clock.monotonicMs() });
-        return result;
-      }
+      // A broker also returns REQUEST_TIMED_OUT, but sooner, if one broker of the source does not respond.
+      if (clock.monotonicMs() - sentMs > RETRY_MS_MAX) hung.set(brokerId, result);
+      if (clock.monotonicMs() >= deadlineMs) failing.add(brokerId);
+      if (failing.has(brokerId)) return result;
       await call.sleep(RETRY_BACKOFF_MS);
     }
     return failure('OPERATION_NOT_ATTEMPTED', 'the stream has ended');
