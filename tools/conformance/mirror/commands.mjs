@@ -106,6 +106,8 @@ async function failover({ admin, there, here, described }, source) {
   await there('produce payments', { input: 'd\ne\n' });
   await described(({ mirrorTopics }) => mirrorTopics[1].lag === '2');
   await admin('mirror verify prod --topic payments', { prints: /not mirrored: 2 later offsets/ });
+  await there('produce orders', { input: 'late\n' });
+  await admin('mirror verify prod --topic orders', { code: 4, prints: /offsets 3 to 3: only the source has/ });
   await source.stop();
   await admin('mirror failover prod --dry-run', { prints: /^payments +paused +2$/m });
   await admin('mirror failover prod', { prints: /^payments +failed-over +2$/m });

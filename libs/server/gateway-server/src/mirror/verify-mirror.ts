@@ -15,7 +15,7 @@ import type { CompareMirrorOffsetsResponse } from '@milena/proto/broker/broker_m
 import type { MirrorDifference, VerifyMirrorPartitionResponse } from '@milena/proto/broker/mirror_verification';
 import type { GatewayContext } from '../gateway-context';
 import { isTransient } from '../records/topic-leaders';
-import { indexesOf, readScope, type LinkScope } from './link-scope';
+import { indexesOf, readScope, type LinkScope, type LinkTopic } from './link-scope';
 
 /** Includes the broker's requests to the source, and its wait for the rate limit. */
 const STEP_TIMEOUT_MS = 60_000;
@@ -46,9 +46,10 @@ export async function* verifyMirror(
   const scope = await readScope(context, request, call);
   if (!scope.ok) return yield scope;
   const send = stepSender(context, call);
-  for (const { topic } of scope.value.topics)
-    for (const index of indexesOf(topic))
-      yield success({ result: { case: 'mirrorPartition', value: await verifyPartition(send, topic, index) } });
+  const { image, topics } = scope.value;
+  for (const each of topics)
+    for (const index of indexesOf(each.topic))
+      yield success({ result: { case: 'mirrorPartition', value: await verifyPartition(send, image, each, index) } });
   yield success({
     result: { case: 'groupOffsets', value: await verifyGroups(send, scope.value, request.topics.length > 0) },
   });
@@ -87,7 +88,8 @@ function stepSender(context: GatewayContext, call: AdminStreamCall): SendStep {
 
 const errorFields = (error: Failure | undefined) => ({ error: error?.code ?? '', errorMessage: error?.message ?? '' });
 
-async function verifyPartition(send: SendStep, topic: TopicImage, partition: number) {
+/** Compares a partition step by step, until its end or the first error. */
+async function compareSteps(send: SendStep, topic: TopicImage, partition: number) {
   const leaderIn = (image: MetadataImage) => image.topicById(topic.id)?.partition(partition)?.leader;
   const totals = { equalBatchCount: 0n, compactedBatchCount: 0n, differenceCount: 0 };
   const differences: Plain<MirrorDifference>[] = [];
@@ -111,6 +113,22 @@ async function verifyPartition(send: SendStep, topic: TopicImage, partition: num
     if (last.nextOffset <= fromOffset && last.nextOffset < last.endOffset)
       error = { code: 'UNKNOWN_SERVER_ERROR', message: `the leader did not get beyond offset ${fromOffset}` };
   } while (error === undefined && last.nextOffset < last.endOffset);
+  return { first, last, totals, differences, error };
+}
+
+async function verifyPartition(send: SendStep, image: MetadataImage, { topic, mirror }: LinkTopic, partition: number) {
+  const { first, last, totals, differences, error: stepError } = await compareSteps(send, topic, partition);
+  let error = stepError;
+  // Later records of the source are only lag while the partition can still fetch them.
+  if (error === undefined && first !== undefined && first.sourceEndOffset > first.endOffset) {
+    const stop = image.mirrorPartition(topic.id, partition)?.stop;
+    if (!isReadOnlyMirror(mirror)) {
+      differences.splice(LISTED_MAX - 1, 1);
+      differences.push({ kind: 'missing', startOffset: first.endOffset, endOffset: first.sourceEndOffset });
+      totals.differenceCount += 1;
+    } else if (stop !== undefined)
+      error = { code: 'OPERATION_NOT_ATTEMPTED', message: `the partition has stopped: ${stop.message}` };
+  }
   return {
     topic: topicName(topic.name),
     partitionIndex: partition,
