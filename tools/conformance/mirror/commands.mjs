@@ -12,12 +12,12 @@ export const covers = ['apps/milena/src/commands/mirror/', 'libs/server/gateway-
 
 const single = { controllers: 1, brokers: 1, set: ['mirror.sync.interval.ms=1000'] };
 
-export async function run(note) {
+export async function run() {
   const source = await startCluster(single);
   let cluster;
   try {
     cluster = await startCluster({ ...single, gateways: 1 });
-    const commands = createCommands(source, cluster, note);
+    const commands = createCommands(source, cluster);
     await createAndVerify(commands, source);
     await promote(commands);
     await failover(commands, source);
@@ -28,7 +28,7 @@ export async function run(note) {
 }
 
 /** Each command takes the words after `milena`, and fails unless it has the exit code and its output matches. */
-function createCommands(source, cluster, note) {
+function createCommands(source, cluster) {
   const gateway = ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC')];
   const command =
     (address) =>
@@ -38,7 +38,6 @@ function createCommands(source, cluster, note) {
         input,
       });
       const output = result.stdout + result.stderr;
-      if (process.env.SHOW_OUTPUT) note(`$ milena ${words}\n${output}`);
       expect(result.code === code && prints.test(output), `milena ${words}: exit code ${result.code}\n${output}`);
       return result.stdout;
     };

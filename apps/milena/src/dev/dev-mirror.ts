@@ -21,14 +21,17 @@ export async function prepareMirror(options: DevOptions): Promise<StartMirror> {
   // Loaded only here, because the gRPC client would delay every start.
   const { linkSettings, TESTED_CALL } = await import('../commands/mirror/link-settings.js');
   const { kafkaErrorOf, withGateway } = await import('@milena/cli-runtime/gateway');
-  const { MirrorService } = await import('@milena/proto/admin/mirror');
+  const { MirrorLink_State: State, MirrorService } = await import('@milena/proto/admin/mirror');
   const settings = linkSettings({ source, sourceConfig, topics, since: since ?? 0 }, undefined);
   const request = { name: `mirrorLinks/${DEV_LINK}`, settings };
   return (address) =>
     withGateway(address, async (gateway) => {
       const client = gateway.client(MirrorService);
       const { mirrorLinks } = await client.listMirrorLinks({});
-      const exists = mirrorLinks.some(({ name }) => name === request.name);
+      const state = mirrorLinks.find(({ name }) => name === request.name)?.state;
+      if (state === State.PROMOTED || state === State.FAILED_OVER)
+        return `link ${DEV_LINK} has ended, and its topics are writable; to mirror them again, use another --data`;
+      const exists = state !== undefined;
       try {
         const { warnings } = await (exists
           ? client.updateMirrorLink(request, TESTED_CALL)

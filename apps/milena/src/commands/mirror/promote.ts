@@ -30,12 +30,13 @@ export async function promote(link: string, options: PromoteOptions): Promise<vo
     const obstacle = waits ? await follow(scope, options.timeout) : undefined;
     const mirrorTopics = await topicsAfterCutover(scope);
     await printTopics(options.output, mirrorTopics);
-    if (obstacle !== undefined)
+    const readOnly = mirrorTopics.find((topic) => !isWritable(topic));
+    // The promotion may have ended just after the timeout.
+    if (obstacle !== undefined && (readOnly !== undefined || mirrorTopics.length === 0))
       throw new CommandFailure(
         124,
-        `the promotion is not complete, and continues. ${obstacle} Run this command again to wait, or ${cancel}`,
+        `timed out, but the promotion continues. ${obstacle} To wait longer, run this command again; ${cancel}`,
       );
-    const readOnly = mirrorTopics.find((topic) => !isWritable(topic));
     if (!waits || readOnly === undefined) return;
     const reason = printable(readOnly.errorMessage) || 'the promotion was cancelled';
     throw new CommandFailure(1, `topic ${idIn('topics', readOnly.name)} is still read-only: ${reason}`);

@@ -1742,6 +1742,7 @@ export type MirrorPartitionVerification = Message<"milena.admin.v1.MirrorPartiti
 
   /**
    * High watermark of the source when the comparison began. The offsets from `end_offset` up to here are not mirrored.
+   * They are a difference if the topic is writable, and an error if the partition is stopped.
    *
    * @generated from field: optional int64 source_end_offset = 11;
    */
