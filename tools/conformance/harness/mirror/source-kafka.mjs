@@ -78,7 +78,7 @@ export async function startSourceKafka({ version = '4.4', brokers = 1, set = {} 
   }
 }
 
-/** Kafka 2.8 cannot read the EC key of `milena init` as PEM. */
+/** A PKCS#12 keystore, which every version reads. */
 async function issueKeystore(security) {
   const keystore = security.file('source.p12');
   await run('openssl', [
@@ -130,8 +130,8 @@ function describeSource({ kafka, security, secureAddresses }) {
   });
   const admin = client.admin();
   // The environment may hold the credentials for a secured Milena cluster.
-  const cli = (args, input) =>
-    run(process.execPath, [milena, ...args, '-b', kafka.address], { input, env: { MILENA_COMMAND_CONFIG: '' } });
+  const cli = (args, input, bootstrap = kafka.address) =>
+    run(process.execPath, [milena, ...args, '-b', bootstrap], { input, env: { MILENA_COMMAND_CONFIG: '' } });
   return {
     /** The plaintext listeners. */
     bootstrap: kafka.address,
@@ -140,6 +140,8 @@ function describeSource({ kafka, security, secureAddresses }) {
     /** The client properties of the link's user, for `--source-config`. */
     configFile,
     password,
+    /** A PEM file with a key and a certificate of the source's CA. */
+    certificateFile: security.file('node-1.pem'),
     /** The brokers, each with `id`, `address`, `data`, `kill`, `start` and `isReady`. */
     nodes: kafka.nodes,
     /** KafkaJS on the plaintext listeners. `admin` is connected. */
@@ -153,7 +155,10 @@ function describeSource({ kafka, security, secureAddresses }) {
       const isComplete = async () => (await admin.describeCluster()).brokers.length === secureAddresses.length;
       await until('all brokers of the source', READY_WITHIN_MS, isComplete);
       await admin.createAcls({ acl: LINK_ACLS });
-      await cli(['user', 'set', LINK_USER, '--password-stdin'], password);
+      // In ZooKeeper mode only the controller accepts this request.
+      const { controller } = await admin.describeCluster();
+      const controllerAddress = kafka.nodes.find(({ id }) => id === controller)?.address;
+      await cli(['user', 'set', LINK_USER, '--password-stdin'], password, controllerAddress);
       for (const address of secureAddresses) {
         const login = { address, ca: security.file('ca.crt'), mechanism: 'scram-sha-512', user: LINK_USER, password };
         await until(`${address} to authenticate the link's user`, READY_WITHIN_MS, () => authenticates(login));
