@@ -19,6 +19,7 @@ if (names.length === 0) {
 }
 // Maven cannot download from the benchmarks' own network. The benchmark reports a failure.
 if (names.includes('compare')) await unmet(['kafkaTools']);
+if (names.includes('mirror')) await unmet(['kafkaTools', 'mirrorMaker']);
 if (only === 'cpu') {
   // It stays in this network, because it may have to install the dependencies of another commit.
   buildIfChanged(['milena']);

@@ -47,7 +47,8 @@ export async function builtRevision(revision, print) {
   return { name: commit, command: [runtimeNode(), join(home, 'dist', 'apps', 'milena', 'main.js')] };
 }
 
-function createClient(bootstrap, ca) {
+/** Returns a client of the broker at `bootstrap`, with TLS if `ca` is given. */
+export function createClient(bootstrap, ca) {
   const connections = [];
   return {
     async connect(endpoint = bootstrap) {

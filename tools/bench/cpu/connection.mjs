@@ -6,7 +6,15 @@ import { connect as connectTls } from 'node:tls';
 const RESPONSE_WITHIN_MS = 60_000;
 const SIZE_BYTES = 4;
 /** Fixed, so that the requests stay the same when Milena learns a newer version. */
-const VERSIONS = { Produce: 13, Fetch: 17, Metadata: 12, CreateTopics: 7, DeleteTopics: 5, InitProducerId: 4 };
+const VERSIONS = {
+  Produce: 13,
+  Fetch: 17,
+  ListOffsets: 7,
+  Metadata: 12,
+  CreateTopics: 7,
+  DeleteTopics: 5,
+  InitProducerId: 4,
+};
 
 /** Encodes a request with its size prefix. */
 export function encodeRequest(api, body) {

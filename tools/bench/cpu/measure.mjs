@@ -30,7 +30,7 @@ const SETTLE_MS = 20;
  */
 
 /** In a virtual machine, the first use of a page costs several times as much. The broker gets the pages freed here. */
-function touchPageCache(bytes) {
+export function touchPageCache(bytes) {
   const file = join(tmpdir(), `milena-bench-${process.pid}`);
   const chunk = Buffer.alloc(1 << 20);
   for (let written = 0; written < bytes; written += chunk.length) writeFileSync(file, chunk, { flag: 'a' });

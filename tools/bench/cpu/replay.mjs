@@ -51,7 +51,8 @@ async function openTopic(client, name, workload, batches) {
   return { ...topic, write, read };
 }
 
-async function initProducer(client) {
+/** Returns a successful response to InitProducerId. */
+export async function initProducer(client) {
   const connection = await client.connect();
   const identity = await until('a producer ID', 60_000, async () => {
     const response = await connection.call(protocol.initProducerId, { transactionalId: null });

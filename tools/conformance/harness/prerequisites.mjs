@@ -86,6 +86,8 @@ export const flinkClassPath = () => join(jars('flink'), '*');
 export const avroClassPath = () => join(jars('avro-oracle'), '*');
 /** Class path of Kafka Connect. */
 export const connectClassPath = () => join(jars('connect'), '*');
+/** Class path of MirrorMaker 2. */
+export const mirrorMakerClassPath = () => join(jars('mirror-maker'), '*');
 /** Class path of Apache ZooKeeper's own command line. */
 export const zookeeperClassPath = () => join(jars('zookeeper-tools'), '*');
 export const grpcurl = () => join(cached('grpcurl', grpcurlVersion), 'grpcurl');
@@ -258,6 +260,7 @@ const providers = {
   avro: () => copyJars('avro-oracle'),
   flink: () => copyJars('flink'),
   connect: () => copyJars('connect'),
+  mirrorMaker: () => copyJars('mirror-maker'),
   zookeeperTools: () => copyJars('zookeeper-tools'),
   grpcurl: () =>
     once(join(grpcurl(), '..'), async (into) => {

@@ -1,0 +1,15 @@
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <!-- MirrorMaker 2, which a benchmark compares with mirror topics. Never part of the product. -->
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>milena</groupId>
+  <artifactId>mirror-maker</artifactId>
+  <version>1</version>
+  <packaging>pom</packaging>
+  <dependencies>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-mirror</artifactId>
+      <version>4.3.1</version>
+    </dependency>
+  </dependencies>
+</project>
