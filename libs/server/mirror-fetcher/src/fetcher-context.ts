@@ -3,7 +3,7 @@ import type { Platform, RateLimitedWarning } from '@milena/platform';
 import type { MirrorReporter } from './mirror-reporter';
 import type { SourceClients } from './source-clients';
 
-/** Reads the `mirror.fetch.*` configs. */
+/** Reads the `mirror.fetch.*` configs, and the name of the schema registry's topic. */
 export function fetchSettings(server: ServerConfig) {
   return {
     bytesMax: server.number('mirror.fetch.max.bytes'),
@@ -11,6 +11,7 @@ export function fetchSettings(server: ServerConfig) {
     intervalMs: server.number('mirror.fetch.interval.ms'),
     timeoutMs: server.number('mirror.fetch.timeout.ms'),
     backoffMsMax: server.number('mirror.fetch.backoff.max.ms'),
+    schemasTopic: server.string('schema.registry.topic'),
   };
 }
 

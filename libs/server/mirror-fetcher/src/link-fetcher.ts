@@ -185,8 +185,9 @@ export class LinkFetcher implements LinkContext {
     this.#partitions.get(mirrored)?.remove(mirrored);
     this.#partitions.set(mirrored, fetcher);
     mirrored.setSource(source);
-    if (!mirrored.hasStart && mirrored.leader.logEndOffset === 0 && this.link.settings.startTimestampMs > 0)
-      mirrored.lookup = 'start-timestamp';
+    // New records may have old schemas, so the registry's topic is always mirrored from its start.
+    const skipsOld = this.link.settings.startTimestampMs > 0 && mirrored.topic !== this.context.settings.schemasTopic;
+    if (skipsOld && !mirrored.hasStart && mirrored.leader.logEndOffset === 0) mirrored.lookup = 'start-timestamp';
     fetcher.add(mirrored);
   }
 }

@@ -7,6 +7,7 @@ import { compileTopicSelector, planAcls } from '@milena/mirror';
 import { failure, inBatches, success, type Result } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
 import { changeMirrors } from './change-mirrors';
+import { readFailure } from './read-failure';
 import type { Round } from './round';
 
 /**
@@ -35,11 +36,7 @@ export async function syncAcls(round: Round): Promise<Result<void>> {
 async function readAcls(round: Round): Promise<Result<readonly Acl[]>> {
   const sent = await round.client.pool.requestAny(describeAcls, ALL_ACLS);
   const response = sent.ok ? responseResult(sent.value) : sent;
-  if (!response.ok) {
-    const { code, message } = response.error;
-    const advice = code === 'CLUSTER_AUTHORIZATION_FAILED' ? " The link's user needs DESCRIBE on the cluster." : '';
-    return failure(code, `Cannot read the ACLs of the source: ${message}${advice}`);
-  }
+  if (!response.ok) return readFailure('ACLs', 'DESCRIBE', response.error);
   const slicer = new TimeSlicer(round.platform);
   const acls: Acl[] = [];
   for (const { acls: entries, ...resource } of response.value.resources) {

@@ -6,6 +6,7 @@ import { describeClientQuotas } from '@milena/kafka-protocol';
 import { quotaEntityOnWire, quotaEntityText, quotaKey, type ClientQuotaRecord } from '@milena/metadata';
 import { failure, inBatches, success, type Result } from '@milena/model';
 import { changeMirrors } from './change-mirrors';
+import { readFailure } from './read-failure';
 import type { Round } from './round';
 
 /**
@@ -39,12 +40,7 @@ export async function syncQuotas(round: Round): Promise<Result<void>> {
 async function readQuotas(round: Round): Promise<Result<ReadonlyMap<string, ClientQuotaRecord>>> {
   const sent = await round.client.pool.requestAny(describeClientQuotas, { components: [], strict: false });
   const response = sent.ok ? responseResult(sent.value) : sent;
-  if (!response.ok) {
-    const { code, message } = response.error;
-    const isDenied = code === 'CLUSTER_AUTHORIZATION_FAILED';
-    const advice = isDenied ? " The link's user needs DESCRIBE_CONFIGS on the cluster." : '';
-    return failure(code, `Cannot read the quotas of the source: ${message}${advice}`);
-  }
+  if (!response.ok) return readFailure('quotas', 'DESCRIBE_CONFIGS', response.error);
   const quotas = new Map<string, ClientQuotaRecord>();
   for (const { entity: components, values } of response.value.entries ?? []) {
     try {
