@@ -141,7 +141,8 @@ describe('rolling', () => {
     const log = open();
     fill(log, 1);
     valueOf(log.appendAsFollower(batch(1, { baseOffset: at(2 ** 31 + 10) })));
-    expect(log.segmentCount).toBe(2);
+    // The segment at the log end offset is too far below the batch as well, and stays empty.
+    expect(log.segmentCount).toBe(3);
     expect(contents(log)).toEqual(['0..1@0', `${2 ** 31 + 10}..${2 ** 31 + 10}@0`]);
   });
 });

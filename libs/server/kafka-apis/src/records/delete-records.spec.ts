@@ -1,6 +1,6 @@
 import { deleteRecords } from '@milena/kafka-protocol';
 import { errorCode } from '@milena/model';
-import { AUDIT, EVENTS, FakeBroker, testUuid, topicRecords } from '../testing/fake-broker';
+import { AUDIT, EVENTS, FakeBroker, mirrorRecord, testUuid, topicRecords } from '../testing/fake-broker';
 
 describe('DeleteRecords', () => {
   it('deletes from existing partitions, and returns their low watermarks', async () => {
@@ -30,6 +30,15 @@ describe('DeleteRecords', () => {
       { topicPartition: { topic: EVENTS.name, partition: 0 }, before: 5 },
       { topicPartition: { topic: AUDIT.name, partition: 0 }, before: 'high-watermark' },
     ]);
+  });
+
+  it('rejects a read-only mirror', async () => {
+    const broker = new FakeBroker();
+    broker.commit([mirrorRecord(AUDIT)]);
+    const topics = [{ name: AUDIT.name, partitions: [{ partitionIndex: 0, offset: 5 }] }];
+    const response = await broker.call(deleteRecords, 2, { topics, timeoutMs: 900 });
+    expect(response.topics).toMatchObject([{ partitions: [{ errorCode: errorCode('POLICY_VIOLATION') }] }]);
+    expect(broker.deletions).toEqual([]);
   });
 
   it('rejects compact-only and internal topics', async () => {

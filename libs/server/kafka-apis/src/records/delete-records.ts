@@ -46,7 +46,10 @@ export const deleteRecordsApi: ApiHandler<typeof deleteRecords> = {
   },
 };
 
-/** Validates a deletion. The topic must not be internal or a read-only mirror, and its `cleanup.policy` must include `delete`. */
+/**
+ * Validates a deletion. The topic must not be internal or a read-only mirror, and its `cleanup.policy` must include
+ * `delete`.
+ */
 export function checkedDeletion(
   image: MetadataImage,
   config: BrokerConfig,

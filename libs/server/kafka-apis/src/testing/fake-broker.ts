@@ -118,6 +118,13 @@ export function topicRecords({ name, id }: { name: string; id: Uuid }, leaders: 
   ];
 }
 
+/** The record that makes a topic a read-only mirror. */
+export function mirrorRecord({ id: topicId }: { id: Uuid }): MetadataRecord {
+  const ids = { topicId, linkId: testUuid(90), sourceTopicId: testUuid(91) };
+  const unset = { failure: '', promotion: undefined, firstWritableEpoch: undefined };
+  return { type: 'MirrorTopicRecord', ...ids, ...unset, version: 1, state: 'mirroring', changedAtMs: 0 };
+}
+
 function replayed(image: MetadataImage, records: readonly MetadataRecord[]): MetadataDelta {
   const delta = createDelta(image);
   let next: number = image.provenance.offset + 1;

@@ -1,7 +1,7 @@
 import type { AddTransactionPartitions } from '@milena/cluster-protocol';
 import { addOffsetsToTxn, addPartitionsToTxn } from '@milena/kafka-protocol';
 import { errorCode, failure, success, type ErrorName } from '@milena/model';
-import { AUDIT, EVENTS, FakeBroker } from '../testing/fake-broker';
+import { AUDIT, EVENTS, FakeBroker, mirrorRecord } from '../testing/fake-broker';
 
 function broker(error: ErrorName = 'NONE') {
   const fake = new FakeBroker();
@@ -42,6 +42,15 @@ describe('AddPartitionsToTxn', () => {
     const { fake, requested } = broker();
     const response = await fake.call(addPartitionsToTxn, 3, old([EVENTS.name, 'none']));
     const expected = [outcome(EVENTS.name, 'OPERATION_NOT_ATTEMPTED'), outcome('none', 'UNKNOWN_TOPIC_OR_PARTITION')];
+    expect(response.resultsByTopicV3AndBelow).toEqual(expected);
+    expect(requested).toEqual([]);
+  });
+
+  it('adds nothing when one of the topics is a read-only mirror', async () => {
+    const { fake, requested } = broker();
+    fake.commit([mirrorRecord(AUDIT)]);
+    const response = await fake.call(addPartitionsToTxn, 3, old([EVENTS.name, AUDIT.name]));
+    const expected = [outcome(EVENTS.name, 'OPERATION_NOT_ATTEMPTED'), outcome(AUDIT.name, 'POLICY_VIOLATION')];
     expect(response.resultsByTopicV3AndBelow).toEqual(expected);
     expect(requested).toEqual([]);
   });

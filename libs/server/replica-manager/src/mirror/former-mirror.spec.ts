@@ -1,3 +1,4 @@
+import { REMOTE_STORAGE_FEATURE } from '@milena/metadata';
 import { producerId, ZERO_OFFSET } from '@milena/model';
 import { TOPIC } from '../testing/cluster-fixture';
 import { MirroredTopic, SOURCE_PRODUCER, sourceBatch, sourceMarker } from '../testing/mirrored-topic';
@@ -39,6 +40,23 @@ describe('a mirror that becomes writable', () => {
     expect(read).toMatchObject({ lastStableOffset: 2, abortedTransactions: [{ producerId: SOURCE_PRODUCER }] });
   });
 
+  it('does not abort a transaction whose commit marker is corrupt', async () => {
+    const topic = await MirroredTopic.on([1]);
+    await topic.copy(OPEN, sourceMarker(1, 1));
+    const { log } = replicaOn(topic, 1);
+    log.roll();
+    await topic.makeWritable();
+    await topic.time.resolve(topic.broker(1).server.stop());
+    topic.kill(1);
+    const disk = topic.disk(1);
+    for (const name of disk.list(log.dir)) if (name.endsWith('.snapshot')) disk.removeFile(`${log.dir}/${name}`);
+    disk.open(`${log.dir}/${'0'.repeat(20)}.log`).pwrite(Buffer.of(0xff), OPEN.length + sourceMarker(1, 1).length - 2);
+    await topic.start(1);
+    await topic.settle();
+    expect(topic.latest(1)).toMatchObject({ error: 'NONE', offset: 2 });
+    expect(replicaOn(topic, 1).log.mirroredTransactions()).toHaveLength(1);
+  });
+
   const disturbances: Record<string, (topic: MirroredTopic) => Promise<unknown>> = {
     'on the leader': () => Promise.resolve(),
     'on a follower': (topic) => topic.elect(2),
@@ -47,6 +65,19 @@ describe('a mirror that becomes writable', () => {
       await topic.start(2);
       await topic.settle();
       await topic.elect(2);
+    },
+    'after a restart at the end of the remote log': async (topic) => {
+      topic.log.append([{ type: 'FeatureLevelRecord', name: REMOTE_STORAGE_FEATURE, featureLevel: 1 }]);
+      await topic.configure('remote.storage.enable', 'true');
+      await topic.commitEmpty(0);
+      replicaOn(topic, 1).log.roll();
+      await topic.upload();
+      topic.kill(2);
+      topic.replaceDisk(2);
+      await topic.start(2);
+      await topic.time.runUntil(() => topic.partition.isr.includes(2), 10_000);
+      await topic.elect(2);
+      expect(replicaOn(topic, 2).log.localLogStartOffset).toBe(4);
     },
     'after a move to another log directory': async (topic) => {
       const { logDirectories } = topic.broker(1).server.context;
@@ -61,7 +92,8 @@ describe('a mirror that becomes writable', () => {
     async (_, disturb) => {
       const topic = await MirroredTopic.on([1, 2], { directories: ['/data', '/b'] });
       const transactional = (at: number): Buffer => sourceBatch(at, 1, { producer: 'transactional' });
-      await topic.copy(OPEN, sourceMarker(1, 1), sourceBatch(2, 1, { producer: 'idempotent' }), transactional(3));
+      const other = sourceBatch(2, 1, { producer: 'idempotent', id: SOURCE_PRODUCER + 1 });
+      await topic.copy(OPEN, sourceMarker(1, 1), other, transactional(3));
       await topic.makeWritable();
       await disturb(topic);
       expect([...replicaOn(topic, topic.partition.leader).log.producers()]).toEqual([]);

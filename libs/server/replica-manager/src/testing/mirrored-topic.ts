@@ -3,7 +3,7 @@ import { NO_TIMESTAMP, offset, producerId, timestampMs, ZERO_OFFSET } from '@mil
 import { batchesOf, encodeBatch, encodeTransactionMarker, stampBatch } from '@milena/record-batch';
 import type { MirrorLeader } from '../mirror/mirror-leader';
 import { testUuid, TOPIC, type ClusterFixtureOptions } from './cluster-fixture';
-import { ReplicaFixture } from './replica-fixture';
+import { TieredFixture } from './tiered-fixture';
 import { replicaOn } from './transactional-writes';
 
 /** The id of the source's producer in `sourceBatch` and `sourceMarker`. */
@@ -28,6 +28,7 @@ interface SourceBatchOptions {
   /** The least size of a value. */
   readonly padding?: number;
   readonly producer?: 'idempotent' | 'transactional';
+  readonly id?: number;
 }
 
 interface MirroredTopicOptions extends ClusterFixtureOptions {
@@ -39,7 +40,7 @@ interface MirroredTopicOptions extends ClusterFixtureOptions {
 export function sourceBatch(
   at: number,
   epoch: number,
-  { records = 1, padding = 0, producer }: SourceBatchOptions = {},
+  { records = 1, padding = 0, producer, id = SOURCE_PRODUCER }: SourceBatchOptions = {},
 ): Buffer {
   return encodeBatch({
     baseOffset: offset(at),
@@ -49,7 +50,7 @@ export function sourceBatch(
       key: Buffer.from('key'),
       value: Buffer.from(`${at + delta}@${epoch}`.padEnd(padding)),
     })),
-    ...(producer && { producerId: producerId(SOURCE_PRODUCER), producerEpoch: 3, baseSequence: 0 }),
+    ...(producer && { producerId: producerId(id), producerEpoch: 3, baseSequence: 0 }),
     isTransactional: producer === 'transactional',
   });
 }
@@ -63,7 +64,7 @@ export function sourceMarker(at: number, epoch: number): Buffer {
 }
 
 /** Test fixture: `TOPIC` as a mirror on brokers that only replicate. A spec plays the fetcher and the controller. */
-export class MirroredTopic extends ReplicaFixture {
+export class MirroredTopic extends TieredFixture {
   /** Starts the brokers, and creates the mirror with the first of them as leader. */
   static async on(
     brokers: readonly number[],
