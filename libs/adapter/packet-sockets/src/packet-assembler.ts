@@ -24,7 +24,11 @@ export class PacketAssembler {
   #filled = 0;
   #partial: Buffer | undefined;
 
-  constructor(private readonly packetBytesMax: number) {}
+  /** A packet of up to `initialBufferBytes` is allocated at once, and so is copied only once. */
+  constructor(
+    private readonly packetBytesMax: number,
+    private readonly initialBufferBytes = INITIAL_BUFFER_BYTES,
+  ) {}
 
   /** Whether a packet is partly received. */
   get isMidPacket(): boolean {
@@ -86,7 +90,7 @@ export class PacketAssembler {
     const current = this.#partial;
     if (current !== undefined && current.length >= needed) return current;
     const grown = Buffer.allocUnsafe(
-      Math.min(this.#length, Math.max(INITIAL_BUFFER_BYTES, needed, (current?.length ?? 0) * 2)),
+      Math.min(this.#length, Math.max(this.initialBufferBytes, needed, (current?.length ?? 0) * 2)),
     );
     current?.copy(grown, 0, 0, this.#filled);
     this.#partial = grown;

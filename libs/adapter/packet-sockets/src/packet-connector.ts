@@ -75,7 +75,8 @@ function carryPackets(
   packetBytesMax: number,
 ): PacketConnection {
   const output = new SocketOutput(socket, () => undefined);
-  const assembler = new PacketAssembler(packetBytesMax);
+  // A client has few connections, and growing the buffer would copy every large Fetch response twice.
+  const assembler = new PacketAssembler(packetBytesMax, packetBytesMax);
   let reason = 'closed';
   const onPacket = (packet: Buffer): boolean => {
     handlers.onPacket(packet);
