@@ -3,11 +3,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.mjs';
 import { startCluster } from '../harness/cluster.mjs';
+import { RecordingKafkaClient } from '../harness/differential/kafka-protocol/recording-kafka-client.mjs';
 import { expect, until } from '../harness/process.mjs';
 import { administer } from '../harness/tiered-storage/restore.mjs';
 
 export const title = 'a link mirrors, verifies and promotes 10,000 topics and 10,000 groups';
-export const needs = [];
+export const needs = ['rawClient'];
 export const tier = 'full';
 export const timeoutMs = 1_200_000;
 export const isAlone = true;
@@ -15,7 +16,6 @@ export const covers = ['libs/server/mirror-coordinator/'];
 
 const COUNT = 10_000;
 const TOPICS_PER_REQUEST = 500;
-const CONCURRENT_CALLS = 20;
 /** The topics with a record. Group N has offset 1 in topic N modulo this. */
 const WRITTEN_COUNT = 100;
 
@@ -37,23 +37,26 @@ async function fill(source) {
     messages: [{ value: 'a' }],
   }));
   await producer.sendBatch({ topicMessages }).finally(() => producer.disconnect());
-  const call = gatewayCaller(source);
-  const indexes = Array(COUNT).keys();
-  const commit = async () => {
-    for (const index of indexes) {
-      const request = {
-        name: `groups/g${index}`,
-        topic: `topics/t${index % WRITTEN_COUNT}`,
-        position: 'LOG_POSITION_END',
-      };
-      await call('GroupService/ResetGroupOffsets', request);
-    }
-  };
-  await Promise.all(Array.from({ length: CONCURRENT_CALLS }, commit));
+  const broker = new RecordingKafkaClient(source.bootstrap, '');
+  // This creates the offsets topic.
+  await broker.request('FindCoordinator', 4, { CoordinatorType: 0, CoordinatorKeys: ['g0'] });
+  for (let index = 0; index < COUNT; index += 1) {
+    const Partitions = [{ Partition: 0, Offset: 1, LeaderEpoch: -1, Metadata: '' }];
+    const request = {
+      Group: `g${index}`,
+      Generation: -1,
+      Topics: [{ Topic: `t${index % WRITTEN_COUNT}`, Partitions }],
+    };
+    await until(`the commit of g${index}`, 30_000, async () => {
+      const { Topics } = await broker.request('OffsetCommit', 7, request);
+      return Topics?.[0].Partitions[0].ErrorCode === 0;
+    });
+  }
+  broker.close();
 }
 
 export async function run(note) {
-  const layout = { controllers: 1, brokers: 1, gateways: 1 };
+  const layout = { controllers: 1, brokers: 1 };
   const source = await startCluster(layout);
   let cluster;
   const timed = async (what, work) => {
@@ -63,7 +66,7 @@ export async function run(note) {
   };
   try {
     await fill(source);
-    cluster = await startCluster({ ...layout, brokers: 2 });
+    cluster = await startCluster({ ...layout, brokers: 2, gateways: 1 });
     const call = gatewayCaller(cluster);
     const mirror = (...args) => administer(cluster, ['mirror', ...args], { timeoutMs: 600_000 });
     const link = async () => (await call('MirrorService/GetMirrorLink', { name: 'mirrorLinks/prod' })).mirrorLink;
