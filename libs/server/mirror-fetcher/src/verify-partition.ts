@@ -95,7 +95,8 @@ class VerificationStep {
   async #fetchSource(source: PartitionClient): Promise<Result<SourceRange>> {
     const { fromOffset, endOffset } = this.request;
     const { link, topic } = this.verification;
-    const leader = await source.leader();
+    const leader = await source.client.metadata.uncachedLeader(source.partition);
+    if (!leader.ok) source.invalidate();
     if (!leader.ok) return leader;
     if (leader.value.topicId !== topic.sourceTopicId)
       return failure('INCONSISTENT_TOPIC_ID', `Topic '${source.partition.topic}' was re-created at the source.`);

@@ -75,6 +75,16 @@ export class MetadataCache {
     return found.ok ? this.#leaderIn(found.value, partition) : found;
   }
 
+  /**
+   * Requests the leader of a partition, and does not cache its topic. It is for a caller that visits each of many topics
+   * once: `leader` would request all earlier topics again with each new one.
+   */
+  async uncachedLeader(partition: TopicPartition): Promise<Result<Leader>> {
+    const reported = await this.#request([partition.topic]);
+    const topic = reported.ok ? merged(undefined, reported.value.get(partition.topic)) : reported;
+    return topic.ok ? this.#leaderIn(topic.value, partition) : topic;
+  }
+
   /** Makes the next lookup of this partition's leader refresh the metadata. */
   invalidate(partition: TopicPartition): void {
     this.#stale.add(topicPartitionName(partition));
@@ -122,15 +132,20 @@ export class MetadataCache {
     await pause(timers, Math.max(0, this.#requestedMs + REFRESH_INTERVAL_MS_MIN - clock.monotonicMs()), this.closed);
     this.#requestedMs = clock.monotonicMs();
     const names = [...this.#topics.keys()];
+    const reported = await this.#request(names);
+    if (!reported.ok) return reported;
+    for (const name of names) this.#topics.set(name, merged(this.#topics.get(name), reported.value.get(name)));
+    this.#stale.clear();
+    return success(undefined);
+  }
+
+  async #request(names: readonly string[]): Promise<Result<ReadonlyMap<string | null, ReportedTopic>>> {
     const body = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false };
     const response = await this.pool.requestAny(metadata, body);
     if (!response.ok) return response;
     const { brokers, topics } = response.value;
     this.pool.brokers = new Map(brokers.map(({ nodeId, host, port }) => [nodeId, { host, port }]));
-    const reported = new Map(topics.map((topic) => [topic.name, topic]));
-    for (const name of names) this.#topics.set(name, merged(this.#topics.get(name), reported.get(name)));
-    this.#stale.clear();
-    return success(undefined);
+    return success(new Map(topics.map((topic) => [topic.name, topic])));
   }
 }
 
