@@ -79,7 +79,7 @@ describe('a promotion', () => {
       'a broker cannot list its groups',
       (fixture) =>
         fixture.rewrite(listGroups, (response, id) =>
-          id === 2 ? { errorCode: errorCode('COORDINATOR_NOT_AVAILABLE') } : response,
+          id === 2 ? { errorCode: errorCode('COORDINATOR_NOT_AVAILABLE'), groups: [] } : response,
         ),
     ],
     ['a group may not be read', (fixture) => failGroups(fixture, 'GROUP_AUTHORIZATION_FAILED')],

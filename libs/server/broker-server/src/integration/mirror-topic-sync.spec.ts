@@ -8,7 +8,13 @@ import { LINK } from '../testing/mirror-fixture';
 const RESOURCE = { type: 'TOPIC', name: TOPIC.name } as const;
 
 function setConfig(name: string, value: string | undefined): MetadataRecord {
-  return { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: TOPIC.name, name, value };
+  return {
+    type: 'ConfigRecord',
+    resourceType: 'TOPIC',
+    resourceName: TOPIC.name,
+    name,
+    ...(value !== undefined && { value }),
+  };
 }
 
 /** Makes these source brokers report an error for every topic. */
