@@ -39,8 +39,10 @@ export function partitionProgress(
   const live = isReadOnly ? status.partition(topic.id, index) : undefined;
   const endOffset = known(isReadOnly ? live?.highWatermark : cutover?.mirrorEndOffset);
   const sourceEndOffset = isReadOnly ? status.sourceEndOffset(topic.id, index) : known(cutover?.sourceEndOffset);
+  // From a truncation on, the source has other records than the mirror.
+  const sharedEnd = stop?.reason === 'source-truncated' ? stop.offset : endOffset;
   const lag =
-    endOffset === undefined || sourceEndOffset === undefined ? undefined : Math.max(0, sourceEndOffset - endOffset);
+    sharedEnd === undefined || sourceEndOffset === undefined ? undefined : Math.max(0, sourceEndOffset - sharedEnd);
   const leaderless = topic.partition(index)?.leader === NO_NODE ? 'the partition has no leader' : '';
   return {
     endOffset,

@@ -56,8 +56,10 @@ export async function queryMirrorStatus(
     partition: (topicId, index) => partitions.get(topicId)?.get(index),
     sourceEndOffset(topicId, index) {
       // The leader of a paused or stopped partition does not fetch, and a new leader may never have reached the source.
+      // A leader that has stopped at a truncation knows only the end from before it.
+      const isTruncated = image.mirrorPartition(topicId, index)?.stop?.reason === 'source-truncated';
       const known = Math.max(
-        partitions.get(topicId)?.get(index)?.sourceEndOffset ?? -1,
+        isTruncated ? -1 : (partitions.get(topicId)?.get(index)?.sourceEndOffset ?? -1),
         sourceEnds.get(topicId)?.[index] ?? -1,
       );
       return known < 0 ? undefined : known;
