@@ -22,6 +22,36 @@ export function pageCommands(page, values) {
   return lines.filter((line) => line.startsWith('milena ')).map((line) => line.split(' ').slice(1));
 }
 
+/**
+ * Runs the `sh` blocks of a page in bash, with example values replaced. `functions` defines commands other than `milena`.
+ * @param {string} page
+ * @param {{ values: Record<string, string>, cwd: string, env?: NodeJS.ProcessEnv, functions?: string }} options
+ */
+export function pageRunner(page, { values, cwd, env, functions = '' }) {
+  const blocks = pageLines(page, 'sh', values).map((lines) => lines.join('\n'));
+  const notRun = new Set(blocks);
+  const prelude = `milena() { '${process.execPath}' '${milena}' "$@"; }\n${functions}`;
+  return {
+    /** Runs the first block that matches `pattern`, expects its exit code, and returns all that it printed. */
+    async step(pattern, code = 0) {
+      const block = blocks.find((each) => pattern.test(each));
+      expect(block !== undefined, `${page} has no command that matches ${pattern}`);
+      notRun.delete(block);
+      const result = await run('bash', ['-ec', `${prelude}\n${block}`], {
+        cwd,
+        env,
+        anyExit: true,
+        timeoutMs: 180_000,
+      });
+      const printed = `${result.stdout}${result.stderr}`;
+      expect(result.code === code, `${block}\nexited with ${result.code}, not ${code}\n${printed}`);
+      return printed;
+    },
+    /** Fails if the page has a block that no step has run. */
+    expectAllRun: () => expect(notRun.size === 0, `these commands of ${page} did not run:\n${[...notRun].join('\n')}`),
+  };
+}
+
 /** Runs `milena` with JSON output, and expects an exit code. `json` is undefined if the command printed nothing. */
 export async function milenaExits(code, args, options = {}) {
   const result = await run(process.execPath, [milena, ...args, '-o', 'json'], { ...options, anyExit: true });

@@ -10,6 +10,8 @@ export const NOT_SECURED = {
     'deployment/auto-format',
     'deployment/kubernetes',
     'deployment/production-hosts',
+    'mirror/migration-as-documented',
+    'mirror/standby-as-documented',
     'observability/dashboards-and-alerts',
     'schema-registry/access-control',
     'security/authentication',
@@ -73,7 +75,11 @@ export const NOT_SECURED = {
     'zookeeper/',
   ],
   "uses Kafka's TransactionalMessageCopier, which takes no security settings": ['transactions/exactly-once'],
-  'runs two clusters at the same time': ['mirror/many-topics-and-groups', 'tiered-storage/shared-prefix'],
+  'runs two clusters at the same time': [
+    'console/mirrors',
+    'mirror/many-topics-and-groups',
+    'tiered-storage/shared-prefix',
+  ],
   'needs CLUSTER_ACTION, which the user of a secured cluster lacks': ['admin/nodes-configs-and-groups'],
   'needs the canary secrets, which servers with TLS do not get': ['security/secret-leak-detection'],
 };
