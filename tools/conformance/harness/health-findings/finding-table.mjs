@@ -10,6 +10,7 @@ import { certificateRows } from './certificate-rows.mjs';
 import { diskRows } from './disk-rows.mjs';
 import { loadRows } from './load-rows.mjs';
 import { migrationRows } from './migration-rows.mjs';
+import { mirrorRows } from './mirror-rows.mjs';
 import { placementRows } from './placement-rows.mjs';
 import { quorumRows } from './quorum-rows.mjs';
 import { registryRows } from './registry-rows.mjs';
@@ -27,6 +28,7 @@ export const ROW_GROUPS = [
   registryRows,
   tieringRows,
   backupKeyRows,
+  mirrorRows,
   certificateRows,
 ];
 

@@ -11,6 +11,7 @@ import { clusterHealth, healthOf } from './cluster-health';
 import { eventLoopFindings } from './event-loop-findings';
 import type { BrokerReports } from './finding';
 import { migrationFindings } from './migration-findings';
+import { mirrorFindings } from './mirror-findings';
 import { aheadFindings, GATEWAY_AHEAD, GATEWAY_NOT_CAUGHT_UP, noActiveController } from './quorum-findings';
 import { voterFindings } from './voter-findings';
 
@@ -22,7 +23,7 @@ export async function checkHealth(context: GatewayContext, call: AdminCall): Pro
   const metadata = context.metadata();
   if (!metadata.ok) return healthOf([GATEWAY_NOT_CAUGHT_UP]);
   const { image } = metadata.value;
-  const [reports, { nodes }, quorum, ofMigration, survey, storage, backups] = await Promise.all([
+  const [reports, { nodes }, quorum, ofMigration, survey, storage, backups, ofMirrors] = await Promise.all([
     queryBrokers(context, image, call),
     context.nodes.list(call, { skipsFencedBrokers: true }),
     describeQuorum(context, call),
@@ -30,6 +31,7 @@ export async function checkHealth(context: GatewayContext, call: AdminCall): Pro
     context.registry.survey(),
     queryStorage(context, image, call),
     queryTieredBrokers(context, image, { rpc: brokerBackupRpcs.getBackupStatus, request: {} }, call),
+    mirrorFindings(context, image, call),
   ]);
   const ofQuorum =
     quorum === undefined
@@ -47,6 +49,7 @@ export async function checkHealth(context: GatewayContext, call: AdminCall): Pro
     ...ofMigration,
     ...ofCertificates,
     ...ofEventLoops,
+    ...ofMirrors,
     ...backupFindings(image, { backups, storage }, nowMs),
   ]);
 }

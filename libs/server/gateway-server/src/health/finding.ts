@@ -32,6 +32,13 @@ export const FINDING_CODES = [
   'REPLICAS_AWAIT_OBJECT_STORE',
   'UPLOADS_DELAYED',
   'BACKUP_FAILING',
+  'MIRROR_LINK_FAILING',
+  'MIRROR_STOPPED',
+  'MIRROR_TOPIC_FAILED',
+  'MIRROR_SOURCE_WRITTEN',
+  'MIRROR_RECORDS_LOST',
+  'MIRROR_LAGGING',
+  'MIRROR_TOPICS_SKIPPED',
   'EVENT_LOOP_SATURATED',
   'CERTIFICATE_EXPIRING',
   'CA_EXPIRING',
@@ -39,6 +46,7 @@ export const FINDING_CODES = [
   'CONTROLLER_NOT_VOTER',
   'BROKER_SHUTTING_DOWN',
   'BROKER_IN_MAINTENANCE',
+  'MIRROR_PAUSED',
   'MOVES_STALLED',
   'INTERNAL_TOPIC_REPLICATION',
   'SINGLE_REPLICA_TOPICS',
@@ -60,7 +68,7 @@ export interface Finding {
   readonly problem: string;
   /** What the operator should do, as complete sentences. */
   readonly action: string;
-  /** Resource names of the affected topics, brokers or nodes. */
+  /** Resource names of the affected topics, brokers, nodes or mirror links. */
   readonly resources: readonly string[];
   /** The code of the finding that explains this one. That finding is in the same report, and has no cause itself. */
   readonly cause?: Finding['code'];

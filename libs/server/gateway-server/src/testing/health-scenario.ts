@@ -3,6 +3,8 @@ import {
   brokerBackupRpcs,
   brokerNodeRpcs,
   describeQuorumRpc,
+  mirrorCoordinatorRpcs,
+  mirrorFetcherRpcs,
   nodeRelayRpcs,
   nodeRpcs,
   registryRpcs,
@@ -13,6 +15,8 @@ import { failure, success } from '@milena/model';
 import { BrokerTiering_State } from '@milena/proto/admin/tiered_storage';
 import type { GetReplicationConfigResponse } from '@milena/proto/broker/broker_admin';
 import type { BackupStatus } from '@milena/proto/broker/broker_backup';
+import type { MirrorPartitionStatus } from '@milena/proto/broker/broker_mirror';
+import type { MirrorLinkStatus } from '@milena/proto/broker/broker_mirror_coordinator';
 import type { GetRemoteStorageResponse } from '@milena/proto/broker/remote_storage';
 import type { CallNodeRequest } from '@milena/proto/node/call_node';
 import type { GetStatusResponse } from '@milena/proto/registry/registry';
@@ -38,6 +42,11 @@ export interface Scenario {
   readonly storage?: Readonly<Record<number, Partial<Plain<GetRemoteStorageResponse>>>> | undefined;
   /** The brokers that report their part of the backup, with what differs from a current backup of the metadata. */
   readonly backups?: Readonly<Record<number, Partial<Plain<BackupStatus>>>>;
+  /** What every broker reports about mirror links and mirror partitions. */
+  readonly mirrors?: {
+    readonly links: Plain<MirrorLinkStatus>[];
+    readonly partitions: Plain<MirrorPartitionStatus>[];
+  };
   /** How long ago each voter was caught up. The first is the leader, 101. */
   readonly voterLagsMs?: readonly number[];
   /** How long ago each observer fetched, by node id. */
@@ -125,6 +134,7 @@ export async function cluster(scenario: Scenario = {}): Promise<GatewayFixture> 
       report,
       served(brokerNodeRpcs.callNode, getNode),
       ...tieringRpcs(fixture, scenario, Number(id)),
+      ...mirrorRpcs(scenario),
     );
   }
   const gateways = idsOf('gateway').map((nodeId) => ({ nodeId, roles: ['gateway'] }));
@@ -146,6 +156,13 @@ function tieringRpcs(fixture: GatewayFixture, { storage, backups }: Scenario, id
   return [
     served(brokerAdminRpcs.getRemoteStorage, () => success({ ...WORKING_STORAGE, ...storage?.[id] })),
     ...(backups?.[id] ? [served(brokerBackupRpcs.getBackupStatus, () => success({ status } as never))] : []),
+  ];
+}
+
+function mirrorRpcs({ mirrors: { links, partitions } = { links: [], partitions: [] } }: Scenario) {
+  return [
+    served(mirrorCoordinatorRpcs.describeMirrorLinks, () => success({ links })),
+    served(mirrorFetcherRpcs.describeMirrorPartitions, () => success({ partitions })),
   ];
 }
 
