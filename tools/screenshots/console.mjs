@@ -9,6 +9,8 @@ import { root } from '../conformance/harness/cluster.mjs';
 import { adminCalls, consoleUrl } from '../conformance/harness/console/admin-calls.mjs';
 import { withConsoleCluster } from '../conformance/harness/console/console-cluster.mjs';
 import { openConsole } from '../conformance/harness/console/console-tab.mjs';
+import { OperatedCluster } from '../conformance/harness/health-findings/operated-cluster.mjs';
+import { startMilenaSource } from '../conformance/harness/mirror/milena-source.mjs';
 
 const VIEWPORT = { width: 1280, height: 800 };
 /** Time for the chart of a group's lag, which the browser collects, to fill its width. */
@@ -75,6 +77,19 @@ async function addExamples(cluster) {
   };
 }
 
+/** Shows a link with a stopped partition. It comes last, because the cluster is then no longer healthy. */
+async function shootMirrors(tab, cluster) {
+  const mirror = await startMilenaSource(new OperatedCluster(cluster), { brokers: 2 });
+  try {
+    await mirror.createLink();
+    for (const topic of ['invoices', 'returns', 'stock']) await mirror.createMirroredTopic(topic, 3);
+    await mirror.loseRecords('returns', 3);
+    await shoot(tab, 'mirrors', '/mirrors/prod', 8 * SETTLE_MS);
+  } finally {
+    await mirror.stop();
+  }
+}
+
 buildIfChanged();
 await withConsoleCluster({ demo: true }, async (cluster) => {
   await withBrowser(async (browser) => {
@@ -88,5 +103,6 @@ await withConsoleCluster({ demo: true }, async (cluster) => {
     await cluster.kill9('controller', await cluster.activeController());
     await cluster.activeController();
     await shoot(await open('dark'), 'quorum', '/quorum', 4 * SETTLE_MS);
+    await shootMirrors(await open('light'), cluster);
   });
 });

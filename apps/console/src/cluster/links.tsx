@@ -44,6 +44,7 @@ export function ResourceLink({ name }: { readonly name: string }): ReactNode {
   const [collection, id = '', , partition] = name.split('/');
   if (collection === 'brokers') return <Link href={`/brokers/${encodeURIComponent(id)}`}>Broker {id}</Link>;
   if (collection === 'nodes') return <Link href="/quorum">Node {id}</Link>;
+  if (collection === 'mirrorLinks') return <Link href={`/mirrors/${encodeURIComponent(id)}`}>Link {id}</Link>;
   if (collection !== 'topics') return name;
   return <Link href={`/topics/${encodeURIComponent(id)}`}>{partition === undefined ? id : `${id}-${partition}`}</Link>;
 }

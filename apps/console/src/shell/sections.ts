@@ -68,6 +68,13 @@ export const SECTIONS: readonly Section[] = [
     ...lazyPage(async () => (await import('../pages/transactions/transactions-page')).TransactionsPage),
   },
   {
+    path: '/mirrors',
+    label: 'Mirrors',
+    icon: 'M12 3v18M8 7 3 17h5zm8 0 5 10h-5z',
+    describesCluster: true,
+    ...lazyPage(async () => (await import('../pages/mirrors/mirrors-page')).MirrorsPage),
+  },
+  {
     path: '/metadata',
     label: 'Metadata log',
     icon: 'M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18m0 4v5l3 2',

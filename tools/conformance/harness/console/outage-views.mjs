@@ -14,6 +14,7 @@ export const VIEWS = [
   ...['subject', 'versions', 'diff', 'check'].map((view) => `/schemas/${view}?id=orders-value`),
   ...['/groups', ...['offsets', 'members', 'configs'].map((view) => `/groups/${view}?id=billing`)],
   ...['/transactions', '/transactions/hanging', '/transactions/detail?id=pay'],
+  '/mirrors',
   ...['/metadata', '/metadata/state', '/metadata/records/1'],
   ...['/zookeeper', '/zookeeper/sessions', '/zookeeper/migration'],
   ...['/security', '/security/users', '/security/acls', '/security/quotas', '/security/explain'],

@@ -14,6 +14,7 @@ import { Badge } from '../../ui/notices';
 import { Page } from '../../ui/page';
 import { useOrderBy } from '../../ui/use-order-by';
 import { useUrlState } from '../../ui/use-url-state';
+import { MirrorBadge } from './mirror-badge';
 import { CreateTopicForm } from './topic-forms';
 import { HEALTH_FILTERS, TopicHealth } from './topic-health';
 
@@ -34,11 +35,12 @@ const COLUMNS: readonly Column<Topic>[] = [
     title: 'Topic',
     kind: 'text',
     sortField: 'name',
-    cell: ({ name, internal, tiered, configs }) => (
+    cell: ({ name, internal, tiered, configs, mirror }) => (
       <>
         <TopicLink topic={name.slice('topics/'.length)} /> {internal && <Badge>internal</Badge>}{' '}
         {!internal && configs['cleanup.policy']?.includes('compact') && <Badge>compacted</Badge>}
         {tiered && <Badge>tiered</Badge>}
+        <MirrorBadge topic={name.slice('topics/'.length)} mirror={mirror} />
       </>
     ),
   },

@@ -9,6 +9,7 @@ import { ActionButton } from '../../ui/action';
 import { Stats } from '../../ui/facts';
 import { NotFoundPage, Page, Tabs } from '../../ui/page';
 import { QueryView, useIsStale } from '../../ui/query-view';
+import { MirrorBadge } from './mirror-badge';
 import { PartitionList } from './partition-list';
 import { PartitionsByBroker } from './partitions-by-broker';
 import { RecordBrowser } from './records/record-browser';
@@ -61,7 +62,14 @@ export function TopicView(props: { readonly topic: string; readonly view: string
     <Page
       title={props.topic}
       parent={{ label: 'Topics', href: '/topics' }}
-      description={query.data?.topic && <TopicHealth topic={measured ?? query.data.topic} />}
+      description={
+        query.data?.topic && (
+          <>
+            <TopicHealth topic={measured ?? query.data.topic} />{' '}
+            <MirrorBadge topic={props.topic} mirror={query.data.topic.mirror} />
+          </>
+        )
+      }
       actions={actions}
     >
       <QueryView query={query}>
