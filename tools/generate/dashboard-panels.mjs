@@ -255,6 +255,38 @@ const tieredStorage = {
   ],
 };
 
+const LINK = 'link=~"$link"';
+const mirror = (name, ...matchers) => select(`milena_mirror_${name}`, LINK, ...matchers);
+const mirrorRate = (name) => `sum by (link) (${rate(`milena_mirror_${name}_total`, LINK)})`;
+const mirrorByTopic = (name, how) => ({ '{{topic}}': `topk(20, ${how} by (topic) (${mirror(name)}))` });
+
+const mirrorTopics = {
+  title: 'Mirror topics',
+  variables: [{ name: 'link', metric: 'milena_mirror_topics', label: 'link' }],
+  stats: [
+    ['Highest lag, in seconds', `max(${mirror('lag_seconds')})`],
+    ['Lag, in records', `sum(${mirror('lag_records')})`],
+    ['Stopped partitions', `sum(${mirror('stopped_partitions')})`],
+    ['Failed topics', `sum(${mirror('topics', 'state="failed"')})`],
+    ['Conflicting topics', `sum(${mirror('conflicting_topics')})`],
+    ['Records beyond the cutover', `sum(${mirror('records_after_cutover')})`],
+  ],
+  graphs: [
+    ['Lag in time, top 20', 's', mirrorByTopic('lag_seconds', 'max')],
+    ['Lag in records, top 20', 'short', mirrorByTopic('lag_records', 'sum')],
+    ['Bytes fetched', 'Bps', { '{{link}}': mirrorRate('fetched_bytes') }],
+    ['Wait for the rate limit, in seconds per second', 'short', { '{{link}}': mirrorRate('throttled_seconds') }],
+    ['Topics by state', 'short', { '{{state}}': `sum by (state) (${mirror('topics')})` }],
+    ['Time since the last sync', 's', { '{{link}}': `max by (link) (${mirror('link_sync_age_seconds')})` }],
+    ['Errors', 'cps', { '{{link}} fetch': mirrorRate('fetch_errors'), '{{link}} sync': mirrorRate('sync_errors') }],
+    [
+      'Lost offsets',
+      'cps',
+      { '{{link}} missed': mirrorRate('missed_offsets'), '{{link}} truncated': mirrorRate('truncated_offsets') },
+    ],
+  ],
+};
+
 /** The dashboards by file name. `stats` are the single numbers in the top row, as [title, PromQL]. */
 export const DASHBOARDS = {
   cluster,
@@ -263,4 +295,5 @@ export const DASHBOARDS = {
   'consumer-lag': consumerLag,
   'schema-registry': schemaRegistry,
   'tiered-storage': tieredStorage,
+  'mirror-topics': mirrorTopics,
 };

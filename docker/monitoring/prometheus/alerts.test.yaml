@@ -373,6 +373,86 @@ tests:
         eval_time: 30m
         exp_samples: *only-bad
 
+  - name: MilenaMirrorLinkFailing
+    interval: 1m
+    input_series:
+      - series: milena_mirror_link_sync_age_seconds{job="milena-bad",link="prod"}
+        values: 0+60x60
+      - series: milena_mirror_link_sync_age_seconds{job="milena-good",link="prod"}
+        values: 3x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaMirrorLinkFailing",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaMirrorLag
+    interval: 1m
+    input_series:
+      - series: milena_mirror_lag_seconds{job="milena-bad",link="prod",topic="orders"}
+        values: 0+60x60
+      - series: milena_mirror_lag_seconds{job="milena-good",link="prod",topic="orders"}
+        values: 0x28 90 0x31
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaMirrorLag",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaMirrorStopped
+    interval: 1m
+    input_series:
+      - series: milena_mirror_stopped_partitions{job="milena-bad",link="prod",topic="orders"}
+        values: 1x60
+      - series: milena_mirror_stopped_partitions{job="milena-good",link="prod",topic="orders"}
+        values: 0x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaMirrorStopped",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaMirrorTopicFailed
+    interval: 1m
+    input_series:
+      - series: milena_mirror_topics{job="milena-bad",link="prod",state="failed"}
+        values: 1x60
+      - series: milena_mirror_topics{job="milena-good",link="prod",state="failed"}
+        values: 0x60
+      - series: milena_mirror_topics{job="milena-bad",link="prod",state="mirroring"}
+        values: 0x60
+      - series: milena_mirror_topics{job="milena-good",link="prod",state="mirroring"}
+        values: 1x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaMirrorTopicFailed",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaMirrorRecordsLost
+    interval: 1m
+    input_series:
+      - series: milena_mirror_missed_offsets_total{job="milena-bad",link="prod"}
+        values: 0x20 7x40
+      - series: milena_mirror_missed_offsets_total{job="milena-good",link="prod"}
+        values: 7x60
+      - series: milena_mirror_truncated_offsets_total{job="milena-bad",link="prod"}
+        values: 0x60
+      - series: milena_mirror_truncated_offsets_total{job="milena-good",link="prod"}
+        values: 0x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaMirrorRecordsLost",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaMirrorSourceWritten
+    interval: 1m
+    input_series:
+      - series: milena_mirror_records_after_cutover{job="milena-bad",link="prod"}
+        values: 3x60
+      - series: milena_mirror_records_after_cutover{job="milena-good",link="prod"}
+        values: 0x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaMirrorSourceWritten",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
   - name: MilenaNoActiveController when no controller can be scraped
     interval: 1m
     input_series:

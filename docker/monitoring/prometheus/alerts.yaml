@@ -240,3 +240,50 @@ groups:
         annotations:
           summary: 'The part of the backup that {{ $labels.instance }} uploads is {{ $value | humanizeDuration }} old.'
           runbook_url: docs/operate/troubleshooting.md#the-backup-is-overdue
+
+      - alert: MilenaMirrorLinkFailing
+        expr: max by (job, link) (milena_mirror_link_sync_age_seconds) > 120
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Link {{ $labels.link }} has not synced with its source for {{ $value | humanizeDuration }}.'
+          runbook_url: docs/operate/troubleshooting.md#a-mirror-is-behind-or-has-stopped
+
+      - alert: MilenaMirrorLag
+        expr: max by (job, link) (milena_mirror_lag_seconds) > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A topic of link {{ $labels.link }} is {{ $value | humanizeDuration }} behind its source.'
+          runbook_url: docs/operate/troubleshooting.md#a-mirror-is-behind-or-has-stopped
+
+      - alert: MilenaMirrorStopped
+        expr: sum by (job, link, topic) (milena_mirror_stopped_partitions) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} partitions of mirror topic {{ $labels.topic }} have stopped.'
+          runbook_url: docs/operate/troubleshooting.md#a-mirror-is-behind-or-has-stopped
+
+      - alert: MilenaMirrorTopicFailed
+        expr: max by (job, link) (milena_mirror_topics{state="failed"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The source of link {{ $labels.link }} has deleted or re-created {{ $value }} topics.'
+          runbook_url: docs/operate/troubleshooting.md#a-mirror-is-behind-or-has-stopped
+
+      - alert: MilenaMirrorRecordsLost
+        expr: sum by (job, link) (increase(milena_mirror_missed_offsets_total[1h]) + increase(milena_mirror_truncated_offsets_total[1h])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Link {{ $labels.link }} has missed records, or deleted records that its source had lost.'
+          runbook_url: docs/operate/troubleshooting.md#a-mirror-is-behind-or-has-stopped
+
+      - alert: MilenaMirrorSourceWritten
+        expr: max by (job, link) (milena_mirror_records_after_cutover) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The source of link {{ $labels.link }} has {{ $value }} records beyond the cutover.'
+          runbook_url: docs/operate/troubleshooting.md#a-mirror-is-behind-or-has-stopped

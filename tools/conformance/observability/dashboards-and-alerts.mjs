@@ -6,6 +6,8 @@ import { brokenLinks } from '../../tidy/links.mjs';
 import { milenaJson, root, startCluster } from '../harness/cluster.mjs';
 import { startMember } from '../harness/clients/group-member.mjs';
 import { metadataOf, produceLines, readSome } from '../harness/clients/kcat.mjs';
+import { OperatedCluster } from '../harness/health-findings/operated-cluster.mjs';
+import { startMilenaSource } from '../harness/mirror/milena-source.mjs';
 import { prometheusProgram } from '../harness/prerequisites.mjs';
 import { expect, run as runProgram, until } from '../harness/process.mjs';
 import { monitoringFile, startPrometheus } from '../harness/prometheus.mjs';
@@ -59,7 +61,13 @@ async function rulesAreTested() {
 /** The queries of all panels and variables, with Grafana's variables replaced. */
 function dashboardQueries() {
   return readdirSync(monitoringFile('grafana', 'dashboards')).flatMap((name) => {
-    const values = { $job: 'milena.*', $topic: topicOfDashboard[name] ?? topic, $group: group, $__rate_interval: '1m' };
+    const values = {
+      $job: 'milena.*',
+      $topic: topicOfDashboard[name] ?? topic,
+      $group: group,
+      $link: 'prod',
+      $__rate_interval: '1m',
+    };
     const { panels, templating } = JSON.parse(read(monitoringFile('grafana', 'dashboards', name)));
     const ofVariables = templating.list
       .filter(({ type }) => type === 'query')
@@ -88,6 +96,7 @@ function expectedValues() {
     `count(kafka_server_fetcherlagmetrics_consumerlag{topic="${topic}"} == 0) == 6`,
     'kafka_network_requestmetrics_errors_total{request="Metadata",error="INVALID_TOPIC_EXCEPTION"} > 0',
     `${produce('local')} > 0 and ${produce('remote')} > 0 and ${produce('local')} + ${produce('remote')} <= ${produce('total')}`,
+    'sum(milena_mirror_fetched_bytes_total) > 0 and sum(milena_mirror_lag_records) == 0',
     'sum(milena_transactions_completed_total{outcome="commit"}) == 1',
     'sum(milena_transactions_completed_total{outcome="abort"}) == 0',
     'sum(milena_transactions_open{state="Ongoing"}) == 1',
@@ -157,7 +166,13 @@ export async function run(note) {
   try {
     const store = startDirectoryStore();
     cleanups.push(store.stop);
-    const options = { controllers: 1, brokers: 3, registries: 1, set: ['remote.log.backup.interval.ms=1000'] };
+    const options = {
+      controllers: 1,
+      brokers: 3,
+      gateways: 1,
+      registries: 1,
+      set: ['remote.log.backup.interval.ms=1000'],
+    };
     const cluster = await startCluster(store.clusterOptions({ ...options, readyWithinMs: 120_000 }));
     cleanups.push(() => cluster.stop());
     // A second cluster, because only a node with TLS reports the expiry of certificates.
@@ -177,6 +192,10 @@ export async function run(note) {
     ]);
     cleanups.push(prometheus.stop);
     await tieredTraffic(cluster);
+    const source = await startMilenaSource(new OperatedCluster(cluster));
+    cleanups.push(source.stop);
+    await source.createLink();
+    await source.createMirroredTopic('mirrored');
     await traffic(cluster, cleanups);
     for (const schema of ['"string"', 'invalid'])
       await registryCalls(cluster)('POST', `/subjects/${topic}/versions`, { schema });

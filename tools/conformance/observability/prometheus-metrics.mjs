@@ -6,6 +6,8 @@ import { startMember } from '../harness/clients/group-member.mjs';
 import { startKazoo } from '../harness/clients/kazoo.mjs';
 import { produceLines } from '../harness/clients/kcat.mjs';
 import { monitorPage, scrape, valueOf } from '../harness/clients/metrics-page.mjs';
+import { OperatedCluster } from '../harness/health-findings/operated-cluster.mjs';
+import { startMilenaSource } from '../harness/mirror/milena-source.mjs';
 import { expect, until } from '../harness/process.mjs';
 import { registryCalls } from '../harness/schema-registry.mjs';
 import { startDirectoryStore } from '../harness/tiered-storage/test-store.mjs';
@@ -32,6 +34,7 @@ const rolesOf = {
   Broker: ['broker'],
   Groups: ['broker'],
   'Tiered storage': ['broker'],
+  'Mirror topics': ['broker'],
   Controller: ['controller'],
   'Admin gateway': ['gateway'],
   'Schema registry': ['registry'],
@@ -149,6 +152,7 @@ function valuesAreTrue(pages) {
     ['kafka_controller_kafkacontroller_activecontrollercount', {}, 1],
     ['kafka_server_replicamanager_underreplicatedpartitions', {}, 0],
     ['kafka_server_brokertopicmetrics_messagesin_total', { topic }, records],
+    ['milena_mirror_topics', { link: 'prod', state: 'mirroring' }, 1],
     ['kafka_consumergroup_members', { consumergroup: group }, 1],
   ];
   for (const [name, labels, value] of wanted) {
@@ -169,7 +173,11 @@ export async function run(note) {
   const set = ['remote.log.backup.interval.ms=500'];
   const cluster = await startCluster(store.clusterOptions({ gateways: 1, shims: 2, registries: 1, set }));
   const open = [];
+  let source;
   try {
+    source = await startMilenaSource(new OperatedCluster(cluster));
+    await source.createLink();
+    await source.createMirroredTopic('mirrored');
     await traffic(cluster, open);
     for (const { role, id } of cluster.ready.processes)
       for (const path of ['/healthz', '/readyz']) {
@@ -185,6 +193,7 @@ export async function run(note) {
   } finally {
     for (const each of open) each.kill();
     await cluster.stop();
+    await source?.stop();
     await store.stop();
   }
 }
