@@ -108,7 +108,7 @@ async function collect({ cluster }, directory) {
     'mirror list -o json',
     'topic describe orders -o json',
     'cluster health -o json',
-    'why mirrorLinks/prod -o json',
+    'why orders-0 -o json',
     ...['metadata dump', `metadata at ${now}`].flatMap((each) => [each, `${each} -o json`, `${each} ${log} -o json`]),
     `debug bundle ${join(directory, 'bundle.tar.gz')}`,
   ];
