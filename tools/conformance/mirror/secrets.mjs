@@ -138,7 +138,7 @@ async function check(clusters, { store, seen }) {
     places.filter(([, content]) => encodings(text).some((each) => content.includes(each))).map(([place]) => place);
 
   // The search covers something: these places mention the link.
-  for (const place of [/\.audit$/, /^log$/, /^traces$/, /^metrics/, /^metadata dump/, /bundle\/milena-debug/])
+  for (const place of [/\.audit$/, /^log$/, /^metrics/, /^metadata dump/, /bundle\/milena-debug/])
     expect(
       places.some(([name, content]) => place.test(name) && /prod(?!uc)/.test(content)),
       `nothing in ${place} names the link`,

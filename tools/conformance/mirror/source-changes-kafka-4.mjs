@@ -3,7 +3,7 @@ import { checkSourceChanges, SHORT_SESSIONS } from '../harness/mirror/source-cha
 
 export const title =
   'a mirror of Apache Kafka 4.4 follows or reports truncation, retention, deletion and corruption, and loses nothing silently';
-export const needs = ['kcat', 'kafkaTools'];
+export const needs = ['kcat', 'rawClient', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 900_000;

@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -24,7 +25,8 @@ import org.apache.kafka.streams.kstream.Materialized;
  * {@code RUN} makes the values of this process unique. The lines {@code producers} and {@code consumers} on stdin stop
  * those applications cleanly. The program prints {@code acked TOPIC KEY VALUE} for each acknowledged or committed record,
  * {@code consumed TOPIC KEY VALUE} for each record whose offset its group has committed, and {@code stopped NAME}.
- * Any client error ends it.
+ * The line {@code read BOOTSTRAP [SECURITY_FILE]} starts a consumer of another cluster, which prints
+ * {@code mirrored TOPIC KEY VALUE}. Any client error ends the program.
  */
 public class MirrorWorkload {
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
@@ -49,6 +51,11 @@ public class MirrorWorkload {
     KafkaStreams streams = countPayments(args[2]);
     var input = new BufferedReader(new InputStreamReader(System.in));
     for (String line = input.readLine(); line != null; line = input.readLine()) {
+      String[] words = line.split(" ", -1);
+      if (words[0].equals("read")) {
+        start(() -> readMirror(words[1], words[2]));
+        continue;
+      }
       if (line.equals("producers")) {
         isProducing = false;
         for (Thread producer : producers) producer.join();
@@ -80,8 +87,11 @@ public class MirrorWorkload {
   }
 
   private static Properties config(Map<String, Object> settings) throws IOException {
+    return config(bootstrap, System.getenv().getOrDefault("MILENA_COMMAND_CONFIG", ""), settings);
+  }
+
+  private static Properties config(String bootstrap, String securityFile, Map<String, Object> settings) throws IOException {
     var config = new Properties();
-    String securityFile = System.getenv().getOrDefault("MILENA_COMMAND_CONFIG", "");
     if (!securityFile.isEmpty()) config.load(new FileReader(securityFile));
     config.put("bootstrap.servers", bootstrap);
     config.putAll(settings);
@@ -162,6 +172,23 @@ public class MirrorWorkload {
       }
     }
     return null;
+  }
+
+  /** Without an offset reset, a truncation that this consumer detects from leader epochs is an error. */
+  private static Void readMirror(String bootstrap, String securityFile) throws Exception {
+    Properties config = config(bootstrap, securityFile, Map.of("isolation.level", "read_committed", "auto.offset.reset", "none",
+        "max.poll.records", 10_000));
+    try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+      var partitions = new ArrayList<TopicPartition>();
+      for (String topic : List.of("events", "payments")) {
+        for (var each : consumer.partitionsFor(topic)) partitions.add(new TopicPartition(topic, each.partition()));
+      }
+      consumer.assign(partitions);
+      partitions.forEach(partition -> consumer.seek(partition, 0));
+      for (; ; Thread.sleep(PAUSE_MS)) {
+        for (var record : consumer.poll(Duration.ofMillis(PAUSE_MS))) print("mirrored", record.topic(), record.key(), record.value());
+      }
+    }
   }
 
   /** Counts the payments by account. No cache holds a count back, so `totals` must have every number once. */

@@ -31,6 +31,7 @@ export async function moveApplications(clusters, note, { underLoad, whilePromoti
     for (const topic of COMPACTED) await untilCleaned(source, topic);
     await clusters.createLink();
     for (const topic of TOPICS) await clusters.untilMirrored(topic);
+    workload.readMirror(cluster.bootstrap, javaSecurityFile());
     await expectProducerRejected(cluster);
     await underLoad?.(workload);
     await clusters.mirror('verify --topic events --topic payments --topic profiles');

@@ -5,7 +5,8 @@ import { crc32c } from '@node-rs/crc32';
 import kafkajs from 'kafkajs';
 import { batchesIn, flip } from '../bit-rot/segment-bytes.mjs';
 import { produceLines } from '../clients/kcat.mjs';
-import { expect } from '../process.mjs';
+import { rawClient } from '../prerequisites.mjs';
+import { expect, run } from '../process.mjs';
 import { kafkajsSecurity } from '../secured/client-security.mjs';
 import { administer } from '../tiered-storage/restore.mjs';
 import { compareReplicas, sourceDirectory, untilIdentical } from './compare-replicas.mjs';
@@ -39,6 +40,17 @@ async function whilePaused(clusters, topic, work) {
 async function deleteRecords({ source }, topic, offset) {
   await source.admin.fetchTopicOffsets(topic); // KafkaJS needs the topic in its metadata cache
   await source.admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: `${offset}` }] });
+}
+
+/** Changes the `consumer_byte_rate` of the link's user. KafkaJS has no such request. */
+async function alterQuota({ source }, operation) {
+  const entry = { Entity: [{ Type: 'user', Name: 'mirror' }], Ops: [{ Key: 'consumer_byte_rate', ...operation }] };
+  const input = `${JSON.stringify({ api: 'AlterClientQuotas', version: 1, body: { Entries: [entry] }, timeoutMs: 30_000 })}\n`;
+  const { stdout } = await run(rawClient(), [source.nodes[0].address], {
+    input,
+    env: { CONFORMANCE_CLIENT_SECURITY: undefined },
+  });
+  equal(JSON.parse(stdout).Entries[0].ErrorCode, 0);
 }
 
 /** Calls the Milena cluster with a KafkaJS admin client. */
@@ -131,6 +143,19 @@ async function missingPermission(clusters, topic) {
   await clusters.source.admin.deleteAcls({ filters: [acl] });
   await clusters.untilMirrored(topic);
   await clusters.untilTopic(topic, ({ errorMessage }) => !errorMessage);
+}
+
+/**
+ * Kafka responds to a fetch that exceeds a quota without any partition, and then mutes the connection.
+ * @type {Scenario}
+ */
+async function consumerQuota(clusters, topic) {
+  await mirrorTopic(clusters, topic);
+  await alterQuota(clusters, { Value: 100_000 });
+  for (let batch = 0; batch < 3; batch += 1) await clusters.produce(topic, 'x'.repeat(400_000));
+  await untilIdentical(clusters, topic);
+  await clusters.mirror(`verify --topic ${topic}`);
+  await alterQuota(clusters, { Remove: true });
 }
 
 /** @type {Scenario} */
@@ -313,6 +338,7 @@ const SCENARIOS = [
   logStartInsideABatch,
   behindRetention,
   missingPermission,
+  consumerQuota,
   deletedTopic,
   recreatedTopic,
   corruptBatch,

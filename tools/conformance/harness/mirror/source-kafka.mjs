@@ -98,6 +98,8 @@ const brokerProperties = (brokers, authorizer) => ({
   'inter.broker.listener.name': 'PLAINTEXT',
   'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
   'listener.name.secure.scram-sha-512.sasl.jaas.config': `${SCRAM_MODULE} required;`,
+  // The link must re-authenticate several times in a case.
+  'listener.name.secure.scram-sha-512.connections.max.reauth.ms': '20000',
   'authorizer.class.name': authorizer,
   'super.users': 'User:ANONYMOUS',
   'auto.create.topics.enable': 'false',

@@ -13,31 +13,39 @@ const WITHIN_MS = 240_000;
 const COMPACTION = { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0.01' };
 
 /** The topics that the applications need, with their configs. Each has three partitions. */
-export const WORKLOAD_TOPICS = { events: {}, payments: {}, profiles: COMPACTION, totals: {} };
+export const WORKLOAD_TOPICS = {
+  events: {},
+  payments: {},
+  profiles: COMPACTION,
+  totals: { 'compression.type': 'gzip', 'message.timestamp.type': 'LogAppendTime' },
+};
 
 /** The applications, and what they have reported in all their runs. */
 export class Workload {
   /** @type {Record<string, { topic: string, key: string, value: string }[]>} */
-  #reports = { acked: [], consumed: [], stopped: [] };
+  #reports = { acked: [], consumed: [], mirrored: [], stopped: [] };
   #stateDirectory = mkdtempSync(join(tmpdir(), 'milena-streams-'));
-  #runs = 0;
-  #process;
+  #processes = [];
   #errors = '';
 
   /** Starts the applications. Only `bootstrap` and the optional `securityFile` differ between runs. */
   start(bootstrap, securityFile = '') {
-    this.#process?.stdin.end();
-    this.#runs += 1;
     const java = ['-Xmx384m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', streamsClassPath()];
-    const program = [join(import.meta.dirname, 'MirrorWorkload.java'), bootstrap, `run${this.#runs}-`];
+    const program = [join(import.meta.dirname, 'MirrorWorkload.java'), bootstrap, `run${this.#processes.length}-`];
     const env = { ...process.env, MILENA_COMMAND_CONFIG: securityFile };
-    this.#process = spawn('java', [...java, ...program, this.#stateDirectory], { env });
-    this.#process.stdin.on('error', () => {}); // the process exited; its stderr has the reason
-    this.#process.stderr.on('data', (chunk) => (this.#errors = `${this.#errors}${chunk}`.slice(-6_000)));
-    createInterface({ input: this.#process.stdout }).on('line', (line) => {
+    const child = spawn('java', [...java, ...program, this.#stateDirectory], { env });
+    this.#processes.push(child);
+    child.stdin.on('error', () => {}); // the process exited; its stderr has the reason
+    child.stderr.on('data', (chunk) => (this.#errors = `${this.#errors}${chunk}`.slice(-6_000)));
+    createInterface({ input: child.stdout }).on('line', (line) => {
       const [event, topic, key, value] = line.split(' ');
       this.#reports[event].push({ topic, key, value });
     });
+  }
+
+  /** Starts a consumer of the mirror, which runs until `kill`. */
+  readMirror(bootstrap, securityFile = '') {
+    this.#processes.at(-1).stdin.write(`read ${bootstrap} ${securityFile}\n`);
   }
 
   /** Waits until the producers (`acked`) or the group (`consumed`) have handled more records of each of `topics`. */
@@ -50,7 +58,7 @@ export class Workload {
   /** Stops the `producers` or the `consumers` cleanly. */
   async stop(applications) {
     const before = this.#reports.stopped.length;
-    this.#process.stdin.write(`${applications}\n`);
+    this.#processes.at(-1).stdin.write(`${applications}\n`);
     await this.#until(`the ${applications} to stop`, () => this.#reports.stopped.length > before);
   }
 
@@ -68,7 +76,9 @@ export class Workload {
     await this.#until('the group to read everything', () => values('consumed').length >= acked.length);
     const totals = async () => (await readAll(bootstrap, 'totals')).map(([, , value]) => value);
     await this.#until('Streams to count everything', async () => (await totals()).length >= payments.length);
+    await this.#until("the mirror's consumer to read everything", () => values('mirrored').length >= acked.length);
     await this.stop('consumers');
+    expectSameValues("the mirror's consumer", values('mirrored'), acked);
     expectSameValues('the consumer group', values('consumed'), acked);
     const accounts = Map.groupBy(payments, ({ key }) => `account-${key}`);
     const counts = [...accounts].flatMap(([account, records]) => records.map((_, at) => `${account} ${at + 1}`));
@@ -80,7 +90,7 @@ export class Workload {
   }
 
   kill() {
-    this.#process?.kill('SIGKILL');
+    for (const child of this.#processes) child.kill('SIGKILL');
     rmSync(this.#stateDirectory, { recursive: true, force: true, maxRetries: 3 });
   }
 
@@ -90,7 +100,8 @@ export class Workload {
 
   #until(what, condition) {
     return until(what, WITHIN_MS, () => {
-      expect(this.#process.exitCode === null, `the Java applications have failed:\n${this.#errors}`);
+      const areRunning = this.#processes.every(({ exitCode }) => exitCode === null);
+      expect(areRunning, `the Java applications have failed:\n${this.#errors}`);
       return condition();
     });
   }
