@@ -44,6 +44,7 @@ async function check(clusters) {
   renameSync(`${node.data}-original`, node.data);
   await node.start();
   await node.isReady();
+  await source.admitLinkUser();
   await clusters.untilLink(({ errorMessage }) => !errorMessage);
   await clusters.produce('orders', 'b');
   await untilIdentical(clusters, 'orders');

@@ -71,7 +71,7 @@ export async function startSourceKafka({ version = '4.4', brokers = 1, set = {} 
     const source = describeSource({ kafka, security, secureAddresses });
     cleanUps.push(() => source.admin.disconnect());
     await source.admitLinkUser();
-    return { ...source, version, stop };
+    return Object.assign(source, { version, stop });
   } catch (error) {
     await stop();
     throw error;
@@ -130,7 +130,6 @@ function describeSource({ kafka, security, secureAddresses }) {
     connectionTimeout: 10_000,
     retry: { retries: 30, maxRetryTime: 2_000 },
   });
-  const admin = client.admin();
   // The environment may hold the credentials for a secured Milena cluster.
   const cli = (args, input, bootstrap = kafka.address) =>
     run(process.execPath, [milena, ...args, '-b', bootstrap], { input, env: { MILENA_COMMAND_CONFIG: '' } });
@@ -148,11 +147,14 @@ function describeSource({ kafka, security, secureAddresses }) {
     nodes: kafka.nodes,
     /** KafkaJS on the plaintext listeners. `admin` is connected. */
     client,
-    admin,
+    admin: client.admin(),
     /** Runs a `milena` command against the source, with optional standard input. */
     cli,
     /** Creates the link's user and its ACLs. Only a source whose data was replaced needs a second call. */
     async admitLinkUser() {
+      // KafkaJS fails if a topic that it has seen no longer exists.
+      await this.admin.disconnect();
+      const admin = (this.admin = client.admin());
       await admin.connect();
       const isComplete = async () => (await admin.describeCluster()).brokers.length === secureAddresses.length;
       await until('all brokers of the source', READY_WITHIN_MS, isComplete);
