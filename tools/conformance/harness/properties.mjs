@@ -36,11 +36,11 @@ export function propertiesModelledOn(path, id) {
 }
 
 /** The keys that give a broker with these properties one more listener. */
-export function withListener(properties, { name, protocol, address }) {
+export function withListener(properties, { name, protocol, address, advertised = address }) {
   const map = 'listener.security.protocol.map';
   return {
     listeners: `${properties.listeners},${name}://${address}`,
-    'advertised.listeners': `${properties['advertised.listeners']},${name}://${address}`,
+    'advertised.listeners': `${properties['advertised.listeners']},${name}://${advertised}`,
     [map]: `${properties[map] ?? 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT'},${name}:${protocol}`,
   };
 }

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { reservePort } from './properties.mjs';
 
-/** Starts a proxy to `target` (`host:port`) that delays all bytes by `latencyMs` in each direction. */
-export async function startSlowLink(target, latencyMs) {
+/** Starts a proxy at `listenHost` to `target` (`host:port`) that delays all bytes by `latencyMs` in each direction. */
+export async function startSlowLink(target, latencyMs, listenHost = '127.0.0.1') {
   const [host, targetPort] = target.split(':');
   const forward = (from, to) => {
     from.on('data', (chunk) => setTimeout(() => to.write(chunk), latencyMs));
@@ -16,6 +16,6 @@ export async function startSlowLink(target, latencyMs) {
     forward(upstream, socket);
   });
   const port = await reservePort();
-  await once(server.listen(port, '127.0.0.1'), 'listening');
-  return { address: `127.0.0.1:${port}`, close: () => server.close() };
+  await once(server.listen(port, listenHost), 'listening');
+  return { address: `${listenHost}:${port}`, close: () => server.close() };
 }

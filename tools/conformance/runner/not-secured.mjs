@@ -58,6 +58,7 @@ export const NOT_SECURED = {
     'storage/full-disk',
   ],
   'puts proxies between the nodes, whose configuration it writes itself': [
+    'mirror/failover-across-slow-link',
     'replication/grpc-only-kill-9',
     'replication/slow-links',
   ],

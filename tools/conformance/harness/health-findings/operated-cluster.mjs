@@ -103,6 +103,7 @@ export class OperatedCluster {
 
   configOf(id) {
     const { argv } = this.cluster.process(this.roleOf(id), id);
+    expect(argv.includes('--config'), `node ${id} has no process of its own`);
     return argv[argv.indexOf('--config') + 1];
   }
 
