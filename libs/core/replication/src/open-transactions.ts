@@ -41,13 +41,14 @@ export class OpenTransactions {
 
   /**
    * Returns the last stable offset (LSO) for this high watermark, and drops ended transactions whose marker is below
-   * it.
+   * it. The ongoing transaction of a producer that `isIgnored` does not count.
    */
-  lastStableOffset(highWatermark: Offset): Offset {
+  lastStableOffset(highWatermark: Offset, isIgnored?: (producerId: ProducerId) => boolean): Offset {
     if (this.#open.size === 0 && this.#ended.length === 0) return highWatermark;
     const committed = this.#ended.findIndex(({ lastOffset }) => lastOffset >= highWatermark);
     this.#ended.splice(0, committed < 0 ? this.#ended.length : committed);
-    let stable = minOffset(highWatermark, this.firstUndecided ?? highWatermark);
+    const first = isIgnored ? this.#open.entries().find(([id]) => !isIgnored(id))?.[1] : this.firstUndecided;
+    let stable = minOffset(highWatermark, first ?? highWatermark);
     for (const { firstOffset } of this.#ended) stable = minOffset(stable, firstOffset);
     return stable;
   }

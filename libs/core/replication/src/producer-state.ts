@@ -1,5 +1,6 @@
 import {
   failure,
+  maxOffset,
   NO_EPOCH,
   NO_OFFSET,
   NO_PRODUCER_ID,
@@ -130,6 +131,22 @@ export class ProducerState {
   }
 
   /**
+   * Returns the last stable offset of a log that starts at `logStartOffset`. A mirrored transaction does not hold it back
+   * once all its records are deleted: an unclean election can make the source forget the transaction, and if the source has
+   * also deleted those offsets, the mirror sees no divergence and never gets a marker.
+   */
+  lastStableOffset(highWatermark: Offset, logStartOffset: Offset): Offset {
+    const stable = this.transactions.lastStableOffset(highWatermark);
+    if (stable >= logStartOffset) return stable;
+    const isDeleted = (producerId: ProducerId): boolean => {
+      const entry = this.#producers.get(producerId);
+      const last = entry?.coordinatorEpoch === MIRROR_COORDINATOR_EPOCH ? entry.batches.at(-1) : undefined;
+      return last !== undefined && last.lastOffset < logStartOffset;
+    };
+    return maxOffset(logStartOffset, this.transactions.lastStableOffset(highWatermark, isDeleted));
+  }
+
+  /**
    * Validates a batch's producer epoch and sequence; its offsets are ignored. Batches without a producer id always
    * pass. Batches that brokers write themselves have no sequence.
    *
@@ -197,7 +214,7 @@ export class ProducerState {
     this.#put({
       producerId,
       epoch: producerEpoch,
-      batches: header.baseSequence === NO_SEQUENCE || isMirrored ? earlier : withNewest(earlier, of(header)),
+      batches: header.baseSequence === NO_SEQUENCE ? earlier : withNewest(earlier, of(header)),
       lastTimestamp: maxTimestamp,
       coordinatorEpoch: isMirrored ? MIRROR_COORDINATOR_EPOCH : (known?.coordinatorEpoch ?? NO_EPOCH),
       currentTxnFirstOffset: begins ? baseOffset : (known?.currentTxnFirstOffset ?? NO_OFFSET),

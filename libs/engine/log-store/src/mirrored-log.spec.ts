@@ -61,6 +61,26 @@ describe('a mirrored log', () => {
     expect([...recovered.producers()].map((each) => each.producerId)).toEqual([2]);
   });
 
+  it('does not hold the last stable offset back for a transaction whose records are all deleted', async () => {
+    const { disk, log } = mirroredLog();
+    const write = (id: number, baseOffset: number, baseSequence: number) => {
+      const producer = { producerId: producerId(id), producerEpoch: 0, baseSequence, isTransactional: true };
+      valueOf(log.appendAsFollower(batch(1, { ...producer, baseOffset: at(baseOffset) })));
+    };
+    write(1, 0, 0);
+    write(1, 1, 1);
+    valueOf(log.appendAsFollower(batchesAt(2)));
+    write(2, 3, 0);
+    valueOf(log.deleteRecordsBefore(at(1)));
+    expect(log.lastStableOffset(at(4))).toBe(1);
+    valueOf(log.deleteRecordsBefore(at(2)));
+    expect(log.lastStableOffset(at(4))).toBe(3);
+    await log.close();
+    // A crash can take the log start offset back, and the transaction then has a record again.
+    const reopened = open(disk, { cleanShutdown: true, recoveryPoint: at(4), logStartOffset: at(1) });
+    expect(reopened.lastStableOffset(at(4))).toBe(1);
+  });
+
   it('keeps a local producer out of an open, mirrored transaction with its id, also after a restart', async () => {
     const { disk, log } = mirroredLog();
     const producer = { producerId: producerId(1), producerEpoch: 0, baseSequence: 0, isTransactional: true };

@@ -1,6 +1,5 @@
 import {
   failure,
-  maxOffset,
   minOffset,
   type Offset,
   type ProducerId,
@@ -198,7 +197,7 @@ export class PartitionLog {
    * below the log start offset.
    */
   lastStableOffset(highWatermark: Offset): Offset {
-    return maxOffset(this.log.logStartOffset, this.log.producers.transactions.lastStableOffset(highWatermark));
+    return this.log.producers.lastStableOffset(highWatermark, this.log.logStartOffset);
   }
 
   /**
