@@ -6,6 +6,7 @@ import { BALANCING_BUGS } from './patches/balancing.mjs';
 import { BROKER_BUGS } from './patches/broker.mjs';
 import { MACHINE_BUGS } from './patches/machines.mjs';
 import { MIGRATION_BUGS } from './patches/migration.mjs';
+import { MIRROR_BUGS } from './patches/mirror.mjs';
 import { RAFT_BUGS } from './patches/raft.mjs';
 import { SCHEMA_REGISTRY_BUGS } from './patches/schema-registry.mjs';
 import { TIERED_STORAGE_BUGS } from './patches/tiered-storage.mjs';
@@ -21,6 +22,7 @@ export const PATCHED_BUGS = [
   ...MIGRATION_BUGS,
   ...SCHEMA_REGISTRY_BUGS,
   ...TIERED_STORAGE_BUGS,
+  ...MIRROR_BUGS,
 ];
 
 /** Returns a function that gives the absolute path of the one source file in libs whose path ends with `name`. */

@@ -10,7 +10,7 @@ interface LinkFault {
   readonly forMs: number;
 }
 
-/** Faults of the network between two clusters, in 60% of the runs. Within each cluster, `ClusterFaults` has its own. */
+/** Faults of the network between two clusters. Within each cluster, `ClusterFaults` has its own. */
 export class LinkFaults {
   readonly #stream: ChoiceStream<LinkFault>;
 
@@ -32,7 +32,6 @@ export class LinkFaults {
 
   async #run(): Promise<void> {
     const random = this.world.random.fork('link faults');
-    const isOn = random.chance(0.6);
     const some = (hosts: readonly string[]): readonly string[] =>
       random.chance(0.5) ? hosts : [pickOne(random, hosts)];
     const draw = (): LinkFault => ({
@@ -42,10 +41,7 @@ export class LinkFaults {
       forMs: random.chance(0.4) ? 0 : random.below(4_000),
     });
     for (;;) {
-      const fault = await this.#stream.next(
-        () => random.below(3_000),
-        () => (isOn ? draw() : undefined),
-      );
+      const fault = await this.#stream.next(() => random.below(3_000), draw);
       if (fault === undefined) return;
       for (const source of fault.sources) for (const mirror of fault.mirrors) this.#cut(source, mirror, fault.forMs);
     }

@@ -81,6 +81,13 @@ export class NamedCluster {
     for (const { machine } of [...this.nodes.controllers, ...this.brokers]) machine.retire();
   }
 
+  /** Reboots the machines on which a sync has failed. Their processes might otherwise exit long after the faults. */
+  rebootAfterDiskErrors(): void {
+    for (const { machine } of [...this.nodes.controllers, ...this.brokers]) {
+      if (machine.hasFailedSync) void machine.repair(() => Promise.resolve());
+    }
+  }
+
   client(name: string): KafkaClient {
     return new KafkaClient(this.world, this.bootstrap, name);
   }

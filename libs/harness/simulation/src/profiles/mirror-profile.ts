@@ -14,7 +14,6 @@ import { MirrorOperator } from '../workload/mirror/mirror-operator';
 import { MirrorTraffic } from '../workload/mirror/mirror-traffic';
 import { MirroredGroup } from '../workload/mirror/mirrored-group';
 import { internalTopics, PARTITIONS, SourceTraffic } from '../workload/mirror/source-traffic';
-import type { Worker } from '../workload/worker';
 import { createWorld, type World } from '../world';
 import { playWorld } from '../world-run';
 import type { ProfileOptions } from './profile-options';
@@ -79,7 +78,7 @@ class MirroredClusters {
     const random = world.random.fork('mirror profile');
     this.world = world;
     this.#guarantee = drawDurabilityGuarantee(random, world.choices);
-    this.#isUnclean = world.choices.setting('unclean elections', random.chance(0.6), [false]);
+    this.#isUnclean = world.choices.setting('unclean elections', random.chance(0.7), [false]);
     this.#syncIntervalMs = world.choices.setting('sync interval ms', pickOne(random, [200, 500, 1_500]), [500]);
     const shared = { world, plant: options.plant ?? {}, controllerKeys: () => SESSION_KEYS };
     const source = new NamedCluster({
@@ -115,13 +114,15 @@ class MirroredClusters {
     const prepared = Promise.all([this.sourceTraffic.createTopics(), this.#prepareMirror()]);
     await this.#until(run, 'the clusters could not be set up', prepared);
     const writers = [...this.sourceTraffic.createWorkers(), ...this.#groups];
-    const writing = runAll(writers);
+    const writing = Promise.all(writers.map((writer) => writer.run()));
     mirrorTraffic.start();
     await run(world.choices.setting('ms before the link', world.random.fork('link').below(2_000), [0]));
     await this.#until(run, 'the link could not be created', this.#operator.createLink());
-    const operating = this.#operator.run();
+    const stopWriters = (): void => writers.forEach((writer) => writer.stop());
+    const operating = this.#operator.run(stopWriters);
     await this.#playFaults(run);
-    for (const worker of [...writers, this.#operator]) worker.stop();
+    stopWriters();
+    this.#operator.stop();
     await this.#until(run, 'the operator got no response', operating);
     if (!this.#operator.isSourceDestroyed) {
       await this.#until(run, 'not every write to the source has ended', writing);
@@ -146,12 +147,33 @@ class MirroredClusters {
     await this.mirrorTraffic.prepare();
   }
 
+  /** Each kind of faults lasts for all, half or none of the time: with all at once, little is mirrored and nothing promoted. */
   async #playFaults(run: Run): Promise<void> {
+    const { world, source, mirror } = this;
+    const random = world.random.fork('shares of faults');
+    const faultyMs = world.choices.setting('faulty ms', FAULTY_MS, FAULTY_MS_SIMPLER);
+    const faults = Object.entries(this.#createFaults()).map(([name, injector]) => {
+      const share = world.choices.setting(`share of time with ${name}`, pickOne(random, [0, 0.5, 1, 1]), [0, 0.5]);
+      return { injector, endMs: share * faultyMs };
+    });
+    for (const { injector, endMs } of faults) if (endMs > 0) injector.start();
+    for (let passedMs = 0; passedMs < faultyMs; passedMs += CHECK_STATE_EVERY_MS) {
+      for (const { injector, endMs } of faults) if (endMs > 0 && endMs === passedMs) injector.heal();
+      await run(Math.min(CHECK_STATE_EVERY_MS, faultyMs - passedMs));
+      this.#checkState();
+    }
+    for (const { injector } of faults) injector.heal();
+    for (const cluster of [source, mirror]) cluster.rebootAfterDiskErrors();
+    const isPromoted = [...mirror.image().mirrorTopics.values()].some(({ state }) => state === 'promoted');
+    if (isPromoted) world.mark('a topic was promoted during the faults');
+  }
+
+  #createFaults(): Readonly<Record<string, { start(): void; heal(): void }>> {
     const { world, source, mirror, checkers } = this;
     const hostsOf = ({ brokers }: NamedCluster): readonly string[] => brokers.map(({ host }) => host);
-    const faults = [
-      new LinkFaults(world, { sources: hostsOf(source), mirrors: hostsOf(mirror) }),
-      new LeaderLosses({
+    return {
+      'faults of the link': new LinkFaults(world, { sources: hostsOf(source), mirrors: hostsOf(mirror) }),
+      'lost leaders': new LeaderLosses({
         ...source.nodes,
         world: source.world,
         image: source.image,
@@ -159,17 +181,9 @@ class MirroredClusters {
         forcesUncleanElections: this.#isUnclean,
         hasMissed: (log) => (checkers.sourceOf(log)?.committed?.header.nextOffset ?? 0) > log.logEndOffset + 5,
       }),
-      ...[source, mirror].map((cluster) => cluster.createFaults(this.#guarantee, PARTITIONS[0].topic)),
-    ];
-    for (const each of faults) each.start();
-    const faultyMs = world.choices.setting('faulty ms', FAULTY_MS, FAULTY_MS_SIMPLER);
-    for (let passedMs = 0; passedMs < faultyMs; passedMs += CHECK_STATE_EVERY_MS) {
-      await run(Math.min(CHECK_STATE_EVERY_MS, faultyMs - passedMs));
-      this.#checkState();
-    }
-    for (const each of faults) each.heal();
-    const isPromoted = [...mirror.image().mirrorTopics.values()].some(({ state }) => state === 'promoted');
-    if (isPromoted) world.mark('a topic was promoted during the faults');
+      'faults of the source': source.createFaults(this.#guarantee, PARTITIONS[0].topic),
+      'faults of the mirror': mirror.createFaults(this.#guarantee, PARTITIONS[0].topic),
+    };
   }
 
   /** Requires the read-only mirrors to reach the idle source, and their groups its offsets. */
@@ -193,8 +207,12 @@ class MirroredClusters {
     const readOnly = new Set(operator.readOnlyTopics.map(({ topicId }) => topicId));
     if (readOnly.size === 0) return;
     const producer = sourceTraffic.createProducer('last', LAST_PAUSE_MS_MAX);
+    // In the compacted topic, because a transaction whose records retention has deleted no longer counts as open.
+    const transactions = sourceTraffic.createTransactions('slow', [PARTITIONS[2]]);
+    const slow = { commits: true, rounds: 1, pauseMs: LAST_WRITES_MS + 2 * LAST_IDLE_MS };
+    const hasSlow = world.choices.setting('slow last transaction', world.random.fork('slow').chance(0.3), [false]);
     const writeAndCommit = async (): Promise<void> => {
-      const producing = producer.run();
+      const producing = Promise.all([producer.run(), hasSlow && transactions.transact(slow)]);
       await operator.cutOver({ do: 'promote', idleMs: LAST_IDLE_MS });
       await sleep(world.time.timers, LAST_WRITES_MS);
       producer.stop();
@@ -222,15 +240,11 @@ class MirroredClusters {
     for (const partition of mirrorPartitionsOf(truth.image)) {
       const history = checkers.mirrorOf(partition);
       if (history?.options.source.isCompacted !== false) checkCompactedReplicasMatch(world, brokers, [partition]);
-      else checkReplicasMatch(world, brokers, [partition], (_, { baseOffset }) => baseOffset < history.deletedEnd);
+      else checkReplicasMatch(world, brokers, [partition], (_, { baseOffset }) => baseOffset < history.logStartMax);
     }
     for (const node of brokers) {
       const image = node.image();
       if (image !== undefined) truth.checkImage(node.host, image);
     }
   }
-}
-
-function runAll(workers: readonly Worker[]): Promise<unknown> {
-  return Promise.all(workers.map((worker) => worker.run()));
 }

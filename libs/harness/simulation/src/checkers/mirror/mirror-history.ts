@@ -31,7 +31,9 @@ export class MirrorHistory {
   committed: MirrorBatch | undefined;
   /** The highest high watermark so far. */
   highWatermarkMax = 0;
-  /** The highest log start offset of any replica since the last truncation. */
+  /** The highest log start offset of any replica so far. */
+  logStartMax = 0;
+  /** The highest log start offset of a leader since the last truncation. */
   deletedEnd = 0;
   /** The topic's first writable leader epoch; Infinity while it is read-only. */
   firstWritableEpoch = Infinity;
@@ -91,7 +93,7 @@ export class MirrorHistory {
     const { stop, truncation, missedEndOffset, missedOffsetCount, truncatedOffsetCount } = now;
     if (stop !== undefined && was?.stop === undefined) {
       world.mark('a mirror stopped at a truncation of its source');
-      if (stop.reason !== 'source-truncated' || !this.#isDivergedAt(stop.offset))
+      if (stop.reason !== 'source-truncated' || !source.hasLostAny(stop.offset, stop.endOffset))
         this.report(MIRROR.reports, `it stopped at ${stop.offset} without a cause: ${stop.message}`);
     }
     if (missedOffsetCount > (was?.missedOffsetCount ?? 0)) {
@@ -106,14 +108,6 @@ export class MirrorHistory {
     if (truncation === undefined || truncation.leaderEpoch === was?.truncation?.leaderEpoch) return;
     if (!mayTruncate) this.report(MIRROR.deletions, `no operator has allowed the truncation to ${truncation.offset}`);
     this.#release(truncation.offset, truncatedOffsetCount - (was?.truncatedOffsetCount ?? 0));
-  }
-
-  /** Whether a batch that the mirror has had at or after `offset` is one that the source has lost. */
-  #isDivergedAt(offset: number): boolean {
-    const { source } = this.options;
-    return [...this.#batches.values()].some(
-      ({ header, original }) => header.nextOffset > offset && original !== undefined && source.isLost(original),
-    );
   }
 
   #release(offset: number, countedOffsets: number): void {
@@ -150,13 +144,15 @@ export class MirrorHistory {
 
   #checkLogStart({ host, logStart }: ReplicaView): void {
     const { source, hasRetention } = this.options;
-    this.deletedEnd = Math.max(this.deletedEnd, logStart);
+    this.logStartMax = Math.max(this.logStartMax, logStart);
     if (logStart <= source.logStartMax || (hasRetention && this.firstWritableEpoch < Infinity)) return;
     this.report(MIRROR.deletions, `${host} has log start offset ${logStart}, but the source ${source.logStartMax}`);
   }
 
   #led(replica: ReplicaView, { epoch, highWatermark, isServing }: LeaderView): void {
     this.highWatermarkMax = Math.max(this.highWatermarkMax, highWatermark);
+    if (epoch >= (this.#reported?.truncation?.leaderEpoch ?? 0))
+      this.deletedEnd = Math.max(this.deletedEnd, replica.logStart);
     while (this.committed !== undefined && !holds(replica, this.committed)) {
       // A deposed leader need not have what its successors have committed.
       if (epoch < this.#epoch || !isServing) return;
@@ -205,9 +201,9 @@ export class MirrorHistory {
     const gap = `the offsets from ${this.end} to ${baseOffset} are missing`;
     if (baseOffset > source.logStartMax) return this.report(MIRROR.gaps, `${gap}, but the source has them`);
     if (this.committed === undefined) return;
-    // What a leader has appended and then deleted like its source was mirrored, although it was never committed.
-    const ends = [...this.#batches.values()].map(({ header }) => header.nextOffset).filter((at) => at <= baseOffset);
-    const missed = baseOffset - Math.max(...ends);
+    // An offset counts as mirrored even if its batch was deleted before it was committed, or the source has replaced it.
+    const earlier = [...this.#batches.values()].filter(({ header }) => header.baseOffset < baseOffset);
+    const missed = Math.max(0, baseOffset - Math.max(...earlier.map(({ header }) => header.nextOffset)));
     this.#missedCount += missed;
     const counted = this.#reported?.missedOffsetCount ?? 0;
     if (missed > 0 && (this.#missedEndMax < baseOffset || counted < this.#missedCount))

@@ -1,5 +1,5 @@
 import { isReadOnlyMirror, type MetadataImage } from '@milena/metadata';
-import { topicPartitionName, type TopicPartition } from '@milena/model';
+import { offset, topicPartitionName, type TopicPartition } from '@milena/model';
 import type { MirrorCheckers, WatchedCluster } from './mirror-checkers';
 
 /** The two clusters of a run, and their checkers. */
@@ -44,6 +44,11 @@ function findPartitionLag({ source, mirror, checkers }: MirroredClusters, at: To
   const { logStartOffset: start, logEndOffset: end } = theirs;
   if (ours.logEndOffset !== end) return `ended at ${ours.logEndOffset}, not at ${end}`;
   if (ours.logStartOffset < start) return `started at ${ours.logStartOffset}, not at ${start}`;
+  const unstable = mirror.brokers.find((broker) => {
+    const log = broker.replica(at);
+    return log !== undefined && log.lastStableOffset(offset(broker.highWatermark(at) ?? 0)) !== end;
+  });
+  if (unstable !== undefined) return `had an open transaction on ${unstable.host}`;
   const isSame = history.committed?.original === history.options.source.committed;
   return isSame || ours.logStartOffset === end ? undefined : 'did not commit the last batch of its source';
 }

@@ -55,6 +55,12 @@ export class SourceHistory {
     return [...this.#leaderLast].some(([later, last]) => later > epoch && !contains(last, batch));
   }
 
+  /** Whether a later leader has lacked some batch with an offset in [from, end). */
+  hasLostAny(from: number, end: number): boolean {
+    const isInRange = ({ header }: SourceBatch): boolean => header.nextOffset > from && header.baseOffset < end;
+    return [...this.#batches.values()].some((batch) => isInRange(batch) && this.isLost(batch));
+  }
+
   /** Returns the offset of a record of `batch` that compaction must not remove, and that `copy` lacks. */
   findMissingRecord(batch: SourceBatch, copy?: BatchView): number | undefined {
     if (batch.isAborted && this.isCompacted) return undefined;

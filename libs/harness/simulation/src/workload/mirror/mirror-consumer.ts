@@ -47,9 +47,11 @@ export class MirrorConsumer {
 
   /** Fetches at the position and advances it. Resolves to the response if it has no error. */
   async #fetch(isolation: PartitionFetch['isolation']): Promise<FetchedPartition | undefined> {
-    const { client, partition, history } = this.options;
+    const { world, client, partition, history } = this.options;
     const fetchOffset = this.#position;
     const found = await sendFetch(client, partition, { isolation, fetchOffset });
+    const { errorCode, highWatermark, lastStableOffset } = found ?? {};
+    world.logger.debug('fetch response', { ...partition, fetchOffset, errorCode, highWatermark, lastStableOffset });
     if (found?.errorCode === 0) {
       checkMirrorFetch(history, found, { fetchOffset, isCommitted: isolation === 'committed' });
       for (const { header } of batchesOf(Buffer.from(found.records ?? []))) this.#position = header.nextOffset;

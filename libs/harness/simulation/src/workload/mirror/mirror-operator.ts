@@ -20,6 +20,8 @@ interface StateChange {
   readonly topic?: string;
   readonly truncates?: boolean;
   readonly idleMs?: number;
+  /** Whether the clients of the source are stopped for good first, as in a migration. */
+  readonly stopsClients?: boolean;
 }
 
 type OperatorAction =
@@ -71,15 +73,19 @@ export class MirrorOperator {
   }
 
   /** Runs one operation at a time until stopped. Failures are expected. */
-  async run(): Promise<void> {
+  async run(stopSourceClients: () => void): Promise<void> {
     const random = this.#random;
     const habits = { pauses: random.chance(0.5), promotes: random.chance(0.4), failsOver: random.chance(0.5) };
-    for (;;) {
+    for (let last: OperatorAction | undefined; ;) {
+      // The next action might cancel a promotion.
+      const pauseMsMax = last?.do === 'promote' ? 6_000 : 1_200;
       const action = await this.#stream.next(
-        () => random.below(1_200),
+        () => random.below(pauseMsMax),
         () => this.#draw(habits),
       );
       if (action === undefined) return;
+      last = action;
+      if (action.do === 'promote' && action.stopsClients === true) stopSourceClients();
       if (action.do === 'delete failed topics') await this.#deleteFailedTopics();
       else if (action.do === 'destroy the source') await this.#destroySource();
       else await this.#change(action);
@@ -134,7 +140,8 @@ export class MirrorOperator {
     const random = this.#random;
     const scope = random.chance(0.5) ? {} : { topic: pickOne(random, ['orders', 'orders', 'state', 'recreated']) };
     if (pauses && random.chance(0.25)) return { do: 'pause', ...scope };
-    if (promotes && random.chance(0.2)) return { do: 'promote', ...scope, idleMs: pickOne(random, [20, 100, 400]) };
+    if (promotes && random.chance(0.3))
+      return { do: 'promote', ...scope, idleMs: pickOne(random, [20, 100, 400]), stopsClients: random.chance(0.5) };
     if (failsOver && random.chance(0.1))
       return random.chance(0.4) ? { do: 'destroy the source' } : { do: 'failover', ...scope };
     if (random.chance(0.4)) return { do: 'delete failed topics' };

@@ -98,7 +98,7 @@ export class SourceTraffic {
     return new IdempotentProducer({ ...producer, world: source.world, client: source.client(name) });
   }
 
-  createTransactions(name: string, partitions: readonly [TopicPartition, ...TopicPartition[]]): Worker {
+  createTransactions(name: string, partitions: readonly [TopicPartition, ...TopicPartition[]]): LongTransactions {
     const { source } = this.options;
     const { world, bootstrap, image } = source;
     const client = source.client(name);

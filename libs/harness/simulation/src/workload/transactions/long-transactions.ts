@@ -66,7 +66,7 @@ export class LongTransactions {
         }),
       );
       if (action === undefined) return;
-      await this.#transact(action);
+      await this.transact(action);
     }
   }
 
@@ -74,7 +74,8 @@ export class LongTransactions {
     this.#stream.end();
   }
 
-  async #transact({ commits, rounds, pauseMs }: TransactAction): Promise<void> {
+  /** Runs one transaction. Calls must not overlap, also with those of `run`. */
+  async transact({ commits, rounds, pauseMs }: Omit<TransactAction, 'do'>): Promise<void> {
     const { client, partitions, name } = this.options;
     const requests = this.#requests;
     const identity = this.#identity ?? (await this.#retry(() => requests.initProducerId())).next;
