@@ -47,7 +47,7 @@ export class OpenTransactions {
     if (this.#open.size === 0 && this.#ended.length === 0) return highWatermark;
     const committed = this.#ended.findIndex(({ lastOffset }) => lastOffset >= highWatermark);
     this.#ended.splice(0, committed < 0 ? this.#ended.length : committed);
-    const first = isIgnored ? this.#open.entries().find(([id]) => !isIgnored(id))?.[1] : this.firstUndecided;
+    const first = isIgnored ? [...this.#open].find(([id]) => !isIgnored(id))?.[1] : this.firstUndecided;
     let stable = minOffset(highWatermark, first ?? highWatermark);
     for (const { firstOffset } of this.#ended) stable = minOffset(stable, firstOffset);
     return stable;
