@@ -80,9 +80,11 @@ async function listRanges(connection: BrokerConnection, lookups: readonly Lookup
   if (!response.ok) return response;
   const topics = new SourceMetadata(response.value);
   return success(({ mirrored, timestamp }: Lookup): Result<SourceRange> => {
-    const [topic, start, end] = [topics.topicOf(mirrored), startOf(mirrored), endOf(mirrored)];
+    const topic = topics.topicOf(mirrored);
     if (!topic.ok) return topic;
+    const end = endOf(mirrored);
     if (!end.ok) return end;
+    const start = startOf(mirrored);
     if (!start.ok) return start;
     const last = end.value.offset;
     const first = start.value.offset === -1 && timestamp !== LOG_ENDS.start ? last : start.value.offset;

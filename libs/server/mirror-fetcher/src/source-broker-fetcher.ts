@@ -176,7 +176,10 @@ export class SourceBrokerFetcher {
 
   async #apply({ parts, topics }: Fetched): Promise<{ readonly bytes: number; readonly hasBacklog: boolean }> {
     const slicer = new TimeSlicer(this.link.context.platform);
-    let [bytes, bytesAtPause, hasAppended, hasMore] = [0, 0, false, false];
+    let bytes = 0;
+    let bytesAtPause = 0;
+    let hasAppended = false;
+    let hasMore = false;
     for (const [entry, part] of parts) {
       if (slicer.isDue() || bytes - bytesAtPause >= SLICE_BYTES) {
         await slicer.pause();

@@ -23,7 +23,8 @@ describe('positionBeforeDivergence', () => {
     fc.assert(
       fc.property(histories, ([common, ofMirror, ofSource, hasLongerEpoch]) => {
         const mirrored = [...common, ...(hasLongerEpoch ? [1] : []), ...ofMirror];
-        const [mirror, source] = [logOf(mirrored), logOf([...common, ...ofSource, 8])];
+        const mirror = logOf(mirrored);
+        const source = logOf([...common, ...ofSource, 8]);
         let position: FetchPosition = { offset: mirror.logEndOffset, epoch: mirrored.at(-1) ?? -1 };
         for (;;) {
           const diverging = divergenceOf(source, { fetchOffset: position.offset, lastFetchedEpoch: position.epoch });
