@@ -194,7 +194,7 @@ describe('fetching a mirror partition', () => {
     await time.advance(10_000);
     expect(status()).toMatchObject({ logStartOffset: 4, highWatermark: 5 });
     expect(state()).toMatchObject({ missedOffsetCount: 2 });
-    expect(reads.flatMap((read) => read())).toEqual([2, 0].map((value) => ({ labels: { link: 'prod' }, value })));
+    expect(reads.map((read) => read())).toEqual([2, 0].map((value) => [{ labels: { link: 'prod' }, value }]));
   });
 
   it.each([
