@@ -113,14 +113,18 @@ async function scrapeAll(cluster) {
   return pages;
 }
 
+/** A registry only opens streams to the controllers, so it may not have completed a call. */
+const lacks = ({ role, families }, name) =>
+  !families.has(name) && !(role === 'registry' && name === 'rpc_client_call_duration_seconds');
+
 function namesExist(pages) {
   const missing = [];
   for (const [heading, all] of documented()) {
     if (notHere.includes(heading)) continue;
     const names = all.filter((each) => !conditional.has(each));
     if (heading === everyProcess)
-      for (const { name, families } of pages)
-        missing.push(...names.filter((each) => !families.has(each)).map((each) => `${each} (${name})`));
+      for (const page of pages)
+        missing.push(...names.filter((each) => lacks(page, each)).map((each) => `${each} (${page.name})`));
     else {
       const roles = rolesOf[heading];
       expect(roles !== undefined, `docs/reference/metrics.md has a heading this case does not know: ${heading}`);
