@@ -59,7 +59,8 @@ async function failOver({ primary, standby, step, directory }) {
 
 async function failBack({ primary, step, directory }) {
   primary.cluster.restart('broker', 1);
-  await until('the former primary to be healthy', 60_000, () => primary.json('cluster', 'health').catch(() => false));
+  const readFirst = () => primary.asApplication(['consume', 'orders', '--count', '1']).catch(() => false);
+  await until('the former primary to serve its records', 60_000, readFirst);
   await step(/milena consume/);
   const lost = readFileSync(join(directory, 'lost-orders-0.txt'), 'utf8');
   expect(lost === 'lost-1\nlost-2\n', `the saved records are ${lost}`);

@@ -6,8 +6,10 @@ import { GatewayFixture, testUuid } from '../testing/gateway-fixture';
 import { codes, health } from '../testing/health-scenario';
 
 const NOW_MS = new GatewayFixture().time.clock.wallMs();
-const [MINUTE_MS, DAY_MS] = [60_000, 86_400_000];
-const [topicId, linkId] = [testUuid(1), testUuid(50)];
+const MINUTE_MS = 60_000;
+const DAY_MS = 86_400_000;
+const topicId = testUuid(1);
+const linkId = testUuid(50);
 const LINK: MirrorLink = {
   name: 'prod',
   id: linkId,
@@ -18,18 +20,35 @@ const LINK: MirrorLink = {
     connection: { bootstrapServers: [{ host: 'source', port: 9092 }], tls: undefined, sasl: undefined },
     topics: { include: ['.*'], exclude: [] },
     groups: { include: ['.*'], exclude: [] },
-    ...{ mirrorsAcls: false, mirrorsQuotas: false, mirrorsSchemas: false },
-    ...{ followsTruncation: false, compactsMirrors: false },
-    ...{ rateLimitBytesPerSecond: 0, startTimestampMs: 0, replicationFactor: 0 },
+    mirrorsAcls: false,
+    mirrorsQuotas: false,
+    mirrorsSchemas: false,
+    followsTruncation: false,
+    compactsMirrors: false,
+    rateLimitBytesPerSecond: 0,
+    startTimestampMs: 0,
+    replicationFactor: 0,
   },
 };
 const TOPIC: MirrorTopic = {
-  ...{ topicId, linkId, sourceTopicId: testUuid(51), version: 1, changedAtMs: 0, failure: '' },
-  ...{ state: 'mirroring', promotion: undefined, firstWritableEpoch: undefined },
+  topicId,
+  linkId,
+  sourceTopicId: testUuid(51),
+  version: 1,
+  changedAtMs: 0,
+  failure: '',
+  state: 'mirroring',
+  promotion: undefined,
+  firstWritableEpoch: undefined,
 };
 const PARTITION: MirrorPartition = {
-  ...{ stop: undefined, truncation: undefined, cutover: undefined },
-  ...{ missedOffsetCount: 0, missedEndOffset: offset(0), truncatedOffsetCount: 0, lastLossAtMs: -1 },
+  stop: undefined,
+  truncation: undefined,
+  cutover: undefined,
+  missedOffsetCount: 0,
+  missedEndOffset: offset(0),
+  truncatedOffsetCount: 0,
+  lastLossAtMs: -1,
 };
 const TRUNCATED = {
   stop: { reason: 'source-truncated', offset: offset(10), endOffset: offset(17), message: 'lost' },

@@ -135,7 +135,8 @@ function stopped({ link, topics }: LinkState): readonly Finding[] {
     const subject = `Link ${link.name} has stopped mirroring ${partitionsOf(stops.length, namesOf(affected))}`;
     return { names: namesOf(affected), subject, size: sum(stops.map(({ offset, endOffset }) => endOffset - offset)) };
   };
-  const [truncated, invalid] = [stopsFor('source-truncated'), stopsFor('invalid-batch')];
+  const truncated = stopsFor('source-truncated');
+  const invalid = stopsFor('invalid-batch');
   return [
     ...about(link, truncated.names, {
       code: 'MIRROR_STOPPED',
