@@ -75,7 +75,7 @@ export async function createCopiedTopic({ source, target }, name, workload) {
         if (isWriting) pending.push({ wanted: [...endOffsets], atMs: performance.now() });
         const ends = await copiedEnds();
         while (pending.length > 0 && covers(ends, pending[0].wanted))
-          lagsMs.push(performance.now() - pending.shift().atMs);
+          lagsMs.push(performance.now() - pending.splice(0, 1)[0].atMs);
         expect(!(performance.now() - pending[0]?.atMs > COPIED_WITHIN_MS), `the copy of ${name} has stopped`);
       }
       await written;
