@@ -71,7 +71,9 @@ async function setSourceQuota({ source }, names, value) {
 
 /** @param {LinkedClusters} clusters */
 async function checkQuotas(clusters) {
-  const [shared, alice, address] = [{ user: 'local-user' }, { user: 'alice', 'client-id': null }, { ip: '192.0.2.1' }];
+  const shared = { user: 'local-user' };
+  const alice = { user: 'alice', 'client-id': null };
+  const address = { ip: '192.0.2.1' };
   await local(clusters, 'quota set --user local-user request_percentage=111');
   await setSourceQuota(clusters, shared, 222);
   await setSourceQuota(clusters, alice, 333);

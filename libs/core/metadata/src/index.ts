@@ -116,7 +116,6 @@ export {
 } from './mirror/mirror-topic';
 export { isReadOnlyMirrorName } from './mirror/is-read-only-mirror-name';
 export {
-  mirrorConnectionOnWire,
   mirrorCutoverOnWire,
   mirrorLinkSettingsOnWire,
   mirrorPromotionOnWire,

@@ -277,7 +277,8 @@ describe('the mirror records of that log', () => {
   };
 
   it.each(['MirrorTopicRecord', 'MirrorPartitionRecord'] as const)('report a %s that a snapshot brings', (type) => {
-    const [before, after] = [imageAt(indexOf(type) - 1), imageAt(indexOf(type))];
+    const before = imageAt(indexOf(type) - 1);
+    const after = imageAt(indexOf(type));
     expect(loaded(before, imageRecords(after)).changed).toEqual([topicId]);
     expect(loaded(after, imageRecords(after)).changed).toEqual([]);
   });

@@ -1,7 +1,7 @@
 import type { MirrorLinkState, MirrorTopicState } from '@milena/metadata';
 
 /** What an administrator can request for mirror topics, or for a link with all its topics. */
-export type MirrorAction = 'pause' | 'resume' | 'promote' | 'failover';
+type MirrorAction = 'pause' | 'resume' | 'promote' | 'failover';
 
 const READ_ONLY = { pause: 'paused', promote: 'promoting', failover: 'failed-over' } as const;
 

@@ -90,7 +90,8 @@ export const MIRROR_COMMANDS: Readonly<Record<string, Command>> = {
   },
   report(scenario, target, words) {
     const [name = '', index] = target.split('-');
-    const [topicId, partition] = [topicIdOf(scenario, name), Number(index)];
+    const topicId = topicIdOf(scenario, name);
+    const partition = Number(index);
     const leaderEpoch =
       numberOption(words, 'leader-epoch') ?? scenario.image.partition(topicId, partition)?.leaderEpoch;
     const reports = [{ topicId, partition, leaderEpoch: leaderEpoch ?? 0, event: eventOf(words[0]) }];
@@ -111,7 +112,9 @@ export const MIRROR_COMMANDS: Readonly<Record<string, Command>> = {
     return scenario.commit(syncMirroredAcls(scenario.image, request)).result;
   },
   quota(scenario, link, [user = '', rate]) {
-    const [entity, key, value] = [{ user }, 'producer_byte_rate', rate === undefined ? undefined : Number(rate)];
+    const entity = { user };
+    const key = 'producer_byte_rate';
+    const value = rate === undefined ? undefined : Number(rate);
     if (link === 'local') {
       const entries = [{ entity, alterations: [{ key, value }] }];
       return first(scenario.commit(alterClientQuotas(scenario.image, { ...REQUEST_DEFAULTS, entries })).outcomes);

@@ -17,7 +17,7 @@ const SASL_MECHANISMS: readonly MirrorSasl['mechanism'][] = ['PLAIN', 'SCRAM-SHA
 const stopReasonOnWire = wireNames('reason of a stop', { 'source-truncated': 0, 'invalid-batch': 1 });
 
 /** Converts a MirrorConnection to and from its protobuf message. `fromWire` throws MalformedInput if it is invalid. */
-export const mirrorConnectionOnWire = {
+const mirrorConnectionOnWire = {
   toWire: ({ bootstrapServers, tls, sasl }: MirrorConnection): MessageInitShape<typeof MirrorConnectionSchema> => ({
     bootstrapServers: [...bootstrapServers],
     ...(tls && { tls }),
