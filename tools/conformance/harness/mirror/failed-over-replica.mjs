@@ -14,7 +14,8 @@ const isAbortMarker = (batch) => isMarker(batch) && batch.bytes.readInt16BE(HEAD
  * @param {{ source: string, replica: string, endOffsetMin: number }} directories
  */
 export function failoverProblem({ source, replica, endOffsetMin }) {
-  const [originals, copies] = [batchesIn(source), batchesIn(replica)];
+  const originals = batchesIn(source);
+  const copies = batchesIn(replica);
   const different = copies.findIndex(({ bytes }, at) => originals[at]?.bytes.equals(bytes) !== true);
   const prefix = different < 0 ? copies : copies.slice(0, different);
   const last = prefix.at(-1);

@@ -149,8 +149,8 @@ export class Partition {
    * `truncation` is that of the partition's mirror state, if it has one.
    */
   applyState(state: PartitionState, truncation: MirrorPartition['truncation']): void {
-    this.#markMirrored(state);
     if (this.role.kind === 'offline' || state.leaderEpoch < this.leader.leaderEpoch) return;
+    if (!this.#markMirrored(state)) return;
     const isSameEpoch = state.leaderEpoch === this.leader.leaderEpoch;
     this.#replica.leader = { leaderId: state.leader, leaderEpoch: state.leaderEpoch };
     this.#assignment = { isr: state.isr, addingReplicas: state.addingReplicas };
@@ -169,14 +169,16 @@ export class Partition {
     }
   }
 
-  /** Stores in the log which of its batches are mirrored. A topic becomes writable only together with a new leader epoch. */
-  #markMirrored({ leaderEpoch }: PartitionState): void {
+  /**
+   * Stores in the log which of its batches are mirrored. A topic becomes writable only together with a new leader epoch.
+   * Returns false if the partition has gone offline.
+   */
+  #markMirrored({ leaderEpoch }: PartitionState): boolean {
     const { log } = this;
     // Metadata that was restored may have a former mirror as an ordinary topic.
     const isOrphan = log.firstLocalEpoch === ALL_EPOCHS_MIRRORED;
     const epoch = this.settings.firstLocalEpoch ?? (isOrphan ? leaderEpoch : undefined);
-    if (epoch === undefined || this.role.kind === 'offline') return;
-    void this.#replica.onLog(() => success(log.markMirrored(epoch)));
+    return epoch === undefined || this.#replica.onLog(() => success(log.markMirrored(epoch))).ok;
   }
 
   /** Truncates the log of a mirror like that of its source. Returns false if the partition has gone offline. */
