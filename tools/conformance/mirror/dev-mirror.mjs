@@ -35,7 +35,7 @@ export async function run() {
       const text = await shell(describe);
       expect(/^orders +mirroring/m.test(text) && !/^other/m.test(text), `${describe} printed:\n${text}`);
     });
-    await source.stop();
+    await source.kill9('broker', source.ids('broker')[0]);
     await withDevBanner(heading, options, async ([, failover], banner) => {
       const text = await shell(failover);
       expect(/^orders +failed-over +unknown$/m.test(text), `${failover} printed:\n${text}`);
