@@ -1,7 +1,7 @@
 import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
 import { DEMO_GROUPS, DEMO_TOPICS } from '../demo/demo-plan';
 import { MONITOR } from './dev-kinds';
-import { DEV_LINK } from './dev-mirror';
+import { DEV_LINK } from './dev-options';
 import { devRemoteDirectory } from './dev-tiered-storage';
 import { addressesOf, type DevAddresses, type DevProcess } from './ready-line';
 

@@ -10,7 +10,6 @@ import { startDemo, type DemoChild } from './demo-child';
 import type { DevCluster } from './dev-cluster';
 import { DEV_KINDS } from './dev-kinds';
 import { layOutCluster } from './dev-layout';
-import { prepareMirror } from './dev-mirror';
 import { writeNodeConfigs, type DevNode } from './dev-node';
 import type { DevOptions } from './dev-options';
 import { secureCluster } from './dev-security';
@@ -37,7 +36,7 @@ export function runDev(given: DevOptions, environment: NodeJS.ProcessEnv): void 
   let demo: DemoChild | undefined;
 
   async function start(): Promise<void> {
-    const startMirror = await prepareMirror(options);
+    const startMirror = await mirrorStarter(options);
     const state = await layOutCluster(options);
     const secured = await secureCluster(state, options);
     const nodes = writeNodeConfigs(state, options, environment, secured);
@@ -54,7 +53,7 @@ export function runDev(given: DevOptions, environment: NodeJS.ProcessEnv): void 
     );
     await Promise.race([ready, cluster.failed]);
     const readyAfterMs = performance.now() - began;
-    const mirror = await startMirror({
+    const mirror = await startMirror?.({
       adminServer: addressesOf(nodes).admin,
       commandConfig: secured?.path('admin.properties'),
     });
@@ -97,6 +96,13 @@ export function runDev(given: DevOptions, environment: NodeJS.ProcessEnv): void 
     stopWithinMs: STOP_WITHIN_MS,
     hangup: 'stops',
   });
+}
+
+/** Loads the code of `--mirror` only if one of its options is given, because the gRPC client would delay every start. */
+async function mirrorStarter(options: DevOptions) {
+  const { mirror, topics, since, sourceConfig } = options;
+  if ([mirror, topics, since, sourceConfig].every((each) => each === undefined)) return undefined;
+  return (await import('./dev-mirror.js')).prepareMirror(options);
 }
 
 /** Returns the shell command that runs this CLI in the way it was started: through npm or directly. */

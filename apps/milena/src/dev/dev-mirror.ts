@@ -1,27 +1,21 @@
 import { CommandFailure, printable, type GatewayOptions } from '@milena/cli-runtime';
+import { kafkaErrorOf, withGateway } from '@milena/cli-runtime/gateway';
+import { MirrorLink_State as State, MirrorService } from '@milena/proto/admin/mirror';
+import { linkSettings, TESTED_CALL } from '../commands/mirror/link-settings';
 import { printWarnings } from '../commands/print-warnings';
-import type { DevOptions } from './dev-options';
+import { DEV_LINK, type DevOptions } from './dev-options';
 
-/** The name of the link that `milena dev --mirror` creates. */
-export const DEV_LINK = 'dev';
-
-/** Creates the link in a ready cluster, and returns a description for the banner; undefined without `--mirror`. */
-type StartMirror = (gateway: Pick<GatewayOptions, 'adminServer' | 'commandConfig'>) => Promise<string | undefined>;
+/** Creates the link in a ready cluster, and returns a description for the banner. */
+type StartMirror = (gateway: Pick<GatewayOptions, 'adminServer' | 'commandConfig'>) => Promise<string>;
 
 /** Checks the options of `--mirror` and reads their files, so that a mistake is reported before a cluster is created. */
-export async function prepareMirror(options: DevOptions): Promise<StartMirror> {
+export function prepareMirror(options: DevOptions): StartMirror {
   const { mirror: source, topics, since, sourceConfig } = options;
-  if (source === undefined) {
-    if ([topics, since, sourceConfig].every((each) => each === undefined)) return () => Promise.resolve(undefined);
+  if (source === undefined)
     throw new CommandFailure(2, '--topics, --since and --source-config apply only with --mirror <host:port>');
-  }
   if (topics === undefined)
     throw new CommandFailure(2, "--mirror needs --topics; to mirror all topics, use --topics '.*'");
   if (options.gateways === 0) throw new CommandFailure(2, '--mirror needs an admin gateway; remove --gateways 0');
-  // Loaded only here, because the gRPC client would delay every start.
-  const { linkSettings, TESTED_CALL } = await import('../commands/mirror/link-settings.js');
-  const { kafkaErrorOf, withGateway } = await import('@milena/cli-runtime/gateway');
-  const { MirrorLink_State: State, MirrorService } = await import('@milena/proto/admin/mirror');
   const settings = linkSettings({ source, sourceConfig, topics, since: since ?? 0 }, undefined);
   const request = { name: `mirrorLinks/${DEV_LINK}`, settings };
   return (address) =>

@@ -1,5 +1,8 @@
 import type { DevGroup } from './dev-kinds';
 
+/** The name of the link that `milena dev --mirror` creates. */
+export const DEV_LINK = 'dev';
+
 export interface DevOptions extends Readonly<Record<DevGroup, number>> {
   /** Absolute path of the data directory. */
   readonly data: string;

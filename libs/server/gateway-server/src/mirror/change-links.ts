@@ -35,7 +35,9 @@ export async function createMirrorLink(
   const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
-  const [name, settings, { validateOnly }] = [resourceId(request.name), applied.value, request];
+  const name = resourceId(request.name);
+  const settings = applied.value;
+  const { validateOnly } = request;
   // No broker connects anywhere for a link that the controller would reject, such as one whose name is taken.
   const untested = { name, sourceClusterId: 'untested', settings, validateOnly: true };
   const checked = await changeMirrors(context, createMirrorLinkRpc, untested, call);
@@ -77,7 +79,8 @@ export async function updateMirrorLink(
     );
   const applied = applySettings(link.settings, request.settings);
   if (!applied.ok) return applied;
-  const [settings, { validateOnly }] = [applied.value, request];
+  const settings = applied.value;
+  const { validateOnly } = request;
   // Other settings can be changed while the source is down.
   const hasConnection = request.settings?.connection !== undefined;
   const source = hasConnection

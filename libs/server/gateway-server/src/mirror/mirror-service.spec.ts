@@ -269,14 +269,14 @@ it('verifies in steps through a leader change, and reports what it could not com
     served(mirrorVerificationRpcs.verifyMirrorPartition, ({ fromOffset, unresolved }) => {
       if (++calls === 2) return failure('NOT_LEADER_OR_FOLLOWER', 'not the leader');
       return success({
-        ...{
-          startOffset: fromOffset,
-          nextOffset: fromOffset + 50,
-          endOffset: 100,
-          sourceStartOffset: 0,
-          sourceEndOffset: 110,
-        },
-        ...{ equalBatchCount: 4, equalBytes: 400, compactedBatchCount: 0 },
+        startOffset: fromOffset,
+        nextOffset: fromOffset + 50,
+        endOffset: 100,
+        sourceStartOffset: 0,
+        sourceEndOffset: 110,
+        equalBatchCount: 4,
+        equalBytes: 400,
+        compactedBatchCount: 0,
         differences: unresolved.map(({ offset }) => ({ kind: 'missing', startOffset: offset, endOffset: offset + 1 })),
         unresolved: fromOffset === 0 ? [{ offset: 7, keyChecksum: 1, producerId: -1 }] : [],
       });
@@ -310,4 +310,33 @@ it('verifies in steps through a leader change, and reports what it could not com
     { mirrorPartition: { partitionIndex: 1, error: 'BROKER_NOT_AVAILABLE' } },
     { groupOffsets: { groupCount: 1, error: 'GROUP_AUTHORIZATION_FAILED' } },
   ]);
+});
+
+it.each([
+  ['lag while the partition fetches', {}, undefined, { sourceEndOffset: '110' }],
+  [
+    'an error if it has stopped',
+    {},
+    { reason: 'invalid-batch', offset: 100, endOffset: 100, message: 'magic 1' },
+    { error: 'OPERATION_NOT_ATTEMPTED' },
+  ],
+  ['a difference after a cutover', { state: 'promoted', firstWritableEpoch: 6 }, undefined, { differenceCount: 1 }],
+] as const)("takes the source's later records for %s", async (_, state, stop, expected) => {
+  const offsets = { startOffset: 0, nextOffset: 100, endOffset: 100, sourceStartOffset: 0, sourceEndOffset: 110 };
+  const step = {
+    ...offsets,
+    equalBatchCount: 1,
+    equalBytes: 1,
+    compactedBatchCount: 0,
+    differences: [],
+    unresolved: [],
+  };
+  const fixture = await cluster(served(mirrorVerificationRpcs.verifyMirrorPartition, () => success(step)));
+  const losses = { missedOffsetCount: 0, missedEndOffset: 0, truncatedOffsetCount: 0, lastLossAtMs: -1 };
+  const stored = { type: 'MirrorPartitionRecord', topicId: testUuid(1), partitionId: 0, stop, ...losses };
+  fixture.log.commit([mirror(1, state), stored as unknown as MetadataRecord]);
+  const stream = fixture.stream('MirrorService/VerifyMirror', { name, topics: ['topics/clicks'] });
+  await fixture.time.advance(1_000);
+  const { error, differenceCount, sourceEndOffset } = stream.messages[0]!['mirrorPartition'] as Record<string, unknown>;
+  expect({ error, differenceCount, sourceEndOffset }).toEqual({ sourceEndOffset: '110', ...expected });
 });
