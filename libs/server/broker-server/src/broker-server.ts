@@ -141,7 +141,6 @@ export class BrokerServer {
     const principal = `User:broker-${nodeId}`;
     const brokerEpoch = (): number => this.#lifecycle.brokerEpoch;
     const image = (): MetadataImage => this.#follower.image;
-    const server = (): EffectiveServerConfig => this.#effectiveConfig;
     this.#effectiveConfig = withoutDynamicConfigs(config.server);
     this.#incarnationId = randomUuid((count) => platform.random.bytes(count));
     this.#follower = this.#createFollower();
@@ -158,7 +157,7 @@ export class BrokerServer {
     this.#subjectIds = this.#createSubjectIds();
     this.remoteLogs = this.#createRemoteLogs(principal);
     const coordinators = [this.#groups, this.#transactions, this.#shares];
-    const remoteReads = this.remoteLogs && createRemoteReads({ platform, store: this.remoteLogs.store, image, server });
+    const remoteReads = this.#createRemoteReads();
     this.remoteReader = remoteReads?.reader;
     this.#replicas = new BrokerReplicas({
       ...options,
@@ -385,6 +384,12 @@ export class BrokerServer {
       partition: (topicId, index) => this.#replicas.hosted.byId(topicId, index),
       sources: this.sourceClients,
     });
+  }
+
+  #createRemoteReads() {
+    const { platform } = this.options;
+    const current = { image: () => this.#follower.image, server: () => this.#effectiveConfig };
+    return this.remoteLogs && createRemoteReads({ platform, store: this.remoteLogs.store, ...current });
   }
 
   #createBackup(): ClusterBackup | undefined {
