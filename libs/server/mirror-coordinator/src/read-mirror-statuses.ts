@@ -7,7 +7,7 @@ import type { LocalRound } from './round/round';
 const TIMEOUT_MS = 5_000;
 
 /** Returns the state of a mirror partition; undefined if its leader has not reported it. */
-export type MirrorStatuses = (topicId: Uuid, partition: number) => Plain<MirrorPartitionStatus> | undefined;
+type MirrorStatuses = (topicId: Uuid, partition: number) => Plain<MirrorPartitionStatus> | undefined;
 
 /** Requests the state of the partitions of read-only mirror topics from their leaders. */
 export async function readMirrorStatuses(

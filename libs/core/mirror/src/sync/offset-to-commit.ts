@@ -1,7 +1,7 @@
 import { clampCommittedOffset, type Int64 } from '@milena/model';
 
 /** A group's offset in one partition of the source cluster, and the ends of the mirror partition. */
-export interface MirroredOffset {
+interface MirroredOffset {
   readonly sourceOffset: number;
   readonly metadata: string;
   /** Whether `sourceOffset` has changed since it was last synced; false if it never was. */

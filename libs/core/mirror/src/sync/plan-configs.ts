@@ -38,7 +38,7 @@ export interface SourceConfig {
 }
 
 /** How the configs of a mirror topic must change. */
-export interface ConfigPlan {
+interface ConfigPlan {
   /** The keys to set, and with `undefined` those to delete. */
   readonly changes: ReadonlyMap<string, string | undefined>;
   /** Why each of some configs of the source is not mirrored, such as `unknown topic config a.b`. */

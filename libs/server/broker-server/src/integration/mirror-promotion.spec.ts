@@ -1,4 +1,4 @@
-import { listGroups, offsetFetch } from '@milena/kafka-protocol';
+import { listGroups, metadata, offsetFetch } from '@milena/kafka-protocol';
 import { errorCode, type ErrorName } from '@milena/model';
 import { createRecordingTracer } from '@milena/platform/testing';
 import { endTransaction, testUuid, TOPIC, writeInTransaction } from '@milena/replica-manager/testing';
@@ -103,6 +103,17 @@ describe('a promotion', () => {
     fixture.rewrite(offsetFetch, undefined);
     expect(await promoted(fixture)).toBe(true);
     expect(fixture.log.image.mirrorLink(LINK.id)?.state).toBe('active');
+  });
+
+  it('waits while the list of all source topics lacks its topic, whose offsets would be left out', async () => {
+    const fixture = await startWithoutRounds();
+    fixture.rewrite(metadata, (response) => {
+      const isList = response.topics.some(({ isInternal }) => isInternal);
+      return isList ? { ...response, topics: response.topics.filter(({ name }) => name !== TOPIC.name) } : response;
+    });
+    fixture.promote({ idleMs: 0, names: [TOPIC.name] });
+    await fixture.rounds(4);
+    expect(waitingFor(fixture)).toEqual(['sync']);
   });
 
   it('begins again if the source is written while the offsets are synced', async () => {

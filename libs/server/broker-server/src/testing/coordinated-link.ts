@@ -6,7 +6,7 @@ import { testUuid, TOPIC, type ClusterFixture, type ClusterFixtureOptions } from
 import type { BrokerServer } from '../broker-server';
 import { LINK, MirrorFixture } from './mirror-fixture';
 
-export const SYNC_INTERVAL_MS = 1_000;
+const SYNC_INTERVAL_MS = 1_000;
 const ALL = { include: ['.*'], exclude: [] };
 
 type Cluster = ClusterFixture<BrokerServer>;

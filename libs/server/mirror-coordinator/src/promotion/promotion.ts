@@ -10,7 +10,7 @@ import type { ConfigSync } from '../round/config-sync';
 import { OPTIONAL_STEPS } from '../round/optional-steps';
 import type { Round } from '../round/round';
 import { syncTopics } from '../round/sync-topics';
-import { describeSource } from '../source/describe-source';
+import { describeSource, sourceTopicOf } from '../source/describe-source';
 import { PromotionTrace } from './promotion-trace';
 import { PromotionWatch, type Readiness } from './promotion-watch';
 
@@ -108,6 +108,9 @@ export class Promotion {
     const source = await describeSource(round.client);
     if (!source.ok) return { waitingFor: 'sync', message: `Cannot reach the source: ${source.error.message}` };
     const topics = this.#topics(round.image());
+    // The steps leave out a topic that the source does not show, and a broker with old metadata may have responded.
+    const hidden = topics.map((topic) => sourceTopicOf(source.value, topic)).find(({ ok }) => !ok);
+    if (hidden?.ok === false) return { waitingFor: 'sync', message: hidden.error.message };
     const steps: (readonly [string, PromotionObstacle['waitingFor'], (round: Round) => Promise<Result<unknown>>])[] =
       [];
     if (this.#isOfLink(round)) {
@@ -134,6 +137,8 @@ export class Promotion {
     if ('waitingFor' in after) return after;
     if (after.changeCount !== before.changeCount)
       return { waitingFor: 'source-idle', message: 'The source has changed while the group offsets were synced.' };
+    if (round.image().mirrorLink(this.link.id)?.version !== round.link.version)
+      return { waitingFor: 'sync', message: 'The link has changed while the group offsets were synced.' };
     this.obstacle = { waitingFor: 'controller', message: 'The controller makes the topics writable.' };
     const request = { linkId: this.link.id, promotionId: this.requested.id, cutovers: after.cutovers };
     const last = { ...round, trace: this.#trace.step('make writable') };

@@ -14,7 +14,7 @@ interface LedPartition {
 }
 
 /** The ends of source partitions. */
-export interface SourceEnds {
+interface SourceEnds {
   /** By topic name and partition index; -1 if an offset is unknown. */
   readonly offsets: ReadonlyMap<string, readonly number[]>;
   /** Set if an offset is unknown. */
