@@ -61,7 +61,7 @@ async function createAndVerify({ admin, there, here, described }, source) {
   await there('group reset-offsets billing orders --to 2');
   await here('topic create taken');
   const create = `mirror create prod --source ${source.bootstrap} --topics`;
-  await admin(`${create} *`, { code: 1, prints: /not a valid regular expression/ });
+  await admin(`${create} *`, { code: 1, prints: /not a valid regular expression.*write '\.\*'/ });
   await admin(`${create} .* --dry-run`, { prints: /selects 3 topics[^]*their names: taken/ });
   await admin('mirror describe prod', { code: 3 });
   await admin(`${create} .*`);
@@ -96,7 +96,9 @@ async function promote({ admin, here, described, gateway }) {
   await Promise.all([cancelled, cancel()]);
 
   await here('produce orders', { input: 'd\n', code: 1, prints: /POLICY_VIOLATION/ });
-  await admin('mirror promote prod --topic orders --idle 1s', { prints: /^orders +promoted +1 +0 /m });
+  await admin('mirror promote prod --topic orders --idle 1s', {
+    prints: /^orders +promoted +1 +0 [^]*'taken' is not/m,
+  });
   await here('produce orders', { input: 'd\n' });
 }
 
@@ -109,7 +111,11 @@ async function failover({ admin, there, here, described }, source) {
   await admin('mirror verify prod --topic orders', { code: 4, prints: /offsets 3 to 3: only the source has/ });
   await source.stop();
   await admin('mirror failover prod --dry-run', { prints: /^payments +paused +2$/m });
+  const overtaken = admin('mirror promote prod --topic payments', { code: 1, prints: /failed over meanwhile/ });
+  await described(({ mirrorTopics }) => mirrorTopics[1].state === 'STATE_PROMOTING');
   await admin('mirror failover prod', { prints: /^payments +failed-over +2$/m });
+  await overtaken;
+  await admin('mirror describe prod --partitions', { prints: /^payments +0 +\d+ +- +3 +3 +5 /m });
   await here('produce payments', { input: 'local\n' });
   await admin('mirror verify prod --topic payments', { code: 5, prints: /payments-0: incomplete/ });
   await admin('mirror list', { prints: /^prod +failed-over/m });

@@ -62,8 +62,12 @@ async function failBack({ primary, step, directory }) {
   const readFirst = () => primary.asApplication(['consume', 'orders', '--count', '1']).catch(() => false);
   await until('the former primary to serve its records', 60_000, readFirst);
   await step(/milena consume/);
-  const lost = readFileSync(join(directory, 'lost-orders-0.txt'), 'utf8');
-  expect(lost === 'lost-1\nlost-2\n', `the saved records are ${lost}`);
+  const lost = readFileSync(join(directory, 'lost-orders-0.ndjson'), 'utf8');
+  const values = lost
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line).value);
+  expect(values.join() === 'lost-1,lost-2', `the saved records are ${lost}`);
   await step(/mirror delete/);
   await step(/mirror create from-standby/);
   await step(/mirror promote/);

@@ -199,7 +199,7 @@ const LOG: readonly MetadataRecord[] = [
     missedEndOffset: offset(9),
     truncatedOffsetCount: 10,
     lastLossAtMs: 11,
-    cutover: { mirrorEndOffset: offset(12), sourceEndOffset: NO_OFFSET },
+    cutover: { mirrorEndOffset: offset(12), sourceEndOffset: NO_OFFSET, mirrorStableOffset: offset(9) },
   },
   { type: 'MirroredAclRecord', linkId: id, acl },
   { type: 'MirroredQuotaRecord', linkId: id, entity: { user: 'alice', 'client-id': null }, key: 'producer_byte_rate' },

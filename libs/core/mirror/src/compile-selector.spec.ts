@@ -1,6 +1,6 @@
 import { compileSelector } from './compile-selector';
 
-const NAMES = ['orders', 'orders-dlq', 'old-orders', 'a+b'];
+const NAMES = ['orders', 'orders-dlq', 'old-orders', 'a+b', 'a\nb'];
 
 describe('compileSelector', () => {
   it.each([
@@ -8,7 +8,7 @@ describe('compileSelector', () => {
     [['orders'], [], ['orders']],
     [['orders.*'], [], ['orders', 'orders-dlq']],
     [['a+b'], [], ['a+b']],
-    [['.*', 'orders-dlq'], ['.*-.*'], ['orders', 'a+b']],
+    [['.*', 'orders-dlq'], ['.*-.*'], ['orders', 'a+b', 'a\nb']],
   ])('with include %j and exclude %j selects %j', (include, exclude, selected) => {
     expect(NAMES.filter(compileSelector({ include, exclude }))).toEqual(selected);
   });

@@ -8,7 +8,8 @@ export function compileSelector({ include, exclude }: NameSelector): (name: stri
 }
 
 function matcher(entries: readonly string[]): (name: string) => boolean {
-  const patterns = entries.map(compilePattern);
+  // `.*` must select every group, and a group id may contain a line break.
+  const patterns = entries.map((entry) => compilePattern(`(?s)${entry}`));
   // A group id may contain characters that have a meaning in a pattern.
   return (name) => entries.includes(name) || patterns.some((pattern) => pattern.matches(name));
 }

@@ -8,8 +8,8 @@ const COST_MAX = 10_000;
 export function selectorProblem({ include, exclude }: NameSelector): string | undefined {
   let cost = 0;
   for (const entry of [...include, ...exclude]) {
-    const problem = patternProblem(entry);
-    if (problem !== undefined) return problem;
+    const problem = patternProblem(entry) ?? patternProblem(`(?s)${entry}`);
+    if (problem !== undefined) return entry.startsWith('*') ? `${problem}; to match any text, write '.*'` : problem;
     cost += compilePattern(entry).cost;
     if (cost > COST_MAX) return 'the names and patterns are too large together; replace names with a common pattern';
   }

@@ -17,7 +17,7 @@ export function applyFetched(link: LinkContext, entry: SessionEntry, part: Fetch
   if (code !== 0 && code !== OFFSET_OUT_OF_RANGE) return responseResult(part);
   if (code === 0 && divergingEpoch !== null && divergingEpoch.endOffset >= 0) return probe(entry, divergingEpoch);
   if (position.offset < mirrored.leader.logEndOffset) {
-    reportTruncation(link, mirrored, position.offset);
+    reportTruncation(link, mirrored, position.offset, logStartOffset);
     return DONE;
   }
   if (code === OFFSET_OUT_OF_RANGE) {

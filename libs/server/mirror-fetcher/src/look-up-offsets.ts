@@ -108,7 +108,7 @@ function followWhileBlocked(link: LinkContext, mirrored: MirroredPartition, rang
 function continueInRange(link: LinkContext, mirrored: MirroredPartition, range: SourceRange): void {
   const { logEndOffset, topicPartition } = mirrored.leader;
   const action = outOfRangeAction(mirrored.leader, range);
-  if (action.kind === 'truncate-to') return reportTruncation(link, mirrored, action.offset);
+  if (action.kind === 'truncate-to') return reportTruncation(link, mirrored, action.offset, range.logStartOffset);
   if (action.kind === 'continue') {
     const message = `the source rejects a fetch from offset ${logEndOffset}, although it has the offsets ${range.logStartOffset} to ${range.logEndOffset}`;
     return link.fail(mirrored, { code: 'OFFSET_OUT_OF_RANGE', message });

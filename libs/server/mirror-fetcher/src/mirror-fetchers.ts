@@ -3,6 +3,7 @@ import type { MetadataDelta, MetadataImage } from '@milena/metadata';
 import { failure, type Result, type Uuid } from '@milena/model';
 import { RateLimitedWarning, type Platform } from '@milena/platform';
 import type { MirrorLeader, MirrorLeaders, Partition, ReplicaManager } from '@milena/replica-manager';
+import { CutoverReporter } from './cutover-reporter';
 import { fetchSettings, type FetcherContext } from './fetcher-context';
 import { LinkFetcher } from './link-fetcher';
 import { registerMirrorMetrics } from './mirror-metrics';
@@ -24,6 +25,7 @@ export interface MirrorFetchersOptions extends MirrorReporterOptions {
 /** Fetches the partitions of read-only mirror topics that a broker leads from their source clusters (decision 88). */
 export class MirrorFetchers {
   readonly #context: FetcherContext;
+  readonly #cutovers: CutoverReporter;
   readonly #links = new Map<Uuid, LinkFetcher>();
   readonly #partitions = new Map<MirrorLeader, MirroredPartition>();
   /** The image of the last `apply`; undefined before the first one and after `close`. */
@@ -41,6 +43,7 @@ export class MirrorFetchers {
     });
     const reporter = new MirrorReporter(options);
     this.#context = { platform, settings: fetchSettings(config.server), sources, reporter, failureWarning };
+    this.#cutovers = new CutoverReporter({ timers: platform.timers, reporter, partition: options.partition });
     leaders.watch({ began: (leader) => this.#update(leader), ended: (leader) => this.#remove(leader), committed() {} });
     registerMirrorMetrics(platform.meter, {
       image: () => this.#image,
@@ -56,6 +59,7 @@ export class MirrorFetchers {
     this.#image = image;
     if (delta.hasChanged('mirrorLinks')) this.#updateLinks(image);
     const changed = delta.changedMirrorTopics;
+    this.#cutovers.apply(before === undefined ? image.mirrorTopics.keys() : changed, image);
     if (changed.size === 0) return;
     for (const leader of this.options.leaders.all()) {
       if (!changed.has(leader.topicId)) continue;
@@ -88,6 +92,7 @@ export class MirrorFetchers {
     this.#isClosed = true;
     this.#image = undefined;
     for (const fetcher of this.#links.values()) fetcher.close();
+    this.#cutovers.close();
     this.#context.reporter.close();
   }
 

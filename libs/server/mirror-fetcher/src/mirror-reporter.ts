@@ -45,7 +45,10 @@ export class MirrorReporter {
    * Makes one attempt, and succeeds once the event is committed. The promise never settles if a later report of the same
    * partition replaces this one in the queue, or if the reporter closes.
    */
-  report(leader: MirrorLeader, event: MirrorPartitionReport['event']): Promise<Result<null>> {
+  report(
+    leader: Pick<MirrorLeader, 'topicId' | 'topicPartition' | 'leaderEpoch'>,
+    event: MirrorPartitionReport['event'],
+  ): Promise<Result<null>> {
     const { topicId, leaderEpoch, topicPartition } = leader;
     const report = { topicId, partition: topicPartition.partition, leaderEpoch, event };
     return new Promise((settle) => this.#sender.enqueue(`${topicId}-${report.partition}`, { report, settle }));

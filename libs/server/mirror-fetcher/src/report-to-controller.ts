@@ -41,7 +41,18 @@ export function reportStop(link: LinkContext, mirrored: MirroredPartition, stop:
 }
 
 /** Reports that the source no longer has the mirrored records from `offset` on. */
-export function reportTruncation(link: LinkContext, mirrored: MirroredPartition, offset: Offset): void {
-  const message = `The source no longer has the mirrored offsets ${offset} to ${mirrored.leader.logEndOffset - 1}.`;
+export function reportTruncation(
+  link: LinkContext,
+  mirrored: MirroredPartition,
+  offset: Offset,
+  sourceStartOffset: number,
+): void {
+  const { logStartOffset, logEndOffset } = mirrored.leader;
+  // The source cannot tell whether the truncation reaches further back than its log start offset.
+  const deleted =
+    Math.min(offset, sourceStartOffset) > logStartOffset
+      ? ` It has also deleted the offsets below ${sourceStartOffset}, which the mirror deletes when it continues.`
+      : '';
+  const message = `The source no longer has the mirrored offsets ${offset} to ${logEndOffset - 1}.${deleted}`;
   reportStop(link, mirrored, { reason: 'source-truncated', offset, message });
 }

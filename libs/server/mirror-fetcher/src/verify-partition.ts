@@ -11,6 +11,7 @@ import type {
 import { batchesOf, type BatchView } from '@milena/record-batch';
 import { readCommittedBatches, type Partition, type ReplicaManager } from '@milena/replica-manager';
 import type { LinkContext } from './link-context';
+import { mirroredEnd } from './mirrored-end';
 
 const READ_BYTES = 1024 * 1024;
 /** Time after which a call responds with what it has compared. */
@@ -35,16 +36,10 @@ export async function verifyPartition(
   const { link, topic, partition } = verification;
   if (partition.highWatermark < (partition.leaderState?.epochStartOffset ?? 0))
     return failure('OFFSET_NOT_AVAILABLE', "The new leader's high watermark is not current yet.");
-  const endOffset = request.endOffset < 0 ? mirroredEnd(partition, topic) : request.endOffset;
+  const endOffset =
+    request.endOffset < 0 ? Math.min(mirroredEnd(partition.log, topic), partition.highWatermark) : request.endOffset;
   const step = new VerificationStep(verification, { ...request, endOffset });
   return link.context.sources.use(link.link, (client) => step.run(client));
-}
-
-/** Returns the end of the committed records that came from the source. */
-function mirroredEnd({ log, highWatermark }: Partition, { firstWritableEpoch }: MirrorTopic): number {
-  if (firstWritableEpoch === undefined) return highWatermark;
-  const { endOffset } = log.endOffsetForEpoch(firstWritableEpoch - 1);
-  return endOffset < 0 ? highWatermark : Math.min(endOffset, highWatermark);
 }
 
 interface SourceRange extends FetchedRange {

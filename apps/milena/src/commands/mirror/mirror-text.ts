@@ -67,6 +67,7 @@ export const PARTITION_COLUMNS: readonly Column<MirrorPartition>[] = [
   { heading: 'PARTITION', cell: ({ partitionIndex }) => partitionIndex },
   { heading: 'LEADER', cell: ({ leaderId }) => leaderId ?? 'none' },
   { heading: 'START', cell: ({ startOffset }) => startOffset?.toString() },
+  { heading: 'STABLE', cell: ({ lastStableOffset }) => lastStableOffset?.toString() },
   { heading: 'END', cell: ({ endOffset }) => endOffset?.toString() },
   { heading: 'SOURCE END', cell: ({ sourceEndOffset }) => sourceEndOffset?.toString() },
   { heading: 'LAG', cell: ({ lag }) => lagText(lag) },
@@ -75,6 +76,16 @@ export const PARTITION_COLUMNS: readonly Column<MirrorPartition>[] = [
   { heading: 'TRUNCATED', cell: ({ truncatedOffsetCount }) => unlessZero(truncatedOffsetCount) },
   { heading: 'ERROR', cell: ({ errorMessage }) => errorMessage || undefined },
 ];
+
+/** Reminds of the records that topics lack, when they become writable. */
+export function lossWarnings(topics: readonly MirrorTopic[]): readonly string[] {
+  return topics
+    .filter(({ missedOffsetCount }) => missedOffsetCount > 0n)
+    .map(
+      ({ name, missedOffsetCount }) =>
+        `topic ${idIn('topics', name)} has missed ${counted(missedOffsetCount, 'offset')}, which the source deleted before they were mirrored`,
+    );
+}
 
 /** Prints the topics after a promotion or a failover. */
 export function printTopics(

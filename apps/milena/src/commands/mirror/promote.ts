@@ -1,9 +1,10 @@
 import { durationFromMs } from '@bufbuild/protobuf/wkt';
 import { CommandFailure, idIn, printable } from '@milena/cli-runtime';
-import { MirrorLink_State } from '@milena/proto/admin/mirror';
+import { MirrorLink_State, MirrorTopic_State } from '@milena/proto/admin/mirror';
 import { followProgress } from '../balancing/follow-progress';
-import { topicsAfterCutover, withScope, type MirrorScope, type ScopeOptions } from './mirror-scope';
-import { counted, isWritable, printTopics } from './mirror-text';
+import { printWarnings } from '../print-warnings';
+import { topicsAfterCutover, topicsOf, withScope, type MirrorScope, type ScopeOptions } from './mirror-scope';
+import { counted, isWritable, lossWarnings, printTopics } from './mirror-text';
 
 interface PromoteOptions extends ScopeOptions {
   /** Milliseconds. */
@@ -22,6 +23,10 @@ export async function promote(link: string, options: PromoteOptions): Promise<vo
   await withScope(link, options, async (scope) => {
     const { client, name, topics } = scope;
     const idleDuration = idle === undefined ? undefined : durationFromMs(idle);
+    // The problems of a link, such as a group that is ahead of the source, are no longer reported once it is promoted.
+    const { mirrorLink } = await client.getMirrorLink({ name });
+    printWarnings((mirrorLink?.problems ?? []).map(printable));
+    const failedOverBefore = new Set((await topicsOf(scope, 'state = STATE_FAILED_OVER')).map((topic) => topic.name));
     const { topicCount } = await client.promoteMirror({ name, topics, idleDuration, validateOnly: dryRun });
     const started = `Started to promote ${counted(topicCount, 'topic')}. The promotion continues without this command; ${cancel}`;
     if (dryRun) process.stderr.write(`Would promote ${counted(topicCount, 'topic')}.\n`);
@@ -30,12 +35,21 @@ export async function promote(link: string, options: PromoteOptions): Promise<vo
     const obstacle = waits ? await follow(scope, options.timeout) : undefined;
     const mirrorTopics = await topicsAfterCutover(scope);
     await printTopics(options.output, mirrorTopics);
+    printWarnings(lossWarnings(mirrorTopics));
     const readOnly = mirrorTopics.find((topic) => !isWritable(topic));
     // The promotion may have ended just after the timeout.
     if (obstacle !== undefined && (readOnly !== undefined || mirrorTopics.length === 0))
       throw new CommandFailure(
         124,
         `timed out, but the promotion continues. ${obstacle} To wait longer, run this command again; ${cancel}`,
+      );
+    const failedOver = mirrorTopics.find(
+      (topic) => topic.state === MirrorTopic_State.FAILED_OVER && !failedOverBefore.has(topic.name),
+    );
+    if (failedOver !== undefined)
+      throw new CommandFailure(
+        1,
+        `topic ${idIn('topics', failedOver.name)} was failed over meanwhile, and may lack records`,
       );
     if (!waits || readOnly === undefined) return;
     const reason = printable(readOnly.errorMessage) || 'the promotion was cancelled';

@@ -336,6 +336,10 @@ function eventToWire(event: MirrorPartitionEvent) {
       const value = { startOffset: BigInt(event.startOffset), endOffset: BigInt(event.endOffset) };
       return { case: 'missed', value } as const;
     }
+    case 'cutover': {
+      const value = { stableOffset: BigInt(event.stableOffset), endOffset: BigInt(event.endOffset) };
+      return { case: 'cutover', value } as const;
+    }
     default:
       return unreachable(event);
   }
@@ -344,6 +348,8 @@ function eventToWire(event: MirrorPartitionEvent) {
 function eventFromWire({ case: kind, value }: WireReport['event']): MirrorPartitionEvent {
   if (kind === 'sourceEpoch') return { kind: 'raise-epoch', epoch: naturalFromWire(value, 'leader epoch') };
   if (kind === 'stop') return { kind, stop: mirrorStopOnWire.fromWire(value) };
+  if (kind === 'cutover')
+    return { kind, stableOffset: offsetFromWire(value.stableOffset), endOffset: offsetFromWire(value.endOffset) };
   if (kind === undefined) throw new MalformedInput('the event of a mirror partition is missing');
   return { kind, startOffset: offsetFromWire(value.startOffset), endOffset: offsetFromWire(value.endOffset) };
 }

@@ -19,7 +19,11 @@ export interface PartitionKey {
 type TopicChange = Pick<MirrorTopic, 'state' | 'changedAtMs'> &
   Partial<Pick<MirrorTopic, 'failure' | 'promotion' | 'firstWritableEpoch'>>;
 
-const UNKNOWN_CUTOVER: MirrorCutover = { mirrorEndOffset: NO_OFFSET, sourceEndOffset: NO_OFFSET };
+const UNKNOWN_CUTOVER: MirrorCutover = {
+  mirrorEndOffset: NO_OFFSET,
+  sourceEndOffset: NO_OFFSET,
+  mirrorStableOffset: NO_OFFSET,
+};
 
 const UNCHANGED_PARTITION: MirrorPartition = {
   stop: undefined,

@@ -122,13 +122,15 @@ export interface CompleteMirrorPromotionRequest {
   readonly timeoutMs: number;
 }
 
-/** What the leader of a mirror partition needs the metadata log to hold before it goes on. */
+/** What the leader of a mirror partition needs the metadata log to hold. */
 export type MirrorPartitionEvent =
   /** The leader must append a batch with the leader epoch `epoch`, which is above its own. */
   | { readonly kind: 'raise-epoch'; readonly epoch: number }
   | { readonly kind: 'stop'; readonly stop: MirrorStop }
   /** The source has deleted these offsets before they were mirrored. `endOffset` is exclusive. */
-  | { readonly kind: 'missed'; readonly startOffset: Offset; readonly endOffset: Offset };
+  | { readonly kind: 'missed'; readonly startOffset: Offset; readonly endOffset: Offset }
+  /** A failover has cut the partition over at `endOffset`, and aborted transactions from `stableOffset` on. */
+  | { readonly kind: 'cutover'; readonly stableOffset: Offset; readonly endOffset: Offset };
 
 /** A report of the leader of a mirror partition. */
 export interface MirrorPartitionReport {

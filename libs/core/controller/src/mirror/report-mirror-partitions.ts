@@ -1,5 +1,5 @@
 import { isReadOnlyMirror, type MetadataImage, type MirrorStop } from '@milena/metadata';
-import { failure, success, unreachable, type Offset } from '@milena/model';
+import { failure, NO_OFFSET, success, unreachable, type Offset } from '@milena/model';
 import { checkBrokerEpoch } from '../cluster/check-broker-epoch';
 import type { Decision } from '../decision';
 import { batchDecision, mirrorDecision, retainedMessage, topicLabel, type Outcome } from './mirror-decision';
@@ -11,7 +11,7 @@ const SOURCE_EPOCH_MAX = 2_000_000_000;
 
 /**
  * Decides the reports of the leader of mirror partitions. A repeated report changes nothing. A report fails with:
- * - UNKNOWN_TOPIC_OR_PARTITION if the partition does not exist, or is not a read-only mirror;
+ * - UNKNOWN_TOPIC_OR_PARTITION if the partition does not exist, or is not a read-only mirror (except for a cutover);
  * - FENCED_LEADER_EPOCH if the sender does not lead it in that epoch, as after a report that has raised the epoch;
  * - INVALID_REQUEST for an epoch near 2^31, with which the partition cannot be mirrored.
  */
@@ -27,7 +27,7 @@ export function reportMirrorPartitions(
     const { topicId, partition: partitionId, leaderEpoch } = report;
     const partition = image.partition(topicId, partitionId);
     const label = `partition ${partitionId} of ${topicLabel(image, topicId)}`;
-    if (partition === undefined || !isReadOnlyMirror(image.mirrorTopic(topicId)))
+    if (partition === undefined || !(report.event.kind === 'cutover' || isReadOnlyMirror(image.mirrorTopic(topicId))))
       return failure('UNKNOWN_TOPIC_OR_PARTITION', `${label} is not a read-only mirror`);
     if (partition.leader !== request.brokerId || partition.leaderEpoch !== leaderEpoch)
       return failure(
@@ -52,6 +52,12 @@ function decideEvent(image: MetadataImage, report: MirrorPartitionReport, wallMs
       return stopped(image, key, event.stop, wallMs);
     case 'missed':
       return missed(image, key, event, wallMs);
+    case 'cutover': {
+      const { cutover } = partitionState(image, key);
+      if (cutover?.mirrorStableOffset !== NO_OFFSET) return success([]);
+      const exact = { ...cutover, mirrorEndOffset: event.endOffset, mirrorStableOffset: event.stableOffset };
+      return success([partitionRecord(image, key, { cutover: exact })]);
+    }
     default:
       return unreachable(event);
   }

@@ -82,7 +82,7 @@ export const MIRROR_COMMANDS: Readonly<Record<string, Command>> = {
   complete(scenario, link, words) {
     const cutovers = positional(words).map((word) => {
       const [name = '', count] = word.split(':');
-      const cutover = { mirrorEndOffset: offset(7), sourceEndOffset: offset(7) };
+      const cutover = { mirrorEndOffset: offset(7), sourceEndOffset: offset(7), mirrorStableOffset: offset(7) };
       return { topicId: topicIdOf(scenario, name), partitions: Array.from({ length: Number(count) }, () => cutover) };
     });
     const request = { ...linkRequest(scenario, link, words), promotionId: promotionIdOf(words), cutovers };

@@ -49,6 +49,11 @@ export interface MirrorStop {
 export interface MirrorCutover {
   readonly mirrorEndOffset: Offset;
   readonly sourceEndOffset: Offset;
+  /**
+   * The first offset of the transactions that a failover has aborted, or else `mirrorEndOffset`. It is -1 until the
+   * partition's leader has reported both; `mirrorEndOffset` is an estimate until then.
+   */
+  readonly mirrorStableOffset: Offset;
 }
 
 /** What the metadata log holds about one partition of a mirror topic. */

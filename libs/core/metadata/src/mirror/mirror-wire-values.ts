@@ -97,13 +97,15 @@ export const mirrorStopOnWire = {
 
 /** Converts a MirrorCutover to and from its protobuf message. `fromWire` throws MalformedInput if it is invalid. */
 export const mirrorCutoverOnWire = {
-  toWire: ({ mirrorEndOffset, sourceEndOffset }: MirrorCutover): MessageInitShape<typeof MirrorCutoverSchema> => ({
-    mirrorEndOffset: BigInt(mirrorEndOffset),
-    sourceEndOffset: BigInt(sourceEndOffset),
+  toWire: (cutover: MirrorCutover): MessageInitShape<typeof MirrorCutoverSchema> => ({
+    mirrorEndOffset: BigInt(cutover.mirrorEndOffset),
+    sourceEndOffset: BigInt(cutover.sourceEndOffset),
+    mirrorStableOffset: BigInt(cutover.mirrorStableOffset),
   }),
-  fromWire: ({ mirrorEndOffset, sourceEndOffset }: MessageShape<typeof MirrorCutoverSchema>): MirrorCutover => ({
-    mirrorEndOffset: offsetOrNone(mirrorEndOffset),
-    sourceEndOffset: offsetOrNone(sourceEndOffset),
+  fromWire: (message: MessageShape<typeof MirrorCutoverSchema>): MirrorCutover => ({
+    mirrorEndOffset: offsetOrNone(message.mirrorEndOffset),
+    sourceEndOffset: offsetOrNone(message.sourceEndOffset),
+    mirrorStableOffset: offsetOrNone(message.mirrorStableOffset),
   }),
 };
 

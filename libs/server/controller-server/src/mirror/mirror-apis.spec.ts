@@ -97,7 +97,7 @@ describe('a change of a whole link', () => {
     const { cluster, send, count, image, linkId } = await setUp();
     const promotion = { id: id(8), requestedAtMs: 1, idleMs: 2, traceparent: '' };
     await cluster.time.resolve(send({ action: 'promote', promotion }));
-    const cutover = { mirrorEndOffset: offset(3), sourceEndOffset: offset(4) };
+    const cutover = { mirrorEndOffset: offset(3), sourceEndOffset: offset(4), mirrorStableOffset: offset(2) };
     const partitions = Array.from({ length: PARTITIONS }, () => cutover);
     const cutovers = [...image().mirrorTopics.keys()].map((topicId) => ({ topicId, partitions }));
     const before = cluster.quorum.batches.length;

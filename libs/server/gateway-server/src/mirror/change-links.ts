@@ -112,7 +112,7 @@ export async function deleteMirrorLink(
   return changeMirrors(context, deleteMirrorLinkRpc, { linkId: scope.value.link.id, validateOnly }, call);
 }
 
-/** Makes the first broker that is available connect to the source. Fails with INVALID_CONFIG if it cannot mirror it. */
+/** Makes the first broker that is available connect to the source. Fails with INVALID_REQUEST if it cannot mirror it. */
 async function testSource(
   context: GatewayContext,
   image: MetadataImage,
@@ -130,7 +130,7 @@ async function testSource(
     );
     if (!response.ok && response.error.code === 'BROKER_NOT_AVAILABLE') continue;
     if (!response.ok || response.value.rejection === '') return response;
-    return failure('INVALID_CONFIG', `broker ${id} cannot mirror this source: ${response.value.rejection}`);
+    return failure('INVALID_REQUEST', `broker ${id} cannot mirror this source: ${response.value.rejection}`);
   }
   return failure('BROKER_NOT_AVAILABLE', 'no broker is available to connect to the source cluster');
 }

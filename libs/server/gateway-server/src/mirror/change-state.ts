@@ -66,7 +66,7 @@ export function promoteChange({ platform }: GatewayContext, idle: Duration | und
   return { action: 'promote', promotion };
 }
 
-/** A failover with the end offsets that brokers know. A broker that does not respond only leaves them unknown. */
+/** A failover with the end offsets that brokers know. The leaders later replace the mirror's with exact ones. */
 export async function failoverChange(
   context: GatewayContext,
   scope: LinkScope,
@@ -79,7 +79,11 @@ export async function failoverChange(
     topicId: each.topic.id,
     partitions: indexesOf(each.topic).map((index) => {
       const { endOffset, sourceEndOffset } = partitionProgress(scope.image, status, each, index);
-      return { mirrorEndOffset: stored(endOffset), sourceEndOffset: stored(sourceEndOffset) };
+      return {
+        mirrorEndOffset: stored(endOffset),
+        sourceEndOffset: stored(sourceEndOffset),
+        mirrorStableOffset: NO_OFFSET,
+      };
     }),
   }));
   return { action: 'failover', cutovers };

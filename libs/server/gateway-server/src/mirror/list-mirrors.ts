@@ -37,7 +37,7 @@ export async function getMirrorLink(
   const scope = await readScope(context, request, call);
   if (!scope.ok) return scope;
   const status = await queryScopeStatus(context, scope.value, call);
-  return success({ mirrorLink: linkMessage(scope.value, status), unreachable: status.unreachable });
+  return success({ mirrorLink: linkMessage(scope.value, status, call), unreachable: status.unreachable });
 }
 
 export async function listMirrorLinks(
@@ -58,7 +58,7 @@ export async function listMirrorLinks(
   const topics = scopes.flatMap((scope) => scope.topics.map(({ mirror }) => mirror));
   const status = await queryMirrorStatus(context, image, { linkIds: items.map(({ id }) => id), topics }, call);
   return success({
-    mirrorLinks: scopes.map((scope) => linkMessage(scope, status)),
+    mirrorLinks: scopes.map((scope) => linkMessage(scope, status, call)),
     ...page,
     unreachable: status.unreachable,
   });

@@ -1,10 +1,10 @@
 // Converts links, mirror topics and their partitions to the messages of the admin API.
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { durationFromMs } from '@bufbuild/protobuf/wkt';
-import { mirrorLinkName, topicName } from '@milena/admin-api';
-import { isReadOnlyMirror, type MirrorLink } from '@milena/metadata';
+import { mirrorLinkName, topicName, type AdminCall } from '@milena/admin-api';
+import { isReadOnlyMirror, type MetadataImage, type MirrorLink } from '@milena/metadata';
 import { linkCoordinator } from '@milena/mirror';
-import { NO_NODE } from '@milena/model';
+import { NO_NODE, NO_OFFSET } from '@milena/model';
 import {
   MirrorPartition_Stop_Reason as Reason,
   type MirrorLinkSchema,
@@ -50,6 +50,7 @@ export function storedLinkMessage({ name, id, version, sourceClusterId, state, s
 export function linkMessage(
   { image, link, topics }: LinkScope,
   status: MirrorStatus,
+  { access }: Pick<AdminCall, 'access'>,
 ): MessageInitShape<typeof MirrorLinkSchema> {
   const all = topics.map((each) => ({
     ...topicProgress(image, status, each),
@@ -59,6 +60,13 @@ export function linkMessage(
   const { lag, lagMs, stoppedPartitionCount } = totalProgress(readOnly);
   const reported = status.link(link.id);
   const { lastSuccessMs, errors = [], warnings = [], omittedWarningCount = 0 } = reported.ok ? reported.value : {};
+  // A caller that can promote the link must see all its problems.
+  const isVisible = ({ topic, groupId }: (typeof warnings)[number]): boolean =>
+    access.may('ALTER', 'CLUSTER') ||
+    ((topic === '' || access.may('DESCRIBE', 'TOPIC', topic)) &&
+      (groupId === '' || access.may('DESCRIBE', 'GROUP', groupId)));
+  const visible = warnings.filter(isVisible);
+  const hiddenCount = omittedWarningCount + warnings.length - visible.length;
   return {
     ...storedLinkMessage(link),
     ...progressFields({ ...totalProgress(all), lag, lagMs }),
@@ -70,8 +78,8 @@ export function linkMessage(
     lastSyncTime: timeOf(lastSuccessMs),
     errorMessage: reported.ok ? errors.map(({ message }) => message).join('; ') : reported.error.message,
     problems: [
-      ...warnings.map(({ message }) => message),
-      ...(omittedWarningCount > 0 ? [`${omittedWarningCount} more problems are not shown.`] : []),
+      ...visible.map(({ message }) => message),
+      ...(hiddenCount > 0 ? [`${hiddenCount} more problems are not shown.`] : []),
     ],
   };
 }
@@ -95,7 +103,8 @@ export function mirrorTopicMessage(
     ...progressFields(progress),
     errorMessage: progress.error,
     stoppedPartitionCount: progress.stoppedPartitionCount,
-    waitingFor: mirror.state === 'promoting' ? waitingFor(reported, mirror.promotion?.id) : laggingLeader(status, each),
+    waitingFor:
+      mirror.state === 'promoting' ? waitingFor(reported, mirror.promotion?.id) : laggingLeader(image, status, each),
     lateOffsetCount: BigInt(late?.offsetCount ?? 0),
   };
 }
@@ -111,10 +120,14 @@ function waitingFor(reported: ReturnType<MirrorStatus['link']>, promotionId: str
 }
 
 /** A leader that has not applied a cutover still rejects writes, with an error that producers do not retry. */
-function laggingLeader(status: MirrorStatus, { topic, mirror }: LinkTopic): string {
+function laggingLeader(image: MetadataImage, status: MirrorStatus, { topic, mirror }: LinkTopic): string {
   if (isReadOnlyMirror(mirror)) return '';
   const index = indexesOf(topic).find((each) => status.partition(topic.id, each) !== undefined);
-  return index === undefined ? '' : `The leader of partition ${index} does not accept writes yet.`;
+  if (index !== undefined) return `The leader of partition ${index} does not accept writes yet.`;
+  for (const [each, { cutover }] of image.mirrorPartitions(topic.id))
+    if (cutover?.mirrorStableOffset === NO_OFFSET)
+      return `The cutover offset of partition ${each} is not committed yet.`;
+  return '';
 }
 
 export function mirrorPartitionMessage(
@@ -134,6 +147,7 @@ export function mirrorPartitionMessage(
     leaderId: leader === NO_NODE ? undefined : leader,
     startOffset: int64(isReadOnlyMirror(mirror) ? status.partition(topic.id, index)?.logStartOffset : undefined),
     endOffset: int64(progress.endOffset),
+    lastStableOffset: int64(progress.stableOffset),
     sourceEndOffset: int64(progress.sourceEndOffset),
     ...progressFields(progress),
     errorMessage: progress.error,

@@ -17,6 +17,7 @@ export interface MirrorProgress {
 
 interface PartitionProgress extends MirrorProgress {
   readonly endOffset: number | undefined;
+  readonly stableOffset: number | undefined;
   readonly sourceEndOffset: number | undefined;
 }
 
@@ -46,6 +47,7 @@ export function partitionProgress(
   const leaderless = topic.partition(index)?.leader === NO_NODE ? 'the partition has no leader' : '';
   return {
     endOffset,
+    stableOffset: known(isReadOnly ? live?.lastStableOffset : cutover?.mirrorStableOffset),
     sourceEndOffset,
     lag,
     // A leader that has never reached the source cannot know that it is caught up.

@@ -215,8 +215,8 @@ describe('mirror topics', () => {
       topicCount: 1,
     });
     const partitions = [
-      { mirrorEndOffset: 90, sourceEndOffset: 100 },
-      { mirrorEndOffset: -1, sourceEndOffset: -1 },
+      { mirrorEndOffset: 90, sourceEndOffset: 100, mirrorStableOffset: -1 },
+      { mirrorEndOffset: -1, sourceEndOffset: -1, mirrorStableOffset: -1 },
     ];
     expect(requests).toMatchObject([
       { topicIds: [testUuid(2)], change: { cutovers: [{ topicId: testUuid(2), partitions }] } },
@@ -253,10 +253,27 @@ describe('mirror topics', () => {
       ...[link, ...topic('clicks', 1, [1]), mirror(1), ...topic('orders', 2, [1]), mirror(2)],
       { ...acl, resourceType: 'CLUSTER', resourceName: 'kafka-cluster' },
       { ...acl, resourceType: 'TOPIC', resourceName: 'orders' },
+      broker(1),
     ]);
+    const warnings = [
+      ['orders', ''],
+      ['clicks', ''],
+      ['', 'billing'],
+    ].map(([topic = '', groupId = '']) => ({ kind: 'any', message: topic + groupId, topic, groupId, offsetCount: 0 }));
+    const counts = { lastSuccessMs: 0, omittedWarningCount: 0, groupCount: 0 };
+    const links = [{ linkId, ...counts, warnings, errors: [], promotions: [], sourceEnds: [] }];
+    fixture.server(
+      'broker1',
+      9094,
+      leads(),
+      served(mirrorCoordinatorRpcs.describeMirrorLinks, () => success({ links })),
+    );
     await fixture.pollReadiness(2);
     const listed = await fixture.call('MirrorService/ListMirrorPartitions', { parent: name });
     expect(listed).toMatchObject({ mirrorPartitions: [{ topic: 'topics/orders' }], totalSize: 1 });
+    expect(await fixture.call('MirrorService/GetMirrorLink', { name })).toMatchObject({
+      mirrorLink: { problems: ['orders', '2 more problems are not shown.'] },
+    });
     expect((await fixture.call('MirrorService/FailoverMirror', { name })).failure?.code).toBe(
       'CLUSTER_AUTHORIZATION_FAILED',
     );

@@ -9,7 +9,7 @@ import {
 import { mirrorCoordinatorRpcs, mirrorVerificationRpcs, type Plain, type Rpc } from '@milena/cluster-protocol';
 import { isReadOnlyMirror, type MetadataImage, type TopicImage } from '@milena/metadata';
 import { linkCoordinator } from '@milena/mirror';
-import { failure, NO_NODE, success, type Failure, type Result } from '@milena/model';
+import { failure, inBatches, NO_NODE, success, type Failure, type Result } from '@milena/model';
 import type { MirrorService } from '@milena/proto/admin/mirror';
 import type { CompareMirrorOffsetsResponse } from '@milena/proto/broker/broker_mirror_coordinator';
 import type { MirrorDifference, VerifyMirrorPartitionResponse } from '@milena/proto/broker/mirror_verification';
@@ -22,6 +22,8 @@ const STEP_TIMEOUT_MS = 60_000;
 /** How long a step is repeated after errors that a leader change explains, on either side. */
 const RETRY_MS_MAX = 30_000;
 const RETRY_BACKOFF_MS = 500;
+/** Each holds a few megabytes on its leader, and they share its rate limit. */
+const CONCURRENT_PARTITIONS = 8;
 /** The number of differences, and of skipped groups, that a message lists. */
 const LISTED_MAX = 100;
 
@@ -47,9 +49,11 @@ export async function* verifyMirror(
   if (!scope.ok) return yield scope;
   const send = stepSender(context, call);
   const { image, topics } = scope.value;
-  for (const each of topics)
-    for (const index of indexesOf(each.topic))
-      yield success({ result: { case: 'mirrorPartition', value: await verifyPartition(send, image, each, index) } });
+  const partitions = topics.flatMap((each) => indexesOf(each.topic).map((index) => ({ each, index })));
+  for (const batch of inBatches(partitions, CONCURRENT_PARTITIONS, () => 1)) {
+    const results = await Promise.all(batch.map(({ each, index }) => verifyPartition(send, image, each, index)));
+    for (const value of results) yield success({ result: { case: 'mirrorPartition', value } });
+  }
   yield success({
     result: { case: 'groupOffsets', value: await verifyGroups(send, scope.value, request.topics.length > 0) },
   });
@@ -117,7 +121,14 @@ async function compareSteps(send: SendStep, topic: TopicImage, partition: number
 }
 
 async function verifyPartition(send: SendStep, image: MetadataImage, { topic, mirror }: LinkTopic, partition: number) {
-  const { first, last, totals, differences, error: stepError } = await compareSteps(send, topic, partition);
+  const lost = () => Promise.resolve(failure('UNKNOWN_TOPIC_ID', `the topic has failed: ${mirror.failure}`));
+  const {
+    first,
+    last,
+    totals,
+    differences,
+    error: stepError,
+  } = await compareSteps(mirror.state === 'failed' ? lost : send, topic, partition);
   let error = stepError;
   // Later records of the source are only lag while the partition can still fetch them.
   if (error === undefined && first !== undefined && first.sourceEndOffset > first.endOffset) {

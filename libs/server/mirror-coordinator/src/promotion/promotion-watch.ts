@@ -74,6 +74,7 @@ export class PromotionWatch {
       partitions: (ends.offsets.get(name) ?? []).map((end) => ({
         mirrorEndOffset: offset(end),
         sourceEndOffset: offset(end),
+        mirrorStableOffset: offset(end),
       })),
     }));
     return { cutovers, changeCount: this.#changeCount };

@@ -1,6 +1,6 @@
 import type { Plain } from '@milena/cluster-protocol';
 import { compileTopicSelector } from '@milena/mirror';
-import { failure, isClusterId, success, ZERO_UUID, type Result } from '@milena/model';
+import { failure, isClusterId, success, ZERO_UUID, type Failure, type Result } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
 import type * as Rpc from '@milena/proto/broker/broker_mirror_coordinator';
 import type { CoordinatorContext } from '../coordinator-context';
@@ -36,7 +36,7 @@ async function selectTopics(
       ? failure('REQUEST_TIMED_OUT', `no broker has responded within ${TIMEOUT_MS} ms`)
       : described;
   });
-  if (!source.ok) return failure(source.error.code, `Cannot reach the source cluster: ${source.error.message}`);
+  if (!source.ok) return failure(source.error.code, connectionProblem(source.error, connection));
   const { clusterId } = source.value;
   if (!isClusterId(clusterId)) return failure('INVALID_REQUEST', 'The source cluster has no valid cluster id.');
   if (clusterId === config.clusterId)
@@ -57,4 +57,21 @@ async function selectTopics(
     topics.push({ name, partitionCount: topic.value.partitions.length });
   }
   return success({ clusterId, topics: topics.sort((left, right) => (left.name < right.name ? -1 : 1)) });
+}
+
+/** Explains a failed connection, with the client property to check. The runtime's own messages do not name it. */
+function connectionProblem(
+  { code, message }: Failure,
+  { tls, sasl }: Plain<Rpc.TestMirrorSourceRequest>['connection'],
+): string {
+  if (code === 'UNSUPPORTED_SASL_MECHANISM')
+    return `The source's listener does not support ${sasl?.mechanism}. Check sasl.mechanism.`;
+  if (code === 'SASL_AUTHENTICATION_FAILED')
+    return `The source has rejected the ${sasl?.mechanism} credentials of user '${sasl?.username}': ${message}`;
+  if (tls !== undefined && /self.signed|issuer|first certificate/.test(message))
+    return `Cannot trust the source: ${message.replace(/; if the root CA.*/, '')}. Set ssl.truststore.location to its CA certificate.`;
+  const isMismatch = code === 'ILLEGAL_SASL_STATE' || /closed the connection|packet length|TLS|SSL/.test(message);
+  const protocol = sasl === undefined ? (tls ? 'SSL' : 'PLAINTEXT') : `SASL_${tls ? 'SSL' : 'PLAINTEXT'}`;
+  const advice = isMismatch ? `. The link uses security.protocol=${protocol}; check that the listener does too.` : '';
+  return `Cannot reach the source cluster: ${message}${advice}`;
 }

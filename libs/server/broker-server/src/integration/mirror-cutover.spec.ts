@@ -1,0 +1,47 @@
+import { NO_OFFSET, offset, ZERO_OFFSET } from '@milena/model';
+import { TOPIC, writeInTransaction } from '@milena/replica-manager/testing';
+import { MirrorFixture } from '../testing/mirror-fixture';
+
+const PARTITION = { topicId: TOPIC.id, partitionId: 0 };
+
+/** Mirrors a record and an open transaction, and two more records while the follower is cut off. Then fails over. */
+async function failedOver() {
+  const fixture = new MirrorFixture();
+  const { source, time, log, network } = fixture;
+  await source.start(1);
+  await fixture.start(1, 2);
+  source.createTopic([1]);
+  fixture.createLink();
+  await time.advance(50);
+  await source.produced(1, ['a']);
+  await writeInTransaction(source, 'k', 0);
+  fixture.createMirror([1, 2], { 'min.insync.replicas': '1' });
+  await time.advance(2_000);
+  network.block('host1', 'host2');
+  network.block('host2', 'host1');
+  await source.produced(1, ['b', 'c']);
+  await time.advance(1_000);
+  const losses = { missedOffsetCount: 0, missedEndOffset: ZERO_OFFSET, truncatedOffsetCount: 0, lastLossAtMs: -1 };
+  const cutover = { mirrorEndOffset: NO_OFFSET, sourceEndOffset: offset(4), mirrorStableOffset: NO_OFFSET };
+  log.append([
+    { type: 'MirrorTopicRecord', ...log.image.mirrorTopic(TOPIC.id)!, state: 'failed-over', firstWritableEpoch: 5 },
+    { type: 'PartitionChangeRecord', ...PARTITION, leaderEpoch: 5 },
+    { type: 'MirrorPartitionRecord', ...PARTITION, ...losses, stop: undefined, truncation: undefined, cutover },
+  ]);
+  await time.advance(2_000);
+  expect(log.image.mirrorPartition(TOPIC.id, 0)?.cutover).toEqual(cutover);
+  return fixture;
+}
+
+it.each([
+  ['the leader, once its records are committed', 1, 4],
+  ['a new leader that has fewer records', 2, 2],
+])('the cutover of a failover is reported by %s', async (_name, leader, mirrorEndOffset) => {
+  const fixture = await failedOver();
+  fixture.changePartition({ leader, isr: [leader] });
+  await fixture.time.advance(100);
+  expect((await fixture.produced(leader, ['local'])).error).toBe('NONE');
+  await fixture.time.advance(2_000);
+  const { cutover } = fixture.log.image.mirrorPartition(TOPIC.id, 0)!;
+  expect(cutover).toEqual({ mirrorEndOffset, sourceEndOffset: 4, mirrorStableOffset: 1 });
+});

@@ -1,0 +1,85 @@
+import type { MetadataImage, MirrorTopic } from '@milena/metadata';
+import { addOffset, minOffset, NO_OFFSET, type Offset, type Uuid } from '@milena/model';
+import { DiskError, type Timer, type Timers } from '@milena/platform';
+import type { Partition } from '@milena/replica-manager';
+import type { MirrorReporter } from './mirror-reporter';
+import { mirroredEnd } from './mirrored-end';
+
+const CHECK_INTERVAL_MS = 500;
+
+export interface CutoverReporterOptions {
+  readonly timers: Timers;
+  readonly reporter: MirrorReporter;
+  readonly partition: (topicId: Uuid, index: number) => Partition | undefined;
+}
+
+/**
+ * Reports where the partitions that this broker leads were cut over by a failover. The gateway could record only an
+ * estimate, because leaders go on appending until they apply the failover, and some may not have responded.
+ */
+export class CutoverReporter {
+  /** The topics that may have a partition with an estimate, which this broker may come to lead. */
+  readonly #topicIds = new Set<Uuid>();
+  #image: MetadataImage | undefined;
+  #timer: Timer | undefined;
+
+  constructor(private readonly options: CutoverReporterOptions) {}
+
+  apply(changedTopicIds: Iterable<Uuid>, image: MetadataImage): void {
+    this.#image = image;
+    for (const id of changedTopicIds) if (image.mirrorTopic(id)?.state === 'failed-over') this.#topicIds.add(id);
+    this.#schedule();
+  }
+
+  close(): void {
+    this.#timer?.cancel();
+  }
+
+  #schedule(): void {
+    if (this.#topicIds.size === 0) return;
+    this.#timer ??= this.options.timers.after(CHECK_INTERVAL_MS, () => {
+      this.#timer = undefined;
+      for (const id of this.#topicIds) if (!this.#reportTopic(id)) this.#topicIds.delete(id);
+      this.#schedule();
+    });
+  }
+
+  /** Returns whether the topic still has an estimate. A report that fails is thus repeated. */
+  #reportTopic(topicId: Uuid): boolean {
+    const topic = this.#image?.mirrorTopic(topicId);
+    if (this.#image === undefined || topic === undefined) return false;
+    let hasEstimate = false;
+    for (const [index, { cutover }] of this.#image.mirrorPartitions(topicId)) {
+      if (cutover?.mirrorStableOffset !== NO_OFFSET) continue;
+      hasEstimate = true;
+      const partition = this.options.partition(topicId, index);
+      const offsets = partition && cutoverOffsets(partition, topic);
+      if (partition === undefined || offsets === undefined) continue;
+      const leader = { topicId, topicPartition: partition.topicPartition, leaderEpoch: partition.leader.leaderEpoch };
+      void this.options.reporter.report(leader, { kind: 'cutover', ...offsets }).then(() => undefined);
+    }
+    return hasEstimate;
+  }
+}
+
+/** Undefined until the leader has committed all mirrored records. Until then, the next leader may have fewer. */
+function cutoverOffsets(
+  partition: Partition,
+  topic: MirrorTopic,
+): { stableOffset: Offset; endOffset: Offset } | undefined {
+  const { log, leaderState, highWatermark } = partition;
+  if (leaderState === undefined || log.unusable !== undefined) return undefined;
+  const endOffset = mirroredEnd(log, topic);
+  if (highWatermark < endOffset) return undefined;
+  try {
+    const aborted = endOffset < log.logEndOffset ? log.abortedTransactions(endOffset, addOffset(endOffset, 1)) : [];
+    const firstOffsets = [
+      ...aborted.map(({ firstOffset }) => firstOffset),
+      ...log.mirroredTransactions().map(({ currentTxnFirstOffset }) => currentTxnFirstOffset),
+    ];
+    return { stableOffset: firstOffsets.reduce((lowest, each) => minOffset(lowest, each), endOffset), endOffset };
+  } catch (error) {
+    if (error instanceof DiskError) return undefined;
+    throw error;
+  }
+}
