@@ -15,6 +15,7 @@
  * | lock-write       | the holder of the lock wrote                    | version, sentAt                         |
  * | call             | a call to the gateway succeeded                 | sentAt                                  |
  * | schema           | a round of schema registrations succeeded       | sentAt                                  |
+ * | mirror           | a mirror partition has caught up                | topic, partition, sentAt                |
  * | log-start        | the log start offset after the final audit      | position                                |
  * | flushed, audited | a client has finished                           |                                         |
  * | error, warning   | a client or a node reported a problem           | message                                 |
@@ -45,6 +46,7 @@ export function flowOf(entry) {
   if (entry.type === 'reread') return `${entry.client} rereads ${partitionOf(entry)}`;
   if (entry.type === 'commit') return `${entry.group} commits ${partitionOf(entry)}`;
   if (entry.type === 'accept') return `${entry.group} accepts ${partitionOf(entry)}`;
+  if (entry.type === 'mirror') return `${entry.client} mirrors ${partitionOf(entry)}`;
   if (entry.type === 'lock-write') return `${entry.client} takes the lock`;
   if (entry.type === 'call') return `${entry.client} calls the gateway`;
   if (entry.type === 'schema') return `${entry.client} registers schemas`;

@@ -15,6 +15,7 @@ import { startClients, startObservers } from './clients/start-clients.mjs';
 import { apacheKafkaSystem } from './cluster/apache-kafka.mjs';
 import { startCluster } from './cluster/cluster.mjs';
 import { milenaSystem } from './cluster/milena.mjs';
+import { startMirrorLinks } from './cluster/mirror-links.mjs';
 import { startTraceCollector } from './cluster/trace-collector.mjs';
 import { History } from './history.mjs';
 import { deniedConnections } from '../conformance/harness/hosts/network.mjs';
@@ -40,7 +41,7 @@ const logs = {
 };
 
 /** Lets the clients finish, reads all topics and schemas again, and compares the replicas. */
-async function audit({ cluster, clients }) {
+async function audit({ cluster, clients, links }) {
   print('audit');
   clients.send('stop-writing');
   await waitFor(() =>
@@ -58,6 +59,7 @@ async function audit({ cluster, clients }) {
     await cluster.waitUntilReady(node);
   }
   await clients.auditSchemas();
+  await links?.audit();
   clients.stop();
   await cluster.waitUntilHealthy();
   for (const node of cluster.nodes) node.signal('SIGSTOP');
@@ -96,8 +98,11 @@ async function exercise() {
   const cluster = await startCluster({ system, cliCommand: release.cli.command, directory, history, logs });
   await cluster.operator.setUpApplication({ hasTieredStorage: cluster.store !== undefined });
   startObservers({ cluster, history, logs });
+  const links = system.isMilena ? await startMirrorLinks({ cluster, history, logs }) : undefined;
   print('starting the clients');
-  const run = { cluster, history, timeline, print, clients: startClients({ cluster, history, logs }) };
+  const clients = startClients({ cluster, history, logs });
+  clients.flows.push(...(links?.flows ?? []));
+  const run = { cluster, history, timeline, print, clients, links };
   try {
     await waitForClients(run);
     await cluster.waitUntilHealthy();

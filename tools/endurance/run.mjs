@@ -92,7 +92,12 @@ async function runIsolated({ minutes, seed, system, only, archives, out: wantedO
   console.log(command);
   const release = await prepareRelease(archives, directory);
   const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child=SIGTERM', '--mount-proc'];
-  const script = [process.execPath, '--max-old-space-size=6144', join(import.meta.dirname, 'isolated-run.mjs')];
+  const script = [
+    process.execPath,
+    '--max-old-space-size=6144',
+    '--disable-warning=TimeoutNegativeWarning',
+    join(import.meta.dirname, 'isolated-run.mjs'),
+  ];
   const argument = JSON.stringify({ system, steps, release, directory, out, command });
   const env = { ...process.env, TMPDIR: directory };
   const child = spawn('unshare', [...namespaces, ...script, argument], { stdio: 'inherit', env });

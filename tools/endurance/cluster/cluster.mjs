@@ -116,13 +116,13 @@ export class Cluster {
   }
 
   /**
-   * Calls a method of the admin API with an empty request, and returns the response.
+   * Calls a method of the admin API and returns the response.
    * @param {string} method Such as `TopicService/ListTopics`.
-   * @param {import('node:https').Agent} agent
+   * @param {import('node:https').Agent | false} agent
    */
-  async callGateway(method, agent) {
+  async callGateway(method, agent, json = {}) {
     const url = `https://${this.withRole('gateway')[0].host.address}:8080/milena.admin.v1.${method}`;
-    const { status, text } = await this.operator.request(url, { agent, json: {} });
+    const { status, text } = await this.operator.request(url, { agent, json });
     expect(status === 200, `${method} returned ${status}: ${text}`);
     return JSON.parse(text);
   }
