@@ -22,8 +22,8 @@ const FAULTY_MS = 10_000;
 const FAULTY_MS_SIMPLER = [500, 1_000, 2_000, 4_000, 6_000, 8_000];
 const CHECK_STATE_EVERY_MS = 1_000;
 const RECOVERY_MS = 30_000;
-/** The source's last producer pauses for much less than the idle time of the last promotion. */
-const LAST_PAUSE_MS_MAX = 100;
+/** The source's last producer pauses, and its last commit waits, for less than the idle time of the last promotion. */
+const LAST_PAUSE_MS_MAX = 500;
 const LAST_IDLE_MS = 800;
 const LAST_WRITES_MS = 1_200;
 
@@ -79,7 +79,7 @@ class MirroredClusters {
     this.world = world;
     this.#guarantee = drawDurabilityGuarantee(random, world.choices);
     this.#isUnclean = world.choices.setting('unclean elections', random.chance(0.7), [false]);
-    this.#syncIntervalMs = world.choices.setting('sync interval ms', pickOne(random, [200, 500, 1_500]), [500]);
+    this.#syncIntervalMs = world.choices.setting('sync interval ms', pickOne(random, [200, 500, 2_000]), [500]);
     const shared = { world, plant: options.plant ?? {}, controllerKeys: () => SESSION_KEYS };
     const source = new NamedCluster({
       ...shared,
@@ -210,13 +210,15 @@ class MirroredClusters {
     // In the compacted topic, because a transaction whose records retention has deleted no longer counts as open.
     const transactions = sourceTraffic.createTransactions('slow', [PARTITIONS[2]]);
     const slow = { commits: true, rounds: 1, pauseMs: LAST_WRITES_MS + 2 * LAST_IDLE_MS };
-    const hasSlow = world.choices.setting('slow last transaction', world.random.fork('slow').chance(0.3), [false]);
+    const isSlow = world.choices.setting('slow last transaction', world.random.fork('slow').chance(0.3), [false]);
+    const hasSlow = isSlow && this.checkers.mirrorOf(PARTITIONS[2])?.firstWritableEpoch === Infinity;
     const writeAndCommit = async (): Promise<void> => {
       const producing = Promise.all([producer.run(), hasSlow && transactions.transact(slow)]);
       await operator.cutOver({ do: 'promote', idleMs: LAST_IDLE_MS });
       await sleep(world.time.timers, LAST_WRITES_MS);
       producer.stop();
       await producing;
+      await sleep(world.time.timers, LAST_PAUSE_MS_MAX);
       await Promise.all(this.#groups.map((group, index) => group.commitLast(index * 1_000)));
     };
     await this.#until(run, 'the last writes to the source did not end', writeAndCommit());

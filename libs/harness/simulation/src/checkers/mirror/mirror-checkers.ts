@@ -27,8 +27,8 @@ interface SourceTopic {
 export class MirrorCheckers {
   readonly sourceLogs: ChangedLogs;
   readonly mirrorLogs: ChangedLogs;
-  /** Whether the operator has sent a request that allows truncations. */
-  mayTruncate = false;
+  /** Whether the operator has sent a request to truncate the stopped partitions. */
+  isTruncationRequested = false;
   readonly #sources = new Map<Uuid, SourceTopic>();
   readonly #mirrors = new Map<Uuid, MirrorHistory[]>();
   /** By the id of a topic that is promoting: what each partition of its source had committed at the request. */
@@ -94,11 +94,12 @@ export class MirrorCheckers {
     for (const topic of after.mirrorTopics.values()) {
       const { topicId, firstWritableEpoch = Infinity } = topic;
       const histories = this.#track(topic);
+      const follows = after.mirrorLink(topic.linkId)?.settings.followsTruncation === true;
       histories.forEach((history, index) => {
-        const now = after.mirrorPartition(topicId, index);
+        const [earlier, now] = [before, after].map((image) => image.mirrorPartition(topicId, index));
+        const mayTruncate = follows || (this.isTruncationRequested && earlier?.stop !== undefined);
         history.firstWritableEpoch = firstWritableEpoch;
-        if (now !== undefined && now !== before.mirrorPartition(topicId, index))
-          history.recorded(now, this.mayTruncate);
+        if (now !== undefined && now !== earlier) history.recorded(now, mayTruncate);
       });
       const was = before.mirrorTopic(topicId);
       if (topic.state !== was?.state || topic.promotion?.id !== was.promotion?.id) this.#entered(topic, histories);

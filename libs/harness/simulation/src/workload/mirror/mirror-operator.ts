@@ -62,9 +62,8 @@ export class MirrorOperator {
   }
 
   async createLink(): Promise<void> {
-    const { source, checkers } = this.options;
+    const { source } = this.options;
     const settings = this.#drawSettings();
-    checkers.mayTruncate = settings.followsTruncation;
     const request = { ...SHARED, name: 'link', sourceClusterId: source.id, settings };
     await this.#repeat(
       () => this.#link !== undefined,
@@ -154,7 +153,7 @@ export class MirrorOperator {
     const linkId = this.#link?.id;
     const topicId = topic === undefined ? undefined : mirror.image().topicByName(topic)?.id;
     if (linkId === undefined || (topic !== undefined && topicId === undefined)) return;
-    checkers.mayTruncate ||= truncates;
+    checkers.isTruncationRequested ||= truncates;
     const id = uuidFromBytes(random.fork(`promotion ${(this.#promotions += 1)}`).bytes(16));
     const promotion = { id, idleMs, requestedAtMs: Math.floor(time.clock.wallMs()), traceparent: '' };
     const change = { action, truncates, promotion, cutovers: [] };
