@@ -49,14 +49,16 @@ function setUp({ isCompacted = false } = {}) {
 }
 
 describe('the history of a mirror partition', () => {
-  const [a, b, c] = [batch(0, 0), batch(1, 0), batch(2, 0)];
+  const a = batch(0, 0);
+  const b = batch(1, 0);
+  const c = batch(2, 0);
 
   it.each([
     ['the batches of its source', [a, b], undefined],
     ['a batch with other bytes', [a, batch(1, 0, { key: 'other' })], MIRROR.batches],
     ['a batch of another epoch', [a, batch(1, 1)], MIRROR.batches],
     ['a gap', [a, c], MIRROR.gaps],
-  ])('judges a mirror with %s', (_, batches, invariant) => {
+  ])('checks a mirror with %s', (_, batches, invariant) => {
     const { source, mirror, found } = setUp();
     source.observe(leader(0, [a, b, c]));
     mirror.observe(leader(1, batches));
@@ -106,7 +108,7 @@ describe('the history of a mirror partition', () => {
       ['that is not counted', { to: 2, count: 0, isAllowed: true }, MIRROR.deletions],
       ['that deletes too much', { to: 1, count: 2, isAllowed: true }, MIRROR.deletions],
       ['that deletes more than is recorded', { to: 3, count: 0, isAllowed: true }, MIRROR.deletions],
-    ])('judges a truncation %s', (_, { to, count, isAllowed }, invariant) => {
+    ])('checks a truncation %s', (_, { to, count, isAllowed }, invariant) => {
       const { mirror, found } = diverged();
       const truncation = { leaderEpoch: 1, offset: offset(to) };
       mirror.recorded({ ...NO_LOSS, truncation, truncatedOffsetCount: count }, isAllowed);
