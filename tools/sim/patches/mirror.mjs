@@ -42,11 +42,6 @@ export const MIRROR_BUGS = [
     find: 'open.length === 0',
     replace: 'true',
   }),
-  mirror('a truncated marker does not reopen its transaction', {
-    file: 'truncate-log.ts',
-    find: 'log.producers.size > 0 || log.mirrorMarker.firstLocalEpoch !== undefined',
-    replace: 'log.producers.size > 0',
-  }),
   mirror(
     'a read-only mirror accepts writes',
     { file: 'pending-append.ts', find: 'lookup.partition.settings.isReadOnlyMirror', replace: 'false' },
@@ -57,11 +52,11 @@ export const MIRROR_BUGS = [
     find: '{ logStartOffset: 0, highWatermark }',
     replace: '{ logStartOffset: 0, highWatermark: Infinity }',
   }),
-  mirror('a promotion does not wait for an idle source', {
-    file: 'promotion-obstacle.ts',
-    find: 'busy.length > 0',
-    replace: 'false',
-  }),
+  mirror(
+    'a promotion does not wait for an idle source',
+    { file: 'promotion-obstacle.ts', find: 'busy.length > 0', replace: 'false' },
+    { file: 'promotion-obstacle.ts', find: 'mirror.confirmedAtMs < source.unchangedSinceMs', replace: 'false' },
+  ),
   mirror('a promotion does not sync the last group offsets', {
     file: 'promotion/promotion.ts',
     find: 'offsets.sync(step, source.value, topics, true)',

@@ -79,7 +79,8 @@ class MirroredClusters {
     this.world = world;
     this.#guarantee = drawDurabilityGuarantee(random, world.choices);
     this.#isUnclean = world.choices.setting('unclean elections', random.chance(0.7), [false]);
-    this.#syncIntervalMs = world.choices.setting('sync interval ms', pickOne(random, [200, 500, 2_000]), [500]);
+    // With the longest interval, the last promotion is complete before the round after its request.
+    this.#syncIntervalMs = world.choices.setting('sync interval ms', pickOne(random, [200, 500, 3_000]), [500]);
     const shared = { world, plant: options.plant ?? {}, controllerKeys: () => SESSION_KEYS };
     const source = new NamedCluster({
       ...shared,
