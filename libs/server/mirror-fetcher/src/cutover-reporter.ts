@@ -5,7 +5,7 @@ import type { Partition } from '@milena/replica-manager';
 import type { MirrorReporter } from './mirror-reporter';
 import { mirroredEnd } from './mirrored-end';
 
-const CHECK_INTERVAL_MS = 500;
+const CHECK_INTERVAL_MS = 250;
 
 export interface CutoverReporterOptions {
   readonly timers: Timers;
@@ -14,8 +14,8 @@ export interface CutoverReporterOptions {
 }
 
 /**
- * Reports where the partitions that this broker leads were cut over by a failover. The gateway could record only an
- * estimate, because leaders go on appending until they apply the failover, and some may not have responded.
+ * Reports where the partitions that this broker leads were cut over. A promotion or a failover can record only an
+ * estimate, because leaders go on appending until they apply it, and some may not have responded.
  */
 export class CutoverReporter {
   /** The topics that may have a partition with an estimate, which this broker may come to lead. */
@@ -27,7 +27,8 @@ export class CutoverReporter {
 
   apply(changedTopicIds: Iterable<Uuid>, image: MetadataImage): void {
     this.#image = image;
-    for (const id of changedTopicIds) if (image.mirrorTopic(id)?.state === 'failed-over') this.#topicIds.add(id);
+    for (const id of changedTopicIds)
+      if (image.mirrorTopic(id)?.firstWritableEpoch !== undefined) this.#topicIds.add(id);
     this.#schedule();
   }
 

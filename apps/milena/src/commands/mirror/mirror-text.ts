@@ -77,14 +77,26 @@ export const PARTITION_COLUMNS: readonly Column<MirrorPartition>[] = [
   { heading: 'ERROR', cell: ({ errorMessage }) => errorMessage || undefined },
 ];
 
-/** Reminds of the records that topics lack, when they become writable. */
-export function lossWarnings(topics: readonly MirrorTopic[]): readonly string[] {
-  return topics
+/** Names the records of the source that topics lack when they become writable, other than those of their lag. */
+export function cutoverWarnings(
+  topics: readonly MirrorTopic[],
+  partitions: readonly MirrorPartition[],
+): readonly string[] {
+  const missed = topics
     .filter(({ missedOffsetCount }) => missedOffsetCount > 0n)
     .map(
       ({ name, missedOffsetCount }) =>
         `topic ${idIn('topics', name)} has missed ${counted(missedOffsetCount, 'offset')}, which the source deleted before they were mirrored`,
     );
+  const open = partitions.filter(({ lastStableOffset, endOffset = 0n }) => (lastStableOffset ?? endOffset) < endOffset);
+  const [first] = open;
+  if (first === undefined) return missed;
+  const example = `${idIn('topics', first.topic)}-${first.partitionIndex} from offset ${first.lastStableOffset} on`;
+  const aborted = `the cutover aborts the open transactions of ${counted(open.length, 'partition')}, such as ${example}`;
+  return [
+    ...missed,
+    `${aborted}. The source may have committed them; describe --partitions shows these offsets as STABLE`,
+  ];
 }
 
 /** Prints the topics after a promotion or a failover. */

@@ -3,8 +3,15 @@ import { CommandFailure, idIn, printable } from '@milena/cli-runtime';
 import { MirrorLink_State, MirrorTopic_State } from '@milena/proto/admin/mirror';
 import { followProgress } from '../balancing/follow-progress';
 import { printWarnings } from '../print-warnings';
-import { topicsAfterCutover, topicsOf, withScope, type MirrorScope, type ScopeOptions } from './mirror-scope';
-import { counted, isWritable, lossWarnings, printTopics } from './mirror-text';
+import {
+  partitionsOf,
+  topicsAfterCutover,
+  topicsOf,
+  withScope,
+  type MirrorScope,
+  type ScopeOptions,
+} from './mirror-scope';
+import { counted, cutoverWarnings, isWritable, printTopics } from './mirror-text';
 
 interface PromoteOptions extends ScopeOptions {
   /** Milliseconds. */
@@ -35,7 +42,9 @@ export async function promote(link: string, options: PromoteOptions): Promise<vo
     const obstacle = waits ? await follow(scope, options.timeout) : undefined;
     const mirrorTopics = await topicsAfterCutover(scope);
     await printTopics(options.output, mirrorTopics);
-    printWarnings(lossWarnings(mirrorTopics));
+    // A promotion that is still waiting aborts nothing.
+    const isOver = mirrorTopics.every(isWritable);
+    printWarnings(cutoverWarnings(mirrorTopics, isOver ? await partitionsOf(scope) : []));
     const readOnly = mirrorTopics.find((topic) => !isWritable(topic));
     // The promotion may have ended just after the timeout.
     if (obstacle !== undefined && (readOnly !== undefined || mirrorTopics.length === 0))

@@ -15,7 +15,7 @@ import {
   type MirrorScope,
   type ScopeOptions,
 } from './mirror-scope';
-import { counted, FAILOVER_COLUMNS, linesText, lossWarnings, printTopics } from './mirror-text';
+import { counted, cutoverWarnings, FAILOVER_COLUMNS, linesText, printTopics } from './mirror-text';
 
 interface StateOptions extends ScopeOptions {
   readonly dryRun: boolean;
@@ -74,20 +74,10 @@ export async function failover(link: string, options: StateOptions): Promise<voi
     return [await topicsAfterCutover(scope), await partitionsOf(scope)] as const;
   });
   await printTopics(output, mirrorTopics, FAILOVER_COLUMNS);
-  printWarnings([...lossWarnings(mirrorTopics), ...abortWarnings(partitions)]);
+  printWarnings(cutoverWarnings(mirrorTopics, partitions));
   const unknown = mirrorTopics.filter(({ lag }) => lag === undefined).length;
   const suffix = unknown > 0 ? ` The lag of ${counted(unknown, 'topic')} is unknown.` : '';
   process.stderr.write(
     `The lag is as of the last contact with the source, which may have received more records.${suffix}\n`,
   );
-}
-
-function abortWarnings(partitions: readonly MirrorPartition[]): readonly string[] {
-  const open = partitions.filter(({ lastStableOffset = 0n, endOffset = 0n }) => lastStableOffset < endOffset);
-  const [first] = open;
-  if (first === undefined) return [];
-  const example = `${idIn('topics', first.topic)}-${first.partitionIndex} from offset ${first.lastStableOffset} on`;
-  return [
-    `a failover aborts the open transactions of ${counted(open.length, 'partition')}, such as ${example}. The source may have committed them; describe --partitions shows these offsets as STABLE`,
-  ];
 }

@@ -71,6 +71,8 @@ function partitionText(result: MirrorPartitionVerification): string {
 function groupsText(result: MirrorGroupsVerification): string {
   const { groupCount, offsetCount, pendingOffsetCount, skippedGroupCount, skippedReasons, differences } = result;
   const pending = pendingOffsetCount > 0 ? `, ${pendingOffsetCount} not synced yet` : '';
+  if (groupCount === 0 && outcomeOf(result) === 'equal')
+    return 'group offsets: none compared (no group of the source has offsets in a read-only topic)\n';
   return linesText([
     `group offsets: ${outcomeOf(result)} (${counted(groupCount, 'group')}, ${counted(offsetCount, 'offset')}${pending})`,
     ...differences.map(({ group, partition, sourceOffset, mirrorOffset }) => {

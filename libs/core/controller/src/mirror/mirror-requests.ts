@@ -129,7 +129,7 @@ export type MirrorPartitionEvent =
   | { readonly kind: 'stop'; readonly stop: MirrorStop }
   /** The source has deleted these offsets before they were mirrored. `endOffset` is exclusive. */
   | { readonly kind: 'missed'; readonly startOffset: Offset; readonly endOffset: Offset }
-  /** A failover has cut the partition over at `endOffset`, and aborted transactions from `stableOffset` on. */
+  /** The partition was cut over at `endOffset`, which aborted transactions from `stableOffset` on. */
   | { readonly kind: 'cutover'; readonly stableOffset: Offset; readonly endOffset: Offset };
 
 /** A report of the leader of a mirror partition. */

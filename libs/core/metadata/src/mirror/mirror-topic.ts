@@ -50,7 +50,7 @@ export interface MirrorCutover {
   readonly mirrorEndOffset: Offset;
   readonly sourceEndOffset: Offset;
   /**
-   * The first offset of the transactions that a failover has aborted, or else `mirrorEndOffset`. It is -1 until the
+   * The first offset of the transactions that the cutover has aborted, or else `mirrorEndOffset`. It is -1 until the
    * partition's leader has reported both; `mirrorEndOffset` is an estimate until then.
    */
   readonly mirrorStableOffset: Offset;

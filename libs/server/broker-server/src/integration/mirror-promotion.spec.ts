@@ -41,6 +41,7 @@ describe('a promotion', () => {
     expect(waitingFor(fixture)).toEqual(['transactions']);
     await endTransaction(source, 'commit');
     expect(await promoted(fixture)).toBe(true);
+    await fixture.time.advance(500);
     expect(cutover(fixture)).toEqual({ mirrorEndOffset: 8, sourceEndOffset: 8, mirrorStableOffset: 8 });
     expect(fixture.log.image.mirrorLink(LINK.id)?.state).toBe('promoted');
 

@@ -47,11 +47,7 @@ export async function readScope(
   const topics = all.filter(({ topic }) => wanted.delete(topic.name));
   const [missing] = wanted;
   if (missing === undefined) return success({ image, link, topics });
-  return failure(
-    'UNKNOWN_TOPIC_OR_PARTITION',
-    `link '${link.name}' has no mirror topic '${missing}'`,
-    aboutTopic(missing),
-  );
+  return failure('RESOURCE_NOT_FOUND', `link '${link.name}' has no mirror topic '${missing}'`, aboutTopic(missing));
 }
 
 /** Returns the topics of a link, sorted by name. It includes those that have become writable. */

@@ -12,7 +12,7 @@ import {
   type MirrorTopicSchema,
 } from '@milena/proto/admin/mirror';
 import { timestampMessage } from '../timestamp';
-import { indexesOf, type LinkScope, type LinkTopic } from './link-scope';
+import { type LinkScope, type LinkTopic } from './link-scope';
 import { settingsMessage } from './link-settings';
 import { partitionProgress, topicProgress, totalProgress, type MirrorProgress } from './mirror-progress';
 import { LINK_STATES, TOPIC_STATES } from './mirror-states';
@@ -104,7 +104,7 @@ export function mirrorTopicMessage(
     errorMessage: progress.error,
     stoppedPartitionCount: progress.stoppedPartitionCount,
     waitingFor:
-      mirror.state === 'promoting' ? waitingFor(reported, mirror.promotion?.id) : laggingLeader(image, status, each),
+      mirror.state === 'promoting' ? waitingFor(reported, mirror.promotion?.id) : unconfirmedCutover(image, each),
     lateOffsetCount: BigInt(late?.offsetCount ?? 0),
   };
 }
@@ -119,14 +119,11 @@ function waitingFor(reported: ReturnType<MirrorStatus['link']>, promotionId: str
   return `${message} These groups still have members in the source, whose later commits will not be mirrored: ${named}.`;
 }
 
-/** A leader that has not applied a cutover still rejects writes, with an error that producers do not retry. */
-function laggingLeader(image: MetadataImage, status: MirrorStatus, { topic, mirror }: LinkTopic): string {
-  if (isReadOnlyMirror(mirror)) return '';
-  const index = indexesOf(topic).find((each) => status.partition(topic.id, each) !== undefined);
-  if (index !== undefined) return `The leader of partition ${index} does not accept writes yet.`;
-  for (const [each, { cutover }] of image.mirrorPartitions(topic.id))
+/** Until a leader has confirmed the cutover, it may still reject writes, with an error that producers do not retry. */
+function unconfirmedCutover(image: MetadataImage, { topic }: LinkTopic): string {
+  for (const [index, { cutover }] of image.mirrorPartitions(topic.id))
     if (cutover?.mirrorStableOffset === NO_OFFSET)
-      return `The cutover offset of partition ${each} is not committed yet.`;
+      return `The leader of partition ${index} has not confirmed the cutover yet.`;
   return '';
 }
 

@@ -229,13 +229,18 @@ describe('mirror topics', () => {
     expect(failure?.message).toBe("link 'prod' has no mirror topic 'local'");
   });
 
-  it('wait for a leader that has not applied their cutover', async () => {
-    const fixture = await cluster(leads(status(1, 1)));
-    fixture.log.commit([mirror(1, { state: 'failed-over', firstWritableEpoch: 6 })]);
+  it('wait for a leader that has not confirmed their cutover', async () => {
+    const fixture = await cluster(leads());
+    const losses = { missedOffsetCount: 0, missedEndOffset: 0, truncatedOffsetCount: 0, lastLossAtMs: -1 };
+    const cutover = { mirrorEndOffset: 90, sourceEndOffset: 100, mirrorStableOffset: -1 };
+    fixture.log.commit([
+      mirror(1, { state: 'failed-over', firstWritableEpoch: 6 }),
+      { type: 'MirrorPartitionRecord', topicId: testUuid(1), partitionId: 1, ...losses, cutover } as MetadataRecord,
+    ]);
     expect(
       await fixture.call('MirrorService/ListMirrorTopics', { parent: name, filter: 'state = STATE_FAILED_OVER' }),
     ).toMatchObject({
-      mirrorTopics: [{ waitingFor: 'The leader of partition 1 does not accept writes yet.' }],
+      mirrorTopics: [{ waitingFor: 'The leader of partition 1 has not confirmed the cutover yet.' }],
     });
   });
 

@@ -1,6 +1,6 @@
 import type { MirrorTopicCutover } from '@milena/controller';
 import { promotionObstacle, type PromotedPartition, type PromotionObstacle } from '@milena/mirror';
-import { offset, topicPartitionName } from '@milena/model';
+import { NO_OFFSET, offset, topicPartitionName } from '@milena/model';
 import type { LinkTopic } from '../link-topics';
 import { readMirrorStatuses } from '../read-mirror-statuses';
 import type { Round } from '../round/round';
@@ -74,7 +74,7 @@ export class PromotionWatch {
       partitions: (ends.offsets.get(name) ?? []).map((end) => ({
         mirrorEndOffset: offset(end),
         sourceEndOffset: offset(end),
-        mirrorStableOffset: offset(end),
+        mirrorStableOffset: NO_OFFSET,
       })),
     }));
     return { cutovers, changeCount: this.#changeCount };

@@ -1,6 +1,6 @@
 import type { Plain } from '@milena/cluster-protocol';
 import { isReadOnlyMirror, type MetadataImage } from '@milena/metadata';
-import { success, type Result, type Uuid } from '@milena/model';
+import { NO_OFFSET, success, type Result, type Uuid } from '@milena/model';
 import type { SourceTopicEnds } from '@milena/proto/broker/broker_mirror_coordinator';
 import type { LinkTopic } from '../link-topics';
 import { sourceTopicOf, type SourceCluster, type SourceTopic } from '../source/describe-source';
@@ -37,11 +37,14 @@ export class KnownSourceEnds {
 }
 
 function writtenWarning(image: MetadataImage, topic: LinkTopic, ends: readonly number[]): Warning | undefined {
-  const { id, name, partitionCount, mirror } = topic;
+  const { id, name, mirror } = topic;
   let offsetCount = 0;
   for (const [index, end] of ends.entries()) {
-    const cutover = index < partitionCount ? (image.mirrorPartition(id, index)?.cutover?.mirrorEndOffset ?? -1) : 0;
-    if (cutover >= 0 && end > cutover) offsetCount = Math.min(offsetCount + end - cutover, Number.MAX_SAFE_INTEGER);
+    const stored = image.mirrorPartition(id, index)?.cutover;
+    // The mirror may have more records than the estimate.
+    if (stored?.mirrorStableOffset === NO_OFFSET) continue;
+    const cutover = stored?.mirrorEndOffset ?? 0;
+    if (end > cutover) offsetCount = Math.min(offsetCount + end - cutover, Number.MAX_SAFE_INTEGER);
   }
   if (offsetCount === 0) return undefined;
   const event = mirror.state === 'promoted' ? 'promotion' : 'failover';

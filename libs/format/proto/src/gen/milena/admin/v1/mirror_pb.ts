@@ -532,8 +532,8 @@ export type MirrorTopic = Message<"milena.admin.v1.MirrorTopic"> & {
   truncatedOffsetCount: bigint;
 
   /**
-   * What the promotion waits for, in English. Just after the topic has become writable, it names a leader that still
-   * rejects writes, or has not reported its cutover: start producers when it is empty. The wording may change between releases.
+   * What the promotion waits for, in English. Just after the topic has become writable, it names a leader that may
+   * still reject writes: start producers when it is empty. The wording may change between releases.
    *
    * @generated from field: string waiting_for = 12;
    */

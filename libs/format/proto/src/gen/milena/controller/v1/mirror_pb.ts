@@ -803,13 +803,13 @@ export const ReportMirrorPartitionsRequest_MissedRangeSchema: GenMessage<ReportM
   messageDesc(file_milena_controller_v1_mirror, 16, 0);
 
 /**
- * Where a failover has cut a partition over.
+ * Where a partition was cut over.
  *
  * @generated from message milena.controller.v1.ReportMirrorPartitionsRequest.CutoverOffsets
  */
 export type ReportMirrorPartitionsRequest_CutoverOffsets = Message<"milena.controller.v1.ReportMirrorPartitionsRequest.CutoverOffsets"> & {
   /**
-   * First offset of the transactions that the failover has aborted; `end_offset` if there were none.
+   * First offset of the transactions that the cutover has aborted; `end_offset` if there were none.
    *
    * @generated from field: int64 stable_offset = 1;
    */
@@ -888,7 +888,7 @@ export type ReportMirrorPartitionsRequest_Report = Message<"milena.controller.v1
     case: "missed";
   } | {
     /**
-     * The offsets that replace the estimate of a failover.
+     * The offsets that replace the estimate of a promotion or a failover.
      *
      * @generated from field: milena.controller.v1.ReportMirrorPartitionsRequest.CutoverOffsets cutover = 7;
      */

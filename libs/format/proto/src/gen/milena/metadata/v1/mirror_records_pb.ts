@@ -542,7 +542,7 @@ export type MirrorCutover = Message<"milena.metadata.v1.MirrorCutover"> & {
   sourceEndOffset: bigint;
 
   /**
-   * First offset of the transactions that a failover has aborted, or else `mirror_end_offset`. It is -1 until the
+   * First offset of the transactions that the cutover has aborted, or else `mirror_end_offset`. It is -1 until the
    * partition's leader has reported both; `mirror_end_offset` is an estimate until then.
    *
    * @generated from field: sint64 mirror_stable_offset = 3;
