@@ -38,6 +38,8 @@ export class MirrorHistory {
   /** The topic's first writable leader epoch; Infinity while it is read-only. */
   firstWritableEpoch = Infinity;
   readonly #batches = new Map<string, MirrorBatch>();
+  /** The batches that each replica has appended and not truncated, by host. An epoch cache does not show offset gaps. */
+  readonly #logs = new Map<string, readonly MirrorBatch[]>();
   /** The last committed batch of each leader, by its epoch. */
   readonly #committedBy = new Map<number, MirrorBatch | undefined>();
   /** The highest leader epoch in which the committed log has changed. */
@@ -80,7 +82,11 @@ export class MirrorHistory {
   }
 
   observe(replica: ReplicaView): void {
-    for (const batch of replica.appended) this.#appended(replica.host, batch);
+    const { host, appended, logEnd } = replica;
+    for (const batch of appended) this.#appended(host, batch);
+    const retainedEnd = appended[0]?.header.baseOffset ?? logEnd;
+    const retained = this.#logs.get(host)?.filter(({ header }) => header.nextOffset <= retainedEnd) ?? [];
+    this.#logs.set(host, [...retained, ...appended.flatMap(({ header }) => this.#batches.get(batchKey(header)) ?? [])]);
     this.#checkLogStart(replica);
     if (replica.leader !== undefined) this.#led(replica, replica.leader);
   }
@@ -170,12 +176,9 @@ export class MirrorHistory {
 
   /** Returns the batches of a leader between the committed log and its high watermark. */
   #batchesOf(replica: ReplicaView, highWatermark: number): readonly MirrorBatch[] {
-    const batches: MirrorBatch[] = [];
-    for (let nextOffset = Math.max(this.end, replica.logStart) + 1; nextOffset <= highWatermark; nextOffset += 1) {
-      const batch = this.#batches.get(batchKey({ nextOffset, partitionLeaderEpoch: replica.epochAt(nextOffset - 1) }));
-      if (batch !== undefined) batches.push(batch);
-    }
-    return batches;
+    const from = Math.max(this.end, replica.logStart);
+    const log = this.#logs.get(replica.host) ?? [];
+    return log.filter(({ header }) => header.nextOffset > from && header.nextOffset <= highWatermark);
   }
 
   #commit(batch: MirrorBatch): void {
