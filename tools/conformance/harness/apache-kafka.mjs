@@ -37,8 +37,9 @@ export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions
   };
   try {
     for (const node of nodes) {
-      started.push(configureNode(node, { directory, voters, set, javaOptions, ...more }));
-      await started.at(-1).start();
+      const configured = configureNode(node, { directory, voters, set, javaOptions, ...more });
+      started.push(configured);
+      await configured.start();
     }
     await Promise.all(started.map((node) => node.isReady()));
   } catch (error) {

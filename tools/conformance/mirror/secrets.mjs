@@ -41,7 +41,8 @@ function filesIn(directory) {
 /** Writes client properties with a client certificate and an encrypted key, and a copy with a wrong password. */
 function writeSourceConfigs(source, directory) {
   const pem = readFileSync(source.certificateFile, 'utf8');
-  const [passphrase, wrongPassword] = [randomUUID(), randomUUID()];
+  const passphrase = randomUUID();
+  const wrongPassword = randomUUID();
   const key = createPrivateKey(pem);
   const encrypted = key.export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase });
   const [keystore, right, wrong] = ['client.pem', 'right', 'wrong'].map((name) => join(directory, name));

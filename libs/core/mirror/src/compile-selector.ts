@@ -3,7 +3,8 @@ import { compilePattern } from '@milena/patterns';
 
 /** Returns a function that tests whether a link selects a topic name or a group id. Compile once per round. */
 export function compileSelector({ include, exclude }: NameSelector): (name: string) => boolean {
-  const [isIncluded, isExcluded] = [matcher(include), matcher(exclude)];
+  const isIncluded = matcher(include);
+  const isExcluded = matcher(exclude);
   return (name) => isIncluded(name) && !isExcluded(name);
 }
 

@@ -7,7 +7,7 @@ export { BrokerStrays } from './log-dirs/broker-strays';
 export type { DescribedReplica, DirectoryState, LogDirectories } from './log-dirs/log-directories';
 export { Throttler } from './log-dirs/throttler';
 export type { MirrorBlocker, MirrorLeader } from './mirror/mirror-leader';
-export type { MirrorLeaders, MirrorListener } from './mirror/mirror-leaders';
+export type { MirrorLeaders } from './mirror/mirror-leaders';
 export type { CurrentLeader } from './partition/current-leader';
 export type { Isolation } from './partition/isolation';
 export type {

@@ -96,7 +96,7 @@ export async function startLoad(bootstrap) {
     /** Writes a transaction that never ends, and returns the log end offset after it in each partition. */
     async leaveTransactionOpen() {
       const written = await (await forgotten.transaction()).send(toAllPartitions(PAYMENTS, 'open'));
-      const endOf = (index) => Number(written.find(({ partition }) => partition === index).baseOffset) + 1;
+      const endOf = (index) => Number(written.find(({ partition }) => partition === index)?.baseOffset) + 1;
       return DISTANT_PARTITIONS.map(endOf);
     },
     async stop() {

@@ -200,6 +200,7 @@ async function recreatedTopic(clusters, topic) {
 /** @type {Scenario} */
 async function corruptBatch(clusters, topic) {
   await mirrorTopic(clusters, topic);
+  /** @type {any} */
   let batch;
   await whilePaused(clusters, topic, async () => {
     await clusters.produce(topic, 'd');

@@ -24,7 +24,7 @@ const VERSIONS = {
 /** An ACL of the link's user as KafkaJS takes it, from words such as `ALLOW READ TOPIC *`. */
 export function linkAcl(words) {
   const [permission, operation, resourceType, resourceName] = words.split(' ');
-  return {
+  const acl = {
     principal: `User:${LINK_USER}`,
     host: '*',
     permissionType: kafkajs.AclPermissionTypes[permission],
@@ -33,6 +33,8 @@ export function linkAcl(words) {
     resourceName,
     resourcePatternType: kafkajs.ResourcePatternTypes.LITERAL,
   };
+  // KafkaJS declares numeric enums, whose index by a string has the type of a reverse lookup.
+  return /** @type {any} */ (acl);
 }
 
 const LINK_ACLS = ['ALLOW READ TOPIC *', 'ALLOW DESCRIBE_CONFIGS TOPIC *', 'ALLOW DESCRIBE GROUP *'].map(linkAcl);

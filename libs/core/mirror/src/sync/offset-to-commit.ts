@@ -4,7 +4,7 @@ import { clampCommittedOffset, type Int64 } from '@milena/model';
 interface MirroredOffset {
   readonly sourceOffset: number;
   readonly metadata: string;
-  /** Whether `sourceOffset` has changed since it was last synced; false if it never was. */
+  /** Whether `sourceOffset` has changed, or may have changed, since it was last synced. */
   readonly hasChanged: boolean;
   readonly highWatermark: number;
   readonly logEndOffset: number;

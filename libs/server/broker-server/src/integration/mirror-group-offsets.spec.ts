@@ -1,4 +1,5 @@
 import { listGroups, offsetFetch } from '@milena/kafka-protocol';
+import { linkCoordinator } from '@milena/mirror';
 import { errorCode } from '@milena/model';
 import { CoordinatedLink } from '../testing/coordinated-link';
 import { LINK } from '../testing/mirror-fixture';
@@ -47,6 +48,22 @@ describe('the group offsets of a link', () => {
     expect(fixture.status.warnings).toMatchObject([{ message: expect.stringContaining('ahead of the source') }]);
   });
 
+  it('follow a reset that a new link coordinator has not seen, unless the group has had members here', async () => {
+    const fixture = await CoordinatedLink.start();
+    const groups = ['reset', 'moved'];
+    for (const groupId of groups) await fixture.commit(fixture.source, groupId, 2);
+    await fixture.link();
+    for (const action of ['join', 'leave'] as const) await fixture.member(fixture, 'moved', action);
+    const brokerId = linkCoordinator(fixture.log.image, LINK.id)!;
+    for (const id of [1, 2]) fixture.hung.add(id);
+    for (const groupId of groups) await fixture.commit(fixture.source, groupId, 1);
+    fixture.kill(brokerId);
+    fixture.hung.clear();
+    await fixture.start(brokerId);
+    await fixture.rounds(3);
+    expect([await fixture.committed('reset'), await fixture.committed('moved')]).toEqual(['1', '2']);
+  });
+
   it('are synced although one source broker cannot list its groups', async () => {
     const fixture = await CoordinatedLink.start();
     for (const groupId of ['g0', 'g1']) await fixture.commit(fixture.source, groupId, 1);
@@ -70,7 +87,16 @@ describe('the group offsets of a link', () => {
     const send = (sequence: number, topicVersion: number) => {
       const ends = { highWatermark: 3, logEndOffset: 3 };
       const offsets = [
-        { topicId, topicVersion, partition: 0, sourceOffset: 1, metadata: '', hasChanged: true, ...ends },
+        {
+          topicId,
+          topicVersion,
+          partition: 0,
+          sourceOffset: 1,
+          metadata: '',
+          hasChanged: true,
+          isFirstSync: false,
+          ...ends,
+        },
       ];
       const header = {
         linkId: LINK.id,

@@ -24,7 +24,8 @@ async function mirrored(values: readonly string[], settings: Partial<MirrorLinkS
 /** Takes steps as the gateway does. Returns their sum, or the first error code. */
 async function verify(fixture: MirrorFixture, brokerId = 1) {
   const found = { steps: 0, equal: 0, differences: [] as string[], range: [Infinity, -1] };
-  for (let [fromOffset, endOffset] = [0, -1]; found.steps === 0 || fromOffset < endOffset; found.steps += 1) {
+  let fromOffset = 0;
+  for (let endOffset = -1; found.steps === 0 || fromOffset < endOffset; found.steps += 1) {
     const request = { topicId: TOPIC.id, partition: 0, fromOffset, endOffset, unresolved: [] };
     const step = await fixture.time.resolve(fixture.broker(brokerId).server.mirrorFetchers.verify(request));
     if (!step.ok) return step.error.code;

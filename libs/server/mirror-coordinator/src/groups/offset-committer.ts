@@ -50,6 +50,9 @@ export class OffsetCommitter {
     const group = committed.groups.group(groupId);
     const memberCount = (group?.consumer ?? group?.streams)?.members.size ?? group?.metadata?.members.length ?? 0;
     if (memberCount > 0) return rejected('NON_EMPTY_GROUP');
+    // A new link coordinator cannot know of a reset at the source. Repeating records is safer than skipping them, so only
+    // a group that has had members here is taken to be ahead on purpose.
+    const hasMoved = (group?.consumer ?? group?.streams ?? group?.metadata) !== undefined;
     const retentionMs = config.server.number('offsets.retention.minutes') * 60_000;
     const times = { ...request, refreshBeforeMs: platform.clock.wallMs() - retentionMs * REFRESH_SHARE };
     const commits = [];
@@ -65,7 +68,8 @@ export class OffsetCommitter {
           differences.push({ index, mirrorOffset });
         continue;
       }
-      const wanted = offsetToCommit(source, local, times);
+      const hasChanged = source.hasChanged || (source.isFirstSync && !hasMoved);
+      const wanted = offsetToCommit({ ...source, hasChanged }, local, times);
       if (wanted !== undefined) commits.push({ topic, partition: source.partition, ...wanted });
       else if (local !== undefined && local.offset > source.sourceOffset) aheadCount += 1;
     }

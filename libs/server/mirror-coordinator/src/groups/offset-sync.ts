@@ -95,9 +95,10 @@ export class OffsetSync {
           if (requireStable) round.warn({ kind: 'group-skipped', groupId, message, blocksPromotion: true });
           continue;
         }
-        const hasChanged = (this.synced(groupId, place)?.sourceOffset ?? sourceOffset) !== sourceOffset;
+        const synced = this.synced(groupId, place)?.sourceOffset;
+        const change = { isFirstSync: synced === undefined, hasChanged: (synced ?? sourceOffset) !== sourceOffset };
         const { highWatermark, logEndOffset } = status;
-        offsets.push({ ...place, sourceOffset, metadata, hasChanged, highWatermark, logEndOffset });
+        offsets.push({ ...place, sourceOffset, metadata, ...change, highWatermark, logEndOffset });
       }
       this.#update(groupId, hasMembers, (key, { topicId }) => topicIds.has(topicId) && !present.has(key));
       if (present.size > 0 && !this.#synced.has(groupId)) this.#synced.set(groupId, { hasMembers, offsets: new Map() });
