@@ -48,6 +48,8 @@ export class MirrorHistory {
   #missedEndMax = 0;
   /** The offsets that the committed log has skipped. */
   #missedCount = 0;
+  /** The end of the last gap in `#missedCount`. After a truncation to that offset, the log passes the same gap again. */
+  #countedEnd = 0;
 
   constructor(readonly options: MirrorHistoryOptions) {}
 
@@ -128,6 +130,7 @@ export class MirrorHistory {
       this.report(MIRROR.deletions, `${size} offsets are truncated, ${countedOffsets} counted`);
     for (const batch of this.#batches.values()) if (batch.header.nextOffset > offset) batch.isReleased = true;
     this.deletedEnd = Math.min(this.deletedEnd, offset);
+    this.#countedEnd = Math.min(this.#countedEnd, offset);
   }
 
   #appended(host: string, batch: BatchView): void {
@@ -206,8 +209,12 @@ export class MirrorHistory {
     if (this.committed === undefined) return;
     // An offset counts as mirrored even if its batch was deleted before it was committed, or the source has replaced it.
     const earlier = [...this.#batches.values()].filter(({ header }) => header.baseOffset < baseOffset);
-    const missed = Math.max(0, baseOffset - Math.max(...earlier.map(({ header }) => header.nextOffset)));
+    const missed = Math.max(
+      0,
+      baseOffset - Math.max(this.#countedEnd, ...earlier.map(({ header }) => header.nextOffset)),
+    );
     this.#missedCount += missed;
+    this.#countedEnd = baseOffset;
     const counted = this.#reported?.missedOffsetCount ?? 0;
     if (missed > 0 && (this.#missedEndMax < baseOffset || counted < this.#missedCount))
       this.report(MIRROR.gaps, `${gap}; ${counted} of ${this.#missedCount} are reported, up to ${this.#missedEndMax}`);
