@@ -33,7 +33,7 @@ export function prepareMirror(options: DevOptions): StartMirror {
         printWarnings(warnings.map(printable));
       } catch (error) {
         // The copy from an earlier run is useful without its source, for example on a laptop that is offline.
-        if (!exists || kafkaErrorOf(error) !== 'INVALID_CONFIG') throw error;
+        if (!exists || kafkaErrorOf(error) !== 'INVALID_REQUEST') throw error;
         printWarnings([printable(`link ${DEV_LINK} keeps its earlier settings: ${(error as Error).message}`)]);
         return `link ${DEV_LINK}, with the settings of an earlier run`;
       }
