@@ -47,7 +47,7 @@ describe('selectBatches', () => {
   it.each([
     ['contains the start of an empty log', batch(9, 0), EMPTY_LOG, undefined],
     ['ends before the start of an empty log', batch(8, 0), EMPTY_LOG, 'invalid'],
-    ['contains the end of a log with records', batch(9, 3), LOG, 'invalid'],
+    ['contains the end of a log with records', batch(9, 3), LOG, 'diverging'],
     ['has a lower epoch than the log', batch(10, 2), LOG, 'invalid'],
     ['has no epoch', batch(10, -1), EMPTY_LOG, 'invalid'],
   ])('decides on a first batch that %s', (_name, records, log, kind) => {

@@ -24,6 +24,10 @@ export interface MirrorLogEnd {
 export type BatchObstacle =
   /** The controller must first raise the partition's leader epoch to `leaderEpoch`, the highest in the response. */
   | { readonly kind: 'higher-epoch'; readonly leaderEpoch: number }
+  /** The source's batch spans the log end offset. So the source has replaced the records from `offset` on. */
+  | { readonly kind: 'diverging'; readonly offset: Offset }
+  /** The first batch spans the log end offset. So the source has replaced the records from `offset` on. */
+  | { readonly kind: 'diverging'; readonly offset: Offset }
   /** The batch can never be mirrored, so the partition must stop. */
   | { readonly kind: 'invalid'; readonly offset: Offset; readonly message: string }
   /** The header is malformed. Another fetch may return an intact one. */
@@ -45,8 +49,7 @@ export function selectBatches(records: Buffer, log: MirrorLogEnd): SelectedBatch
   let previous: Previous = { nextOffset: log.logEndOffset, partitionLeaderEpoch: log.lastEpoch };
   let obstacle: BatchObstacle | undefined;
   for (let position = 0; obstacle === undefined && position + MAGIC_AT < records.length;) {
-    const mayBeginEarlier = position === 0 && log.logStartOffset === log.logEndOffset;
-    const next = readNext(records.subarray(position), previous, mayBeginEarlier);
+    const next = readNext(records.subarray(position), previous, position === 0 ? log.logStartOffset : undefined);
     if (next === undefined) break;
     if ('kind' in next) obstacle = next;
     else {
@@ -62,11 +65,11 @@ export function selectBatches(records: Buffer, log: MirrorLogEnd): SelectedBatch
 
 type Previous = Pick<BatchHeader, 'nextOffset' | 'partitionLeaderEpoch'>;
 
-/** Returns undefined if the batch is incomplete. The first batch of an empty log may contain the log start offset. */
+/** Returns undefined if the batch is incomplete. `logStartOffset` is set for the first batch of a response. */
 function readNext(
   bytes: Buffer,
   previous: Previous,
-  mayBeginEarlier: boolean,
+  logStartOffset: Offset | undefined,
 ): BatchHeader | BatchObstacle | undefined {
   const { nextOffset: at } = previous;
   const invalid = (reason: string, from = at): BatchObstacle => ({
@@ -85,9 +88,13 @@ function readNext(
   const { baseOffset, nextOffset, partitionLeaderEpoch: epoch } = header;
   // Replicas compare their logs by leader epoch. Without one, a follower could not detect that it has diverged.
   if (epoch < 0) return invalid('has no leader epoch', baseOffset);
+  const spansEnd = logStartOffset !== undefined && baseOffset < at && nextOffset > at;
+  // An empty log may begin inside a batch. Otherwise the source's log start offset has hidden the divergence from its epochs.
+  if (spansEnd && logStartOffset < at)
+    return { kind: 'diverging', offset: offset(Math.max(baseOffset, logStartOffset)) };
   if (epoch < previous.partitionLeaderEpoch)
     return invalid(`has leader epoch ${epoch}, after epoch ${previous.partitionLeaderEpoch}`, baseOffset);
-  if (baseOffset < at && !(mayBeginEarlier && nextOffset > at))
+  if (baseOffset < at && !spansEnd)
     return invalid(`overlaps the mirrored records, which end at offset ${at}`, baseOffset);
   return header;
 }

@@ -60,6 +60,9 @@ function append(link: LinkContext, { mirrored, source, position }: SessionEntry,
       // The source leader's epoch covers all its batches, so one change suffices however many epochs the log has.
       void reportToController(link, mirrored, { kind: 'raise-epoch', epoch: source.epoch });
       return DONE;
+    case 'diverging':
+      reportTruncation(link, mirrored, obstacle.offset, mirrored.sourceStartOffset);
+      return DONE;
     case 'invalid':
       reportStop(link, mirrored, { reason: 'invalid-batch', offset: obstacle.offset, message: obstacle.message });
       return DONE;

@@ -162,7 +162,7 @@ export class MirrorHistory {
     this.highWatermarkMax = Math.max(this.highWatermarkMax, highWatermark);
     if (epoch >= (this.#reported?.truncation?.leaderEpoch ?? 0))
       this.deletedEnd = Math.max(this.deletedEnd, replica.logStart);
-    while (this.committed !== undefined && !holds(replica, this.committed)) {
+    while (this.committed !== undefined && !holds(replica, this.committed, this.logStartMax)) {
       // A deposed leader need not have what its successors have committed.
       if (epoch < this.#epoch || !isServing) return;
       if (!this.committed.isReleased)
@@ -243,9 +243,12 @@ export class MirrorHistory {
 }
 
 /** Whether a log has the batch, or has deleted it from its start. By log matching it then has the batches before it. */
-function holds(replica: ReplicaView, { header }: MirrorBatch): boolean {
+function holds(replica: ReplicaView, { header }: MirrorBatch, logStartMax: number): boolean {
   if (replica.logStart >= header.nextOffset) return true;
-  return replica.logEnd >= header.nextOffset && replica.epochAt(header.lastOffset) === header.partitionLeaderEpoch;
+  if (replica.logEnd < header.nextOffset) return false;
+  const epoch = replica.epochAt(header.lastOffset);
+  // A crash can bring a deleted batch back without its entry in the epoch cache, as P6 allows.
+  return epoch === header.partitionLeaderEpoch || (epoch < 0 && header.nextOffset <= logStartMax);
 }
 
 /** Whether compaction can have turned `original` into `batch`. */
