@@ -48,7 +48,7 @@ export async function lookUpOffsets(
     if (!range.ok) link.fail(lookup.mirrored, range.error);
     else if (lookup.reason === 'blocked') followWhileBlocked(link, lookup.mirrored, range.value);
     else if (lookup.reason === 'out-of-range') continueInRange(link, lookup.mirrored, range.value);
-    else restart(link, lookup.mirrored, range.value.logStartOffset);
+    else skipTo(link, lookup.mirrored, range.value.logStartOffset);
   }
 }
 
@@ -106,28 +106,28 @@ function followWhileBlocked(link: LinkContext, mirrored: MirroredPartition, rang
 
 /** Handles OFFSET_OUT_OF_RANGE. Whatever the mirror loses or skips is in the metadata log before it happens. */
 function continueInRange(link: LinkContext, mirrored: MirroredPartition, range: SourceRange): void {
-  const { logEndOffset, topicPartition } = mirrored.leader;
+  const { logEndOffset } = mirrored.leader;
   const action = outOfRangeAction(mirrored.leader, range);
   if (action.kind === 'truncate-to') return reportTruncation(link, mirrored, action.offset, range.logStartOffset);
   if (action.kind === 'continue') {
     const message = `the source rejects a fetch from offset ${logEndOffset}, although it has the offsets ${range.logStartOffset} to ${range.logEndOffset}`;
     return link.fail(mirrored, { code: 'OFFSET_OUT_OF_RANGE', message });
   }
-  if (logEndOffset === 0) return restart(link, mirrored, action.offset);
-  const missed = { startOffset: logEndOffset, endOffset: action.offset };
-  void reportToController(link, mirrored, { kind: 'missed', ...missed }).then((isCommitted) => {
-    if (!isCommitted) return;
-    const facts = { link: link.link.name, ...topicPartition, ...missed };
-    link.context.platform.logger.warn('source deleted records before they were mirrored', facts);
-    restart(link, mirrored, action.offset);
-  });
+  skipTo(link, mirrored, action.offset);
 }
 
-function restart(link: LinkContext, mirrored: MirroredPartition, startOffset: Offset): void {
-  const restarted = startOffset > mirrored.leader.logEndOffset ? mirrored.leader.restartAt(startOffset) : undefined;
-  if (restarted?.ok === false) return link.fail(mirrored, restarted.error);
-  mirrored.hasStart = true;
-  mirrored.lookup = undefined;
-  mirrored.probe = undefined;
-  mirrored.heldUntilMs = 0;
+/**
+ * Has the controller record where the log continues, which `MirrorFetchers` and every later leader then apply. A restart
+ * raises the high watermark without any follower, so only the metadata log can make it outlast this leader.
+ */
+function skipTo(link: LinkContext, mirrored: MirroredPartition, endOffset: Offset): void {
+  const { logEndOffset } = mirrored.leader;
+  if (endOffset <= logEndOffset) {
+    mirrored.hasStart = true;
+    mirrored.heldUntilMs = 0;
+    return;
+  }
+  // A log that has never had a record misses nothing.
+  const startOffset = logEndOffset === 0 ? endOffset : logEndOffset;
+  void reportToController(link, mirrored, { kind: 'missed', startOffset, endOffset }).then(() => undefined);
 }

@@ -1,6 +1,6 @@
 import type { BrokerConfig } from '@milena/broker-lifecycle';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
-import { failure, type Result, type Uuid } from '@milena/model';
+import { failure, ZERO_OFFSET, type Result, type Uuid } from '@milena/model';
 import { RateLimitedWarning, type Platform } from '@milena/platform';
 import type { MirrorLeader, MirrorLeaders, Partition, ReplicaManager } from '@milena/replica-manager';
 import { CutoverReporter } from './cutover-reporter';
@@ -61,8 +61,9 @@ export class MirrorFetchers {
     const changed = delta.changedMirrorTopics;
     this.#cutovers.apply(before === undefined ? image.mirrorTopics.keys() : changed, image);
     if (changed.size === 0) return;
-    for (const leader of this.options.leaders.all()) {
+    for (const leader of [...this.options.leaders.all()]) {
       if (!changed.has(leader.topicId)) continue;
+      this.#skipMissedOffsets(leader, image);
       this.#update(leader);
       if (before !== undefined) this.#countLosses(leader, before, image);
     }
@@ -113,7 +114,7 @@ export class MirrorFetchers {
   /** A leader may begin before `apply` has seen its topic. That call then updates it again. */
   #update(leader: MirrorLeader): void {
     const topic = this.#image?.mirrorTopic(leader.topicId);
-    if (topic === undefined) return;
+    if (topic === undefined || !leader.isCurrent) return;
     const mirrored = this.#partitions.get(leader) ?? new MirroredPartition(leader, topic, this.#context);
     this.#partitions.set(leader, mirrored);
     const isStopped = this.#image?.mirrorPartition(leader.topicId, mirrored.partition)?.stop !== undefined;
@@ -121,6 +122,18 @@ export class MirrorFetchers {
     if ((topic.state === 'mirroring' || topic.state === 'promoting') && !isStopped) return fetcher?.add(mirrored);
     fetcher?.remove(mirrored);
     mirrored.error = '';
+  }
+
+  /** Restarts the log behind the offsets that the metadata log has recorded as missed. */
+  #skipMissedOffsets(leader: MirrorLeader, image: MetadataImage): void {
+    const { topicId, topicPartition, logEndOffset: startOffset } = leader;
+    const endOffset = image.mirrorPartition(topicId, topicPartition.partition)?.missedEndOffset ?? ZERO_OFFSET;
+    if (endOffset <= startOffset) return;
+    // A response in flight is for the former position.
+    this.#remove(leader);
+    if (!leader.restartAt(endOffset).ok || startOffset === 0) return;
+    const facts = { ...topicPartition, startOffset, endOffset };
+    this.options.platform.logger.warn('source deleted records before they were mirrored', facts);
   }
 
   #remove(leader: MirrorLeader): void {

@@ -188,10 +188,7 @@ export class PartitionAssignment {
     const remoteLog = image.remoteLog(partition.topicId, partition.topicPartition.partition);
     // A log that was tiered must also learn that it no longer is.
     if (remoteLog !== partition.tiering.committed || partition.log.isTiered) partition.applyRemoteLog(remoteLog, state);
-    partition.applyState(
-      state,
-      image.mirrorPartition(partition.topicId, partition.topicPartition.partition)?.truncation,
-    );
+    partition.applyState(state, image.mirrorPartition(partition.topicId, partition.topicPartition.partition));
     if (assignedDirectory(state, nodeId) !== partition.directory.id) places?.enqueue(partition);
     if (before.leaderEpoch !== state.leaderEpoch) this.#leaderChanges.push(partition);
   }

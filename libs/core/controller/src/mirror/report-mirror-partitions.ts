@@ -80,7 +80,8 @@ function missed(
 ): Outcome {
   const before = partitionState(image, key);
   const uncounted = endOffset - Math.max(startOffset, before.missedEndOffset);
-  if (uncounted <= 0) return success([]);
+  if (endOffset <= before.missedEndOffset) return success([]);
+  if (uncounted <= 0) return success([partitionRecord(image, key, { missedEndOffset: endOffset })]);
   const missedOffsetCount = safeSum(before.missedOffsetCount, uncounted);
   return success([partitionRecord(image, key, { missedOffsetCount, missedEndOffset: endOffset, lastLossAtMs })]);
 }

@@ -63,7 +63,7 @@ export interface MirrorPartition {
   readonly truncation: { readonly leaderEpoch: number; readonly offset: Offset } | undefined;
   /** Total of the offsets that the source deleted before they were mirrored. */
   readonly missedOffsetCount: number;
-  /** The end of the last range of missed offsets, so that a repeated report is not counted twice. */
+  /** The end of the last range of skipped offsets. A leader whose log ends below it restarts the log there. */
   readonly missedEndOffset: Offset;
   /** Total of the mirrored offsets that were deleted to follow truncations of the source. */
   readonly truncatedOffsetCount: number;

@@ -242,7 +242,10 @@ class MirroredClusters {
     const { brokers, truth } = mirror;
     for (const partition of mirrorPartitionsOf(truth.image)) {
       const history = checkers.mirrorOf(partition);
-      if (history?.options.source.isCompacted !== false) checkCompactedReplicasMatch(world, brokers, [partition]);
+      const idIn = (image?: typeof truth.image) => image?.topicByName(partition.topic)?.id;
+      // A broker that has missed the re-creation of a topic still has the directory of the former one.
+      const current = history ? brokers : brokers.filter((node) => idIn(node.image()) === idIn(truth.image));
+      if (history?.options.source.isCompacted !== false) checkCompactedReplicasMatch(world, current, [partition]);
       else checkReplicasMatch(world, brokers, [partition], (_, { baseOffset }) => baseOffset < history.logStartMax);
     }
     for (const node of brokers) {

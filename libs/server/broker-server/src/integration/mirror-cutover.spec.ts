@@ -33,6 +33,33 @@ async function failedOver() {
   return fixture;
 }
 
+it.each([0, 1])('a new leader does not go back behind a restart of the log, which had %i records', async (count) => {
+  const fixture = new MirrorFixture();
+  const { source, time, network } = fixture;
+  await source.start(1);
+  await fixture.start(1, 2);
+  source.createTopic([1]);
+  fixture.createLink();
+  await time.advance(50);
+  if (count > 0) await source.produced(1, ['a']);
+  fixture.createMirror([1, 2], { 'min.insync.replicas': '1' });
+  await time.advance(2_000);
+  fixture.changeMirror({ state: 'paused' });
+  network.block('host1', 'host2');
+  network.block('host2', 'host1');
+  await time.advance(1_000);
+  await source.produced(1, ['b', 'c', 'd']);
+  source.deleteRecords(1, count + 3);
+  fixture.changeMirror({ state: 'mirroring' });
+  await time.advance(2_000);
+  expect(fixture.latest(1)?.offset).toBe(count + 3);
+  source.kill(1);
+  fixture.changePartition({ leader: 2, isr: [2] });
+  await time.advance(1_000);
+  expect(fixture.latest(2)?.offset).toBe(count + 3);
+  expect(fixture.log.image.mirrorPartition(TOPIC.id, 0)?.missedOffsetCount).toBe(count * 3);
+});
+
 it.each([
   ['the leader, once its records are committed', 1, 4],
   ['a new leader that has fewer records', 2, 2],

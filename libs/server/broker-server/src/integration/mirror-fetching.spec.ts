@@ -170,7 +170,7 @@ describe('fetching a mirror partition', () => {
     source.deleteRecords(1, 2);
     await time.advance(2_000);
     expect(replicaOn(fixture, 2).log).toMatchObject({ logStartOffset: 2, logEndOffset: 3 });
-    expect(state()).toBeUndefined();
+    expect(state()).toMatchObject({ missedOffsetCount: 0, lastLossAtMs: -1 });
   });
 
   it('skips offsets that the source has deleted only after they are counted, unless the log has had no record', async () => {
@@ -181,7 +181,7 @@ describe('fetching a mirror partition', () => {
     await write('a', 'b');
     source.deleteRecords(1, 1);
     await mirror();
-    expect([status().highWatermark, state()]).toEqual([2, undefined]);
+    expect([status().highWatermark, state()?.missedOffsetCount]).toEqual([2, 0]);
     fixture.changeMirror({ state: 'paused' });
     await time.advance(10);
     await write('c', 'd', 'e');

@@ -146,9 +146,9 @@ export class Partition {
 
   /**
    * Applies the partition's state from the metadata log, becoming leader or follower. This broker must be a replica.
-   * `truncation` is that of the partition's mirror state, if it has one.
+   * `mirror` is the partition's mirror state, if it has one.
    */
-  applyState(state: PartitionState, truncation: MirrorPartition['truncation']): void {
+  applyState(state: PartitionState, mirror: MirrorPartition | undefined): void {
     if (this.role.kind === 'offline' || state.leaderEpoch < this.leader.leaderEpoch) return;
     if (!this.#markMirrored(state)) return;
     const isSameEpoch = state.leaderEpoch === this.leader.leaderEpoch;
@@ -160,8 +160,7 @@ export class Partition {
     if (isSameEpoch && this.role.kind === 'leader') {
       this.asLeader.update(state);
     } else if (state.leader === this.#options.nodeId) {
-      if (!isSameEpoch && truncation?.leaderEpoch === state.leaderEpoch && !this.#followSource(truncation.offset))
-        return;
+      if (!isSameEpoch && mirror !== undefined && !this.#followSource(mirror, state)) return;
       this.#makeLeader(state);
     } else if (!isSameEpoch) {
       this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
@@ -181,12 +180,20 @@ export class Partition {
     return epoch === undefined || this.#replica.onLog(() => success(log.markMirrored(epoch))).ok;
   }
 
-  /** Truncates the log of a mirror like that of its source. Returns false if the partition has gone offline. */
-  #followSource(to: Offset): boolean {
-    const facts = { ...this.topicPartition, offset: to, logEndOffset: this.log.logEndOffset };
-    this.#options.logger.warn('truncating mirror partition to follow its source', facts);
+  /**
+   * Applies what the metadata log has recorded about a mirror's source to the log of a new leader: a truncation, and
+   * missed offsets, beyond which consumers may be already. Returns false if the partition has gone offline.
+   */
+  #followSource({ truncation, missedEndOffset }: MirrorPartition, { leaderEpoch }: PartitionState): boolean {
+    if (truncation?.leaderEpoch === leaderEpoch) {
+      const facts = { ...this.topicPartition, offset: truncation.offset, logEndOffset: this.log.logEndOffset };
+      this.#options.logger.warn('truncating mirror partition to follow its source', facts);
+      this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
+      if (!this.asFollower.truncateTo(truncation.offset).ok) return false;
+    }
+    if (this.log.logEndOffset >= missedEndOffset || this.log.isTiered || this.isIncomplete) return true;
     this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
-    return this.asFollower.truncateTo(to).ok;
+    return this.asFollower.restartAt(missedEndOffset).ok;
   }
 
   /**

@@ -599,7 +599,7 @@ export type MirrorPartitionRecord = Message<"milena.metadata.v1.MirrorPartitionR
   missedOffsetCount: bigint;
 
   /**
-   * End of the last range of missed offsets.
+   * End of the last range of skipped offsets. A leader whose log ends below it restarts the log there.
    *
    * @generated from field: int64 missed_end_offset = 6;
    */
