@@ -242,11 +242,11 @@ class MirroredClusters {
     const { brokers, truth } = mirror;
     for (const partition of mirrorPartitionsOf(truth.image)) {
       const history = checkers.mirrorOf(partition);
-      const idIn = (image?: typeof truth.image) => image?.topicByName(partition.topic)?.id;
+      const topicId = truth.image.topicByName(partition.topic)?.id;
       // A broker that has missed the re-creation of a topic still has the directory of the former one.
-      const current = history ? brokers : brokers.filter((node) => idIn(node.image()) === idIn(truth.image));
+      const current = brokers.filter((node) => node.replica(partition)?.topicId === topicId);
       if (history?.options.source.isCompacted !== false) checkCompactedReplicasMatch(world, current, [partition]);
-      else checkReplicasMatch(world, brokers, [partition], (_, { baseOffset }) => baseOffset < history.logStartMax);
+      else checkReplicasMatch(world, current, [partition], (_, { baseOffset }) => baseOffset < history.logStartMax);
     }
     for (const node of brokers) {
       const image = node.image();
