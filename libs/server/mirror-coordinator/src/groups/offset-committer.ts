@@ -55,8 +55,8 @@ export class OffsetCommitter {
     const hasMoved = (group?.consumer ?? group?.streams ?? group?.metadata) !== undefined;
     const retentionMs = config.server.number('offsets.retention.minutes') * 60_000;
     const times = { ...request, refreshBeforeMs: platform.clock.wallMs() - retentionMs * REFRESH_SHARE };
-    const commits = [];
-    const differences = [];
+    const commits: { topic: string; partition: number; offset: number; metadata: string }[] = [];
+    const differences: GroupOutcome['differences'][number][] = [];
     let aheadCount = 0;
     for (const [index, source] of offsets.entries()) {
       const topic = this.#readOnlyTopic(source);
