@@ -124,6 +124,7 @@ function skipTo(link: LinkContext, mirrored: MirroredPartition, endOffset: Offse
   const { logEndOffset } = mirrored.leader;
   if (endOffset <= logEndOffset) {
     mirrored.hasStart = true;
+    mirrored.lookup = undefined;
     mirrored.heldUntilMs = 0;
     return;
   }

@@ -173,6 +173,14 @@ describe('fetching a mirror partition', () => {
     expect(state()).toMatchObject({ missedOffsetCount: 0, lastLossAtMs: -1 });
   });
 
+  it('fetches from offset 0 if no record is older than the start timestamp', async () => {
+    const { fixture, time, write, mirror } = await start({ startTimestampMs: 1 });
+    await mirror();
+    await write('a');
+    await time.advance(2_000);
+    expect(await fixture.readable(1)).toEqual(['a']);
+  });
+
   it('skips offsets that the source has deleted only after they are counted, unless the log has had no record', async () => {
     const reads: ReadMetric[] = [];
     const total = (name: string, _help: string, read: ReadMetric) =>
