@@ -9,7 +9,7 @@ import {
   startLoad,
 } from '../../conformance/harness/mirror/distant-cluster.mjs';
 import { failoverProblem } from '../../conformance/harness/mirror/failed-over-replica.mjs';
-import { TIERED_TOPICS, TOPICS } from '../clients/workload.mjs';
+import { SHARE_GROUP, TIERED_TOPICS, TOPICS } from '../clients/workload.mjs';
 import { sleepSeconds, waitFor } from '../wait-for.mjs';
 
 const USER = 'mirror';
@@ -98,9 +98,11 @@ export async function startMirrorLinks({ cluster, history, logs }) {
     list: (request) => cluster.callGateway(method, false, request),
   };
   const topics = TIERED_TOPICS.flatMap((topic) => ['--topics', topic]);
+  // The state of a share group is not mirrored, so `verify` could not compare it.
+  const groups = ['--exclude-groups', SHARE_GROUP];
   const outbound = {
     name: 'outbound',
-    options: ['--source', operator.bootstrap, '--source-config', configFile, ...topics],
+    options: ['--source', operator.bootstrap, '--source-config', configFile, ...topics, ...groups],
     milena: (args) => distant.operated.milena(args),
     list: (request) => distant.operated.call(method, request),
   };
