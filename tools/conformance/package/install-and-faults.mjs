@@ -18,8 +18,8 @@ export const covers = [
   'tools/conformance/harness/package/',
 ];
 
-/** About 0.3 MB of this is tiered storage and backup, which the package cannot enable but which the broker imports. */
-const unpackedBytesMax = 6.3e6;
+/** About 0.6 MB of this is tiered storage, backup and mirror topics: the package cannot enable them, but imports them. */
+const unpackedBytesMax = 6.5e6;
 const examples = join(root, 'docs', 'examples');
 
 async function runTests(node, file, options, note) {
