@@ -104,7 +104,11 @@ describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) =>
       'milena.admin.v1.Topic.uid',
       'milena.admin.v1.Broker.State',
     ];
-    for (const value of symbols) send({ case: 'fileContainingSymbol', value });
+    // One request at a time, as tools send them. Together, the responses exceed the stream's send queue.
+    for (const [index, value] of symbols.entries()) {
+      send({ case: 'fileContainingSymbol', value });
+      await responded(index + 1);
+    }
     send({ case: 'fileByFilename', value: 'google/protobuf/timestamp.proto' });
     await responded(4);
     expect(linked(0).getService('milena.admin.v1.TopicService')).toBeDefined();
