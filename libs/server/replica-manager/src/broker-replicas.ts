@@ -433,7 +433,6 @@ export class BrokerReplicas implements ReplicaManager {
       onCommitted: (partition) => {
         // This costs each batch another replica fetch, which is worth it only if consumers read from followers.
         if (this.#isRackAware && partition.role.kind === 'leader') this.#followers.changed(partition);
-        this.mirrors.committed(partition);
         observer.committed(partition);
       },
       onRecordsDeleted: (partition) => this.#followers.changed(partition),

@@ -24,7 +24,6 @@ describe('the leader of a mirror partition', () => {
       .mirrors.watch({
         began: ({ leaderEpoch }) => events.push(`began ${leaderEpoch}`),
         ended: ({ leaderEpoch }) => events.push(`ended ${leaderEpoch}`),
-        committed: ({ highWatermark }) => events.push(`committed ${highWatermark}`),
       });
     const former = topic.mirror;
     const records = Buffer.concat([sourceBatch(0, 10), sourceBatch(1, 11)]);
@@ -34,7 +33,7 @@ describe('the leader of a mirror partition', () => {
     const writes = [former.append(sourceBatch(1, 10)), former.restartAt(offset(5)), former.followLogStart(offset(1))];
     expect(writes).toMatchObject(Array(3).fill({ error: { code: 'NOT_LEADER_OR_FOLLOWER' } }));
     await topic.makeWritable();
-    expect(events).toEqual(['began 10', 'committed 1', 'ended 10', 'began 11', 'ended 11']);
+    expect(events).toEqual(['began 10', 'ended 10', 'began 11', 'ended 11']);
   });
 
   it('appends nothing of a response with a corrupt batch', async () => {

@@ -6,10 +6,7 @@ import type { Partition } from '../partition/partition';
 /** How far a leader may run ahead of its high watermark. Followers that never reach its end would leave the ISR. */
 const UNREPLICATED_BYTES_MAX = 16 * 1024 * 1024;
 
-/**
- * Why the leader of a mirror partition must not fetch now. `replicating` ends with `MirrorListener.committed`; the
- * fetcher checks the others again after a pause.
- */
+/** Why the leader of a mirror partition must not fetch now. The fetcher checks again before each fetch. */
 export type MirrorBlocker = 'not-leader' | 'under-min-isr' | 'disk-full' | 'syncing' | 'replicating';
 
 /**

@@ -12,8 +12,6 @@ export interface MirrorListener {
   began(leader: MirrorLeader): void;
   /** The leader epoch is over, the topic is writable or deleted, or the broker stops. */
   ended(leader: MirrorLeader): void;
-  /** The high watermark advanced. */
-  committed(leader: MirrorLeader): void;
 }
 
 /** The partitions of read-only mirror topics that this broker leads, whether they are paused, stopped or fetched. */
@@ -48,11 +46,5 @@ export class MirrorLeaders {
     const leader = new MirrorLeader(partition);
     this.#leaders.set(partition, leader);
     for (const listener of this.#listeners) listener.began(leader);
-  }
-
-  /** Called by the replica manager; see `PartitionObserver`. */
-  committed(partition: Partition): void {
-    const leader = partition.settings.isReadOnlyMirror ? this.#leaders.get(partition) : undefined;
-    if (leader?.isCurrent === true) for (const listener of this.#listeners) listener.committed(leader);
   }
 }
