@@ -1,2 +1,2 @@
 /** The release version of this build. `tools/tidy` checks that it equals `version` in the root package.json. */
-export const MILENA_VERSION = '0.2.0';
+export const MILENA_VERSION = '0.3.0';
