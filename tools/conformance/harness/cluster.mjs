@@ -107,6 +107,9 @@ function firstLine(child, timeoutMs) {
   });
 }
 
+/** Identifies a process. The roles of a combined node share one, and so do all nodes of the smallest dev cluster. */
+const commandOf = ({ argv, cwd }) => JSON.stringify([cwd, argv]);
+
 /** The clusters that this process created last, so that the runner can show their logs when a case fails. */
 const latestClusters = [];
 const LATEST_CLUSTERS_MAX = 2;
@@ -210,7 +213,8 @@ export class Cluster {
       keep(this.errors, chunk);
       this.log?.(chunk);
     });
-    this.#restarted.set(id, child);
+    for (const each of this.ready.processes)
+      if (commandOf(each) === commandOf({ argv, cwd })) this.#restarted.set(each.id, child);
     return child;
   }
 
@@ -222,8 +226,8 @@ export class Cluster {
       for (const { role, id } of ofRoles) if (this.isAlive(role, id)) this.signal(role, id, signal);
       for (const { role, id } of ofRoles) await this.exited(role, id, 20_000);
     }
-    // A node with several roles is one process.
-    for (const { role, id } of new Map(processes.map((each) => [each.id, each])).values()) this.restart(role, id);
+    for (const { role, id } of new Map(processes.map((each) => [commandOf(each), each])).values())
+      this.restart(role, id);
     await this.seesBrokers(this.ids('broker').length, 60_000);
   }
 

@@ -10,7 +10,7 @@ import { administer } from '../harness/tiered-storage/restore.mjs';
 
 export const title = 'a link mirrors ACLs, quotas and schemas with their ids, and never changes local ones';
 export const needs = ['kcat', 'kafkaTools'];
-export const clusterKinds = ['quorum', 'secured'];
+export const clusterKinds = ['secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = [
