@@ -3,6 +3,7 @@ import { failure } from '@milena/model';
 import { decideAttach, type AttachSessionRequest, type AttachSessionResponse } from '@milena/zookeeper';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 import type { ControllerApi } from '../api/controller-api';
+import { atLeastOneRecord } from './at-least-one-record';
 
 /** The controller's handler of AttachZookeeperSession requests, which create or resume a ZooKeeper session. */
 export const attachZookeeperSessionApi: ControllerApi<AttachSessionRequest, AttachSessionResponse> = {
@@ -19,7 +20,7 @@ export const attachZookeeperSessionApi: ControllerApi<AttachSessionRequest, Atta
       const outcome = controller.submit(
         (image) => {
           const { records, respond } = decideAttach(image.znodes, request, zookeeper.lastZxid(image));
-          return { records, respond: (appended) => respond(appended?.baseOffset) };
+          return { records: atLeastOneRecord(records), respond: (appended) => respond(appended?.baseOffset) };
         },
         { operation: 'attach ZooKeeper session', timeoutMs: CONTROLLER_LIMITS.commitWaitMsMax, ...origin },
       );

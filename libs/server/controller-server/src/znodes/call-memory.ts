@@ -16,11 +16,17 @@ const BYTES_PER_RECORD = 512;
  * that is written repeatedly has one value in the tree, but many in the cache.
  */
 export function callMemory(records: readonly MetadataRecord[]): CallMemory {
-  if (!records.some(({ type }) => TYPES_OF_CLIENTS.has(type))) return { kind: 'metadata', cost: records.length };
+  const isOfClients = records.some(({ type }) => TYPES_OF_CLIENTS.has(type)) || records.every(isNoOp);
+  if (!isOfClients) return { kind: 'metadata', cost: records.length };
   const bytes = records.reduce((sum, record) => sum + dataLength(record), 0);
   // Without the cap, the largest write would evict itself from the recent calls, and a retry would apply it twice.
   const countedBytes = Math.min(bytes, CONTROLLER_LIMITS.znodeChangeBytesMax);
   return { kind: 'znodes', cost: records.length + Math.ceil(countedBytes / BYTES_PER_RECORD) };
+}
+
+/** A call whose only record is a NoOpRecord is a rejected request of a ZooKeeper client (`atLeastOneRecord`). */
+function isNoOp({ type }: MetadataRecord): boolean {
+  return type === 'NoOpRecord';
 }
 
 function dataLength(record: MetadataRecord): number {

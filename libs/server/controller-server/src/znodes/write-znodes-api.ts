@@ -7,6 +7,7 @@ import { decideWrites, isKafkaChroot, type WriteZnodesRequest, type WriteZnodesR
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 import type { ControllerApi } from '../api/controller-api';
 import type { QuorumController } from '../quorum-controller';
+import { atLeastOneRecord } from './at-least-one-record';
 import type { Submitted } from './write-admission';
 
 /** The level of `znodes.version` from which every node can apply the change of a sequence counter. */
@@ -57,7 +58,7 @@ function* write(
     (image, after) => {
       const isCurrent = decided !== undefined && image.znodes === ahead.before.znodes && after === ahead.after;
       const { records, respond } = isCurrent ? decided : runAtOnce(decideOn(image, after));
-      return { records, respond: (appended) => respond(appended?.baseOffset) };
+      return { records: atLeastOneRecord(records), respond: (appended) => respond(appended?.baseOffset) };
     },
     { operation: 'write znodes', timeoutMs: CONTROLLER_LIMITS.commitWaitMsMax, ...origin },
   );
