@@ -97,6 +97,7 @@ export class GatewayProcess {
         identify,
         admits: undefined,
         maxReceiveBytes: REQUEST_BYTES_MAX,
+        startsTraces: true,
       },
       http: { handshake: security.handshake('HTTP'), healthChecks, handle: this.#httpHandler(api, security) },
     });

@@ -21,6 +21,8 @@ const NEVER = new Set([
   'ShareFetch',
   'GetTelemetrySubscriptions',
   'PushTelemetry',
+  // The schema registry checks the configuration of its topic periodically.
+  'DescribeConfigs',
   // These wait for the other members of the group. The trace `group rebalance` shows all members together.
   'JoinGroup',
   'SyncGroup',

@@ -23,7 +23,10 @@ export interface ApiListenersOptions {
   readonly config: NodeConfig;
   readonly outputs: RoleOptions['outputs'];
   readonly endpoints: { readonly grpc: Endpoint; readonly http: Endpoint };
-  readonly grpc: Pick<GrpcServerOptions, 'handshake' | 'takesPlaintext' | 'identify' | 'admits' | 'maxReceiveBytes'>;
+  readonly grpc: Pick<
+    GrpcServerOptions,
+    'handshake' | 'takesPlaintext' | 'identify' | 'admits' | 'maxReceiveBytes' | 'startsTraces'
+  >;
   readonly http: Pick<HttpServerOptions, 'handshake' | 'healthChecks' | 'handle'>;
 }
 
@@ -53,7 +56,6 @@ export class ApiListeners {
       ...options.grpc,
       admission: admission('GRPC'),
       checkHeaders: (headers) => hosts.grpc.rejection(headers),
-      startsTraces: true,
       health: this.#health,
       admitsConnection: undefined,
     });
