@@ -96,7 +96,7 @@ async function exercise() {
   const exporters = await startTraceCollector();
   print(`starting ${system.name}`);
   const cluster = await startCluster({ system, cliCommand: release.cli.command, directory, history, logs });
-  await cluster.operator.setUpApplication({ hasTieredStorage: cluster.store !== undefined });
+  await cluster.operator.setUpApplication(system);
   startObservers({ cluster, history, logs });
   const links = system.isMilena ? await startMirrorLinks({ cluster, history, logs }) : undefined;
   print('starting the clients');

@@ -7,6 +7,7 @@ import { python } from '../../conformance/harness/prerequisites.mjs';
 import { onHost } from '../../conformance/harness/hosts/network.mjs';
 import { javaClassPath } from '../prerequisites.mjs';
 import { callGateway, GATEWAY_FLOW } from './call-gateway.mjs';
+import { produceValidated, VALIDATED_FLOW } from './produce-validated.mjs';
 import { registerSchemas } from './register-schemas.mjs';
 import { CLIENTS, COMMITTING_GROUPS, flowsOf, TOPICS } from './workload.mjs';
 
@@ -86,10 +87,14 @@ export function startClients({ cluster, history, logs }) {
       onEntry: (entry) => history.add(entry),
     });
   const programs = [start('java-clients', JAVA_CLIENTS), start('librdkafka-clients', LIBRDKAFKA_CLIENTS)];
-  const stopCalls = hasGateway ? callGateway(cluster, history) : () => {};
+  const stops = hasGateway ? [callGateway(cluster, history), produceValidated(cluster, history)] : [];
   const schemas = registerSchemas(cluster, history);
   return {
-    flows: [...new Set(clients.flatMap(flowsOf)), ...(hasGateway ? [GATEWAY_FLOW] : []), ...schemas.flows],
+    flows: [
+      ...new Set(clients.flatMap(flowsOf)),
+      ...(hasGateway ? [GATEWAY_FLOW, VALIDATED_FLOW] : []),
+      ...schemas.flows,
+    ],
     auditSchemas: schemas.audit,
     producerCount: clients.filter(({ kind }) => kind === 'producer').length,
     /** @param {'stop-writing' | 'audit'} command */
@@ -97,7 +102,7 @@ export function startClients({ cluster, history, logs }) {
     /** Makes the programs log the stack of every thread. */
     logStacks: () => programs.forEach((program) => program.kill('SIGQUIT')),
     stop() {
-      stopCalls();
+      for (const stop of stops) stop();
       for (const { stdin } of programs) stdin.end();
     },
   };

@@ -13,6 +13,8 @@ export const COMPACTED_TOPIC = 'app.table';
 export const LARGE_TOPIC = 'app.events';
 /** The input of the transactional pipelines and of the share group. */
 export const ORDERS_TOPIC = 'app.orders';
+/** On Milena, the leaders of this topic reject a record whose schema id is not registered. */
+export const VALIDATED_TOPIC = 'app.validated';
 export const SHARE_GROUP = 'app.share';
 /** On Milena, the old records of these topics are only in the object store. The second topic has aborted transactions. */
 export const TIERED_TOPICS = [ORDERS_TOPIC, 'app.invoices-java'];

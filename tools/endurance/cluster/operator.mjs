@@ -5,7 +5,7 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { capture, run } from '../../conformance/harness/process.mjs';
-import { SHARE_GROUP, TIERED_CONFIG, TIERED_TOPICS, TOPICS } from '../clients/workload.mjs';
+import { SHARE_GROUP, TIERED_CONFIG, TIERED_TOPICS, TOPICS, VALIDATED_TOPIC } from '../clients/workload.mjs';
 
 const USER = 'app';
 const COMMAND_TIMEOUT_MS = 180_000;
@@ -111,8 +111,8 @@ export class Operator {
   }
 
   /** Creates the user, the ACLs and the topics of the workload. */
-  async setUpApplication({ hasTieredStorage }) {
-    const tieringOf = (topic) => (hasTieredStorage && TIERED_TOPICS.includes(topic) ? TIERED_CONFIG : {});
+  async setUpApplication({ isMilena }) {
+    const tieringOf = (topic) => (isMilena && TIERED_TOPICS.includes(topic) ? TIERED_CONFIG : {});
     const commands = [
       ['acl', 'allow', USER, 'READ,WRITE', 'topic', 'app.*'],
       ['acl', 'allow', USER, 'READ', 'group', 'app.*'],
@@ -123,6 +123,8 @@ export class Operator {
         ...Object.entries({ ...config, ...tieringOf(name) }).flatMap(([key, value]) => ['--config', `${key}=${value}`]),
       ]),
     ];
+    if (isMilena)
+      commands.push(['topic', 'create', VALIDATED_TOPIC, '--config', 'confluent.value.schema.validation=true']);
     await Promise.all([this.setPassword(), ...commands.map((args) => this.milena(args))]);
   }
 }

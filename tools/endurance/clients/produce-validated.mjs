@@ -1,0 +1,63 @@
+// Writes through the gateway to a topic whose leaders validate schema ids: an id that was just registered, and a wrong one.
+import { Agent } from 'node:https';
+import { setTimeout as delay } from 'node:timers/promises';
+import { expect } from '../../conformance/harness/process.mjs';
+import { VALIDATED_TOPIC } from './workload.mjs';
+
+const NAME = 'validated producer';
+const PAUSE_MS = 2_000;
+const UNREGISTERED_ID = 2 ** 31 - 1;
+
+/** The flow of history.mjs in which these writes are progress. */
+export const VALIDATED_FLOW = `${NAME} calls the gateway`;
+
+/**
+ * Writes until the returned function is called.
+ * @param {import('../cluster/cluster.mjs').Cluster} cluster
+ * @param {import('../history.mjs').History} history
+ */
+export function produceValidated(cluster, history) {
+  const agent = new Agent({ keepAlive: true });
+  const registries = cluster.withRole('registry');
+
+  async function register(round) {
+    const { address } = registries[round % registries.length].host;
+    const fields = [{ name: `field${round}`, type: 'int', default: 0 }];
+    const json = { schema: JSON.stringify({ type: 'record', name: 'Validated', fields }) };
+    const url = `https://${address}:8081/subjects/${VALIDATED_TOPIC}-value/versions`;
+    const { status, text } = await cluster.operator.request(url, { agent, json });
+    expect(status === 200, `a registration returned ${status}: ${text}`);
+    return JSON.parse(text).id;
+  }
+
+  /** Returns whether the leader accepted the id. Throws if it gave no verdict. */
+  async function isAccepted(id) {
+    const value = Buffer.alloc(6);
+    value.writeInt32BE(id, 1);
+    const request = { parent: `topics/${VALIDATED_TOPIC}`, records: [{ valueBytes: value.toString('base64') }] };
+    const { results } = await cluster.callGateway('RecordService/ProduceRecords', agent, request);
+    const [{ error = '', errorMessage }] = results;
+    expect(['', 'INVALID_RECORD'].includes(error), `${error}: ${errorMessage}`);
+    return error === '';
+  }
+
+  let isStopped = false;
+  const repeat = async () => {
+    for (let round = 0; !isStopped; round += 1) {
+      const sentAt = Date.now();
+      try {
+        const id = await register(round);
+        if (!(await isAccepted(id))) history.report('violation', NAME, `the registered id ${id} was rejected`);
+        if (await isAccepted(UNREGISTERED_ID)) history.report('violation', NAME, 'an unregistered id was accepted');
+        history.add({ type: 'call', client: NAME, at: Date.now(), sentAt });
+      } catch (error) {
+        history.report('error', NAME, error.message);
+      }
+      await delay(PAUSE_MS);
+    }
+  };
+  void repeat();
+  return () => {
+    isStopped = true;
+  };
+}
