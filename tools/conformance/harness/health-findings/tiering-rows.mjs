@@ -21,6 +21,8 @@ const TIERED = {
 /** This many records of `produce` fill three segments. */
 const RECORDS = 350;
 const UNAVAILABLE = 'OBJECT_STORE_UNAVAILABLE';
+/** The store may fail before the objects of the previous row's topic are deleted. */
+const EARLIER_DELETION = 'OBJECT_DELETION_FAILING';
 
 /** @type {Awaited<ReturnType<typeof startS3Store>>} */
 let store;
@@ -83,7 +85,7 @@ const brokenStore = (fault, reason, cause) => ({
     await operated.produce(fault, RECORDS);
   },
   report: [UNAVAILABLE, `UPLOADS_DELAYED < ${UNAVAILABLE}`],
-  tolerated: ['BACKUP_FAILING'],
+  tolerated: ['BACKUP_FAILING', EARLIER_DELETION],
   async remedy(operated, finding) {
     match(finding.problem, cause);
     const text = await untilDescribed(operated, fault, `to have ${reason}`, (tiering) => tiering.reason === reason);
@@ -150,7 +152,7 @@ export const tieringRows = {
         await operated.milena(['topic', 'reassign', 'moved', '0=1,2']);
       },
       report: [UNAVAILABLE, `REPLICAS_AWAIT_OBJECT_STORE < ${UNAVAILABLE}`],
-      tolerated: ['BACKUP_FAILING'],
+      tolerated: ['BACKUP_FAILING', EARLIER_DELETION],
       remedy: heal,
     },
     {
@@ -169,7 +171,7 @@ export const tieringRows = {
         await operated.start(1);
       },
       report: [UNAVAILABLE, `PARTITIONS_OFFLINE < ${UNAVAILABLE}`],
-      tolerated: ['BACKUP_FAILING'],
+      tolerated: ['BACKUP_FAILING', EARLIER_DELETION],
       async remedy(operated) {
         await heal();
         expect((await readFirst(operated, 'wiped', 60)).stdout === '0', 'the first record is not readable');
@@ -193,6 +195,7 @@ export const tieringRows = {
         await operated.createTopic('new', [[1, 2]]);
       },
       report: [UNAVAILABLE, `BACKUP_FAILING < ${UNAVAILABLE}`],
+      tolerated: [EARLIER_DELETION],
       async remedy(operated, finding) {
         match(await operated.follow(finding, /^backup status/), /InvalidAccessKeyId/);
         await heal();
@@ -202,7 +205,7 @@ export const tieringRows = {
     {
       code: 'OBJECT_STORE_NOT_OWNED',
       produce: () => replaceObject('owner.json', Buffer.from('{"storageId":"other","clusterId":"other"}')),
-      tolerated: ['BACKUP_FAILING'],
+      tolerated: ['BACKUP_FAILING', EARLIER_DELETION],
       remedy: () => undo(),
     },
   ],
