@@ -35,6 +35,11 @@ export class PacketAssembler {
     return this.#prefixBytes > 0;
   }
 
+  /** The declared length of the packet that is partly received; 0 until its length is complete. */
+  get pendingLength(): number {
+    return this.#prefixBytes === LENGTH_BYTES ? this.#length : 0;
+  }
+
   /**
    * Calls `onPacket` for each complete packet until it returns false, and returns the number of bytes consumed. A
    * packet that lies entirely within `chunk` is passed as a view of it. On an invalid length, throws `BadPacketLength`

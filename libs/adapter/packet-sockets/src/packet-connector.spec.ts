@@ -1,5 +1,5 @@
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import type { PacketConnection } from '@milena/platform';
+import type { PacketConnection, PacketConnector } from '@milena/platform';
 import { createPacketConnector } from './packet-connector';
 
 /** Returns the text as a length-prefixed packet. */
@@ -61,6 +61,50 @@ describe('a connection', () => {
     serve = (socket) => void socket.write(Buffer.concat([framed('short'), framed('x'.repeat(21))]));
     const reported = await recordEvents(() => undefined);
     expect(reported).toEqual(['open', 'short', 'closed: invalid packet length 21: the limit is 20 bytes']);
+  });
+
+  describe('with a limit on all connections', () => {
+    const LIMITED = 'the responses on all connections exceed 40 bytes';
+    const PACKET = framed('x'.repeat(20));
+    const connector = () => createPacketConnector({ packetBytesMax: 20, totalBytesMax: 40 });
+
+    /** Opens a connection to a server that sends `bytes`. Resolves at its first packet or its end, with its events. */
+    function receive(from: PacketConnector, bytes: Buffer) {
+      const events: string[] = [];
+      return new Promise<{ events: string[]; peer: Socket; closed: Promise<unknown> }>((resolve) => {
+        let peer: Socket;
+        serve = (socket) => void (peer = socket.unref()).write(bytes);
+        const closed: Promise<unknown> = new Promise((onClosed) => {
+          const add = (event: string) => (events.push(event), resolve({ events, peer, closed }));
+          const handlers = {
+            onOpen() {},
+            onPacket: () => add('packet'),
+            onClosed: (why: string) => onClosed(add(why)),
+          };
+          from.connect({ host: '127.0.0.1', port }, handlers);
+        });
+      });
+    }
+
+    it('is closed if its packet does not fit beside those in progress, which complete', async () => {
+      const shared = connector();
+      const begun = Buffer.concat([framed(''), PACKET.subarray(0, 5)]);
+      const all = [await receive(shared, begun), await receive(shared, begun), await receive(shared, begun)];
+      for (const { peer } of all) peer.end(PACKET.subarray(5));
+      await Promise.all(all.map(({ closed }) => closed));
+      const completed = ['packet', 'packet', 'closed'];
+      expect(all.map(({ events }) => events)).toEqual([completed, completed, ['packet', LIMITED]]);
+    });
+
+    it('is closed if its last packet is in the way of a new one, and frees its share when it ends', async () => {
+      const shared = connector();
+      for (let round = 0; round < 2; round++) {
+        const all = [await receive(shared, framed('x')), await receive(shared, PACKET), await receive(shared, PACKET)];
+        for (const { peer } of all) peer.end();
+        await Promise.all(all.map(({ closed }) => closed));
+        expect(all.map(({ events }) => events.at(-1))).toEqual(['closed', LIMITED, 'closed']);
+      }
+    });
   });
 
   it('reports an invalid port instead of throwing', async () => {

@@ -3,6 +3,7 @@ import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 import type { Endpoint } from '@milena/model';
 import type { PacketConnection, PacketConnector, PacketHandlers } from '@milena/platform';
 import { BadPacketLength, PacketAssembler } from './packet-assembler';
+import { ReceiveBudget } from './receive-budget';
 import { SocketOutput } from './socket-output';
 
 /** Default packet size limit: enough for a getChildren response with a few million names. */
@@ -29,6 +30,11 @@ export interface ConnectorTls {
 export interface PacketConnectorOptions {
   /** Largest packet accepted from a server (the client's `jute.maxbuffer`). Default: 64 MiB. */
   readonly packetBytesMax?: number;
+  /**
+   * Limit on the packets of all connections together, for servers that are not trusted. A connection counts with its
+   * last packet and the one that it is receiving, so this must be at least twice `packetBytesMax`. Default: no limit.
+   */
+  readonly totalBytesMax?: number;
   /** Enables TLS: fixed settings, or a function that returns the options of `tls.connect` for a host. */
   readonly tls?: ConnectorTls | ((host: string) => ConnectionOptions) | undefined;
 }
@@ -36,12 +42,14 @@ export interface PacketConnectorOptions {
 /** Creates a connector that opens TCP or TLS connections. */
 export function createPacketConnector({
   packetBytesMax = PACKET_BYTES_MAX,
+  totalBytesMax = Infinity,
   tls,
 }: PacketConnectorOptions = {}): PacketConnector {
+  const budget = new ReceiveBudget(totalBytesMax);
   return {
     connect(server, handlers) {
       try {
-        return carryPackets(openSocket(server, tls), handlers, packetBytesMax);
+        return carryPackets(openSocket(server, tls), handlers, packetBytesMax, budget);
       } catch (error) {
         // Node.js throws for an invalid port, key or certificate, and a server's metadata may name any port.
         setImmediate(() => handlers.onClosed(error instanceof Error ? error.message : String(error)));
@@ -73,12 +81,15 @@ function carryPackets(
   { socket, opened }: OpeningSocket,
   handlers: PacketHandlers,
   packetBytesMax: number,
+  budget: ReceiveBudget,
 ): PacketConnection {
   const output = new SocketOutput(socket, () => undefined);
   // A client has few connections, and growing the buffer would copy every large Fetch response twice.
   const assembler = new PacketAssembler(packetBytesMax, packetBytesMax);
   let reason = 'closed';
+  let last = 0;
   const onPacket = (packet: Buffer): boolean => {
+    last = packet.length;
     handlers.onPacket(packet);
     return !socket.destroyed;
   };
@@ -90,9 +101,13 @@ function carryPackets(
       if (!(error instanceof BadPacketLength)) throw error;
       socket.destroy(error);
     }
+    if (!socket.destroyed) budget.update(socket, { last, next: assembler.pendingLength });
   });
   // If the hostname resolves to several addresses, the error has a code but no message.
   socket.on('error', ({ message, code = '' }: NodeJS.ErrnoException) => (reason = message || code));
-  socket.on('close', () => handlers.onClosed(reason));
+  socket.on('close', () => {
+    budget.release(socket);
+    handlers.onClosed(reason);
+  });
   return { send: (packet) => output.send(packet), close: () => void socket.destroy() };
 }

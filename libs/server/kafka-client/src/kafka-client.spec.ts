@@ -42,6 +42,23 @@ describe('the Kafka client', () => {
     expect(result.ok || result.error.message).toContain('more than 4000000 elements');
   });
 
+  it('accepts the metadata of 1,000 brokers, and of no more', async () => {
+    const { pool } = cluster.client();
+    const outcomes = [];
+    for (const length of [1_000, 1_001]) {
+      cluster.live = Array.from({ length }, (_, index) => index + 1);
+      const result = await cluster.time.resolve(pool.requestAny(metadata, { topics: [] }));
+      outcomes.push(result.ok || result.error.message);
+    }
+    expect(outcomes).toEqual([true, 'broker broker:1: lists 1001 brokers, and the limit is 1000']);
+  });
+
+  it('closes its oldest connections when a cluster keeps naming new addresses', () => {
+    const { pool } = cluster.client();
+    const connections = Array.from({ length: 5_002 }, (_, port) => pool.connection({ host: 'broker', port }));
+    expect(connections.flatMap(({ isClosed }, index) => (isClosed ? index : []))).toEqual([0, 1]);
+  });
+
   it('gives up when no broker is reachable, although it retries other errors for ever', async () => {
     cluster.on(metadata, () => 'disconnect');
     const client = cluster.client();

@@ -18,6 +18,7 @@ const RESPONSE_BYTES_MIN = 64 * 1024;
 /** Appends yield to the event loop after this many bytes. */
 const SLICE_BYTES = 2 * 1024 * 1024;
 const LOOKUPS_MAX = 1_000;
+const NOTHING_FETCHED = { bytes: 0, throttleTimeMs: 0, hasBacklog: false };
 
 /** A Fetch response without an error of its own. */
 interface Fetched {
@@ -66,7 +67,9 @@ export class SourceBrokerFetcher {
     await this.link.sleep(0);
     while (this.#partitions.size > 0) {
       const startMs = platform.clock.monotonicMs();
-      const hasBacklog = await this.#fetchOnce();
+      const { bytes, throttleTimeMs, hasBacklog } = await this.#fetchOnce();
+      // Not in #fetchOnce, which would retain the response for as long as the source throttles.
+      await this.link.throttle(bytes, throttleTimeMs);
       const restMs = startMs + settings.intervalMs - platform.clock.monotonicMs();
       // A fetch for every produced batch would cost both clusters far more CPU than the bytes do.
       await this.link.sleep(hasBacklog ? 0 : Math.max(0, restMs));
@@ -74,11 +77,11 @@ export class SourceBrokerFetcher {
     this.#isRunning = false;
   }
 
-  /** Resolves to true if records were appended, and the source has more. */
-  async #fetchOnce(): Promise<boolean> {
+  /** `hasBacklog` is true if records were appended, and the source has more. */
+  async #fetchOnce(): Promise<typeof NOTHING_FETCHED> {
     const { clock } = this.link.context.platform;
     const { ready, waitMs } = this.#select();
-    if (ready.length === 0) return this.link.sleep(waitMs).then(() => false);
+    if (ready.length === 0) return this.link.sleep(waitMs).then(() => NOTHING_FETCHED);
     const sentMs = clock.monotonicMs();
     const request = { ...this.#session.request(ready), maxWaitMs: waitMs, minBytes: 1, maxBytes: this.#maxBytes };
     const fetched = await this.link.withBroker(this.endpoint, 'mirror-fetch', (connection) =>
@@ -90,12 +93,11 @@ export class SourceBrokerFetcher {
       this.#session.reset();
       const isSessionLost = request.sessionEpoch > 0 && fetched.error.code.includes('FETCH_SESSION');
       if (!isSessionLost) for (const entry of this.#session.entries()) this.#fail(entry, fetched.error);
-      return false;
+      return NOTHING_FETCHED;
     }
     const { bytes, hasBacklog } = await this.#apply(fetched.value);
     this.#confirm(fetched.value, times);
-    await this.link.throttle(bytes, fetched.value.throttleTimeMs);
-    return hasBacklog;
+    return { bytes, throttleTimeMs: fetched.value.throttleTimeMs, hasBacklog };
   }
 
   /** Returns the partitions that can be fetched now, and how long the source may wait for records. */

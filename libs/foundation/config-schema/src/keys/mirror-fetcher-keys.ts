@@ -15,7 +15,7 @@ export const MIRROR_FETCHER_KEYS = {
     min: 1024,
     max: 104_857_600,
     unit: 'bytes',
-    doc: 'Bytes that a broker requests at a time through one mirror link. The source brokers share them, but each gets at least 1 MiB, and one partition at most an eighth. A larger batch is still fetched. Raise it if the round trip time limits the rate.',
+    doc: 'Bytes that a broker requests at a time through one mirror link. The source brokers share them, but each gets at least 1 MiB, and one partition at most an eighth. A larger batch is still fetched, as long as all responses of the link stay below 256 MiB. Raise it if the round trip time limits the rate.',
   },
   'mirror.fetch.wait.max.ms': {
     ...OWN,

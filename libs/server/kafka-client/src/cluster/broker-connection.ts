@@ -19,6 +19,8 @@ const REQUEST_TIMEOUT_MS = 10_000;
 const SESSION_SHARE = 0.85;
 /** An element of a few bytes takes a hundred in the heap. This allows the metadata of 500,000 partitions. */
 const RESPONSE_LIMIT = { name: 'response', elementsMax: 4_000_000 };
+/** A mirror link connects to every broker that its source lists. */
+const BROKERS_MAX = 1_000;
 const CLUSTER_ID_CHARACTERS_MAX = 64;
 
 export interface ConnectionOptions {
@@ -212,7 +214,9 @@ export class BrokerConnection {
     let problem = 'sent a response with an unexpected correlation id';
     try {
       const response = api.decodeResponse(version, frame.value, RESPONSE_LIMIT);
-      if (response.correlationId === this.#correlationId) return success(response.body);
+      const { brokers = [] } = response.body as { readonly brokers?: readonly unknown[] };
+      if (brokers.length > BROKERS_MAX) problem = `lists ${brokers.length} brokers, and the limit is ${BROKERS_MAX}`;
+      else if (response.correlationId === this.#correlationId) return success(response.body);
     } catch (error) {
       if (!(error instanceof MalformedInput)) throw error;
       problem = `sent a malformed ${api.name} response: ${error.message}`;

@@ -9,6 +9,8 @@ import { BrokerConnection, type ConnectionOptions } from './broker-connection';
  */
 export type Lane = 'shared' | 'fetch' | 'offsets' | 'produce' | 'group' | 'mirror-fetch' | 'mirror-offsets';
 
+/** Five lanes to each broker of the largest cluster. A cluster can name new addresses without closing the old ones. */
+const CONNECTIONS_MAX = 5_000;
 const UNREACHABLE: readonly ErrorName[] = ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT'];
 
 /** The connections of a client, opened on demand, and the choice of a broker for requests that any broker serves. */
@@ -36,6 +38,8 @@ export class ConnectionPool {
     const known = this.#connections.get(key);
     if (known?.isClosed === false) return known;
     for (const [other, { isClosed }] of this.#connections) if (isClosed) this.#connections.delete(other);
+    const [oldest] = this.#connections.values();
+    if (this.#connections.size >= CONNECTIONS_MAX) oldest?.close(`the client has ${CONNECTIONS_MAX} connections`);
     const connection = new BrokerConnection(endpoint, this.options);
     this.#connections.set(key, connection);
     if (this.closed.aborted) connection.close();
