@@ -14,6 +14,11 @@ export interface Deletion {
   readonly permanent: boolean;
 }
 
+interface CallerDeletion extends Deletion {
+  /** Whether an error may name the schemas of a subject to the caller. */
+  readonly isVisible: (subject: string) => boolean;
+}
+
 /** The outcome of one batch of a deletion. */
 export interface DeletedVersions {
   /** All versions that the request covers, in ascending order. */
@@ -23,7 +28,10 @@ export interface DeletedVersions {
 }
 
 /** Decides a soft or permanent deletion, with the rules and errors of Confluent's registry. */
-export function decideDeletion(state: SchemaState, deletion: Deletion): RegistryResult<Decision<DeletedVersions>> {
+export function decideDeletion(
+  state: SchemaState,
+  deletion: CallerDeletion,
+): RegistryResult<Decision<DeletedVersions>> {
   const { subject, version, permanent } = deletion;
   const selected = version === undefined ? selectAll(state, deletion) : selectOne(state, { ...deletion, version });
   if (!selected.ok) return selected;
@@ -64,20 +72,26 @@ function selectOne(
 }
 
 /** A soft-deleted schema still decodes records, so it prevents the permanent deletion of what it references. */
-function referenceError(state: SchemaState, { subject, permanent }: Deletion, versions: readonly SubjectVersion[]) {
+function referenceError(state: SchemaState, deletion: CallerDeletion, versions: readonly SubjectVersion[]) {
+  const { subject, permanent, isVisible } = deletion;
   const selected = new Set(versions);
   const numbers = versions.map(({ version }) => version);
-  const ids = findReferrers(state, subject, numbers)
-    .filter((referrer) => !selected.has(referrer) && (permanent || !referrer.deleted))
-    .map(({ schema }) => schema.id);
-  if (ids.length === 0) return undefined;
+  const referrers = findReferrers(state, subject, numbers).filter(
+    (referrer) => !selected.has(referrer) && (permanent || !referrer.deleted),
+  );
+  if (referrers.length === 0) return undefined;
+  const ids = referrers.filter((referrer) => isVisible(referrer.subject)).map(({ schema }) => schema.id);
   const first = [...new Set(ids)]
     .sort((left, right) => left - right)
     .slice(0, 10)
     .join(', ');
+  const advice =
+    first === ''
+      ? 'They are in subjects that you may not describe.'
+      : `First delete the schemas with the ids ${first}.`;
   return registryFailure(
     'REFERENCE_EXISTS',
-    `One or more references exist to the schema of subject '${subject}'. First delete the schemas with the ids ${first}.`,
+    `One or more references exist to the schema of subject '${subject}'. ${advice}`,
   );
 }
 

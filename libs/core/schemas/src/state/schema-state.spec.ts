@@ -35,7 +35,7 @@ class Topic {
   }
 
   delete(subject: string, permanent: boolean, version?: number) {
-    return this.commit(decideDeletion(this.state, { subject, version, permanent }));
+    return this.commit(decideDeletion(this.state, { subject, version, permanent, isVisible: () => true }));
   }
 
   /** Retains the last record of each key, drops the tombstones, and starts a new instance. */

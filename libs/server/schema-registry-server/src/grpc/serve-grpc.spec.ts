@@ -1,15 +1,16 @@
 import { fromBinary, fromJson, toBinary, toJson, type JsonObject } from '@bufbuild/protobuf';
 import { registryRpcs } from '@milena/cluster-protocol';
+import { success } from '@milena/model';
 import type { UnaryHandler } from '@milena/platform';
 import { SchemaService } from '@milena/proto/admin/schema';
+import { Access, AclIndex } from '@milena/security';
 import { RegistryFixture } from '../testing/registry-fixture';
 import { serveGrpc } from './serve-grpc';
 
 const ALICE = { peer: '10.0.0.1:1', principal: 'User:alice' };
 
-function start() {
-  const fixture = new RegistryFixture();
-  const { server } = fixture.start();
+function start(fixture = new RegistryFixture(), options: Parameters<RegistryFixture['start']>[0] = {}) {
+  const { server } = fixture.start(options);
   const handlers = new Map<string, UnaryHandler>();
   const status = () => ({ notReadyReason: '', topic: '_schemas', replicationFactor: 3 });
   const host = { unary: (path: string, handler: UnaryHandler) => void handlers.set(path, handler), stream() {} };
@@ -25,6 +26,26 @@ function start() {
     call('registerSchema', { name: `subjects/${subject}`, schema: { text: JSON.stringify(fields) } });
   return { fixture, server, send, call, register };
 }
+
+it('shows and changes nothing through any method for a caller without ACLs', async () => {
+  const { fixture, register } = start();
+  await register('a', {});
+  const rules = { acls: new AclIndex([]), superUsers: [], allowsWithoutAcl: false };
+  const caller = { principal: ALICE.principal, host: '10.0.0.1' };
+  const { call } = start(fixture, { access: (_, api) => success(new Access({ rules, caller, api, audit() {} })) });
+  const name = 'subjects/a';
+  const fields = { name, parent: name, schemaId: 1, schema: { text: '{}' }, mode: 'SUBJECT_MODE_READONLY' };
+  const others: Record<string, JsonObject> = {};
+  for (const { localName, input } of Object.values(SchemaService.method)) {
+    const request = Object.fromEntries(
+      Object.entries(fields).filter(([field]) => input.fields.some((each) => each.localName === field)),
+    );
+    const response = await call(localName as Parameters<typeof call>[0], request);
+    if (!/is not authorized|has READ on none/.test(JSON.stringify(response))) others[localName] = response;
+  }
+  expect(others).toEqual({ listSubjects: { totalSize: 0 } });
+  expect(fixture.records).toHaveLength(1);
+});
 
 it('pages through versions from the newest, in numeric order', async () => {
   const { call, register } = start();

@@ -1,5 +1,6 @@
 import { failure, success } from '@milena/model';
 import { Access, AclIndex, type Operation } from '@milena/security';
+import { ROUTES } from '../rest/routes';
 import { RegistryFixture } from '../testing/registry-fixture';
 
 const SCHEMA = '{"schema":"{}"}';
@@ -32,7 +33,7 @@ async function asAlice(...grants: (readonly [Operation, subject?: string])[]) {
         new Access({ rules, caller: { principal, host: '10.0.0.1' }, api, audit: (each) => void denials.push(each) }),
       ),
   });
-  return { call, denials };
+  return { call, denials, records: fixture.records };
 }
 
 describe('authorization', () => {
@@ -62,6 +63,35 @@ describe('authorization', () => {
       expect(denials).toHaveLength(isAllowed ? 0 : 1);
     }
     expect(allowed.join(' ')).toBe(expected);
+  });
+
+  it('covers every route: without an ACL, only these succeed, and none changes anything', async () => {
+    const { call, records } = await asAlice();
+    const recordCount = records.length;
+    const body = '{"schema":"{}","compatibility":"NONE","mode":"READONLY"}';
+    const others: Record<string, string> = {};
+    for (const route of Object.keys(ROUTES)) {
+      const response = await call(route.replace('{subject}', 'a').replace(/\{\w+\}/g, '1'), body);
+      if (!/^403 |^404 .* has READ on none of its subjects/.test(response)) others[route] = response;
+    }
+    const open = expect.stringMatching(/^200/);
+    expect(others).toEqual({
+      'GET /': '200 {}',
+      'GET /contexts': '200 ["."]',
+      'GET /schemas': '200 []',
+      'GET /schemas/types': open,
+      'GET /subjects': '200 []',
+      'GET /v1/metadata/id': open,
+      'GET /v1/metadata/version': open,
+    });
+    expect(records).toHaveLength(recordCount);
+  });
+
+  it('names the ids that prevent a deletion only if the caller may describe their subjects', async () => {
+    const deletion = async (...grants: Parameters<typeof asAlice>) =>
+      (await asAlice(['DELETE', 'a'], ...grants)).call('DELETE /subjects/a');
+    expect(await deletion()).toMatch(/^422 .*subject 'a'\. They are in subjects that you may not describe\."/);
+    expect(await deletion(['DESCRIBE', 'secret'])).toContain('with the ids 2.');
   });
 
   it('of the global settings and of IMPORT needs the cluster', async () => {

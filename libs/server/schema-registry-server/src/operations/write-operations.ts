@@ -56,12 +56,13 @@ export const deleteVersions: Handler<'deleteVersions'> = async ({ store }, reque
   const { subject, version, permanent, validateOnly } = request;
   const denied = denial(call, 'DELETE', subject);
   if (denied !== undefined) return denied;
+  const isVisible = (referrer: string): boolean => call.access.may('DESCRIBE', 'SUBJECT', referrer);
   let covered: readonly SubjectVersion[] | undefined;
   for (;;) {
     const deleted = await store.write(call, {
       subject,
       validateOnly,
-      decide: (state) => decideDeletion(state, request),
+      decide: (state) => decideDeletion(state, { ...request, isVisible }),
       describe: ({ versions }) => ({ subject, version: version && versions[0]?.version, permanent }),
     });
     if (!deleted.ok) return deleted;
