@@ -1,6 +1,6 @@
 import type { SchemaEngine, SchemaSource } from '@milena/platform';
 import { nodeClock } from '@milena/platform-node/portable';
-import { RecordDecoder, type DecodedData } from '@milena/record-serde';
+import { CachedSchemas, RecordDecoder, type DecodedData } from '@milena/record-serde';
 import type { Message } from '../api/kafka';
 
 /** The JSON text of a message's key and value where a schema decoded them, and the first error. */
@@ -24,7 +24,13 @@ export async function decodeMessages(
   messages: readonly Message<Buffer>[],
 ): Promise<Decoding[]> {
   // A decoder caches failed lookups, so a shared one would miss a schema that a test has registered since.
-  const decoder = new RecordDecoder({ ...registry, clock: nodeClock, key: 'registry', value: 'registry' });
+  const decoder = new RecordDecoder({
+    ...registry,
+    cache: new CachedSchemas(),
+    clock: nodeClock,
+    key: 'registry',
+    value: 'registry',
+  });
   const records = messages.map(({ key, value, headers }) => {
     const list = Object.entries(headers).map(([name, bytes]) => ({ key: name, value: bytes }));
     return { key, value, headerCount: list.length, headers: () => list };

@@ -141,7 +141,10 @@ describe('the payloads of one call', () => {
 
   it('are left to another call when the turn of this one is over', async () => {
     const results = await decode({ ...SHARED_ENGINE_LIMITS, cpuMsMax: 100 }, 'spin', 'a');
-    expect(results).toEqual([expect.stringMatching(/CPU time limit/), expect.stringMatching(POSTPONED)]);
+    expect(results).toEqual([
+      expect.stringMatching(/^REQUEST_TIMED_OUT: .*CPU time limit/),
+      expect.stringMatching(POSTPONED),
+    ]);
   });
 
   it('are not converted beyond the limit on output', async () => {

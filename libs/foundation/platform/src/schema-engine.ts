@@ -29,6 +29,7 @@ export interface SchemaEngine {
   /**
    * Returns one result per payload. A payload that does not match the schema fails with INVALID_RECORD. Once a call
    * has used its share of output or CPU time, the remaining payloads fail with THROTTLING_QUOTA_EXCEEDED, and need another call.
+   * A payload, or the call for its schema, fails with REQUEST_TIMED_OUT if it was stopped at the limit on CPU time or memory.
    */
   decode(
     schema: ResolvedSchema,

@@ -3,6 +3,7 @@ import { failure, success, uuidFromBytes, type ErrorName, type KeyedBytes } from
 import type { SchemaLocator } from '@milena/platform';
 import { fakeSchemaEngine } from '@milena/platform/testing';
 import { encodeShareStateRecord } from '@milena/share-partitions';
+import { CachedSchemas } from './cached-schemas';
 import { encodeData } from './encode-data';
 import { RecordDecoder, type RecordDecoderOptions } from './record-decoder';
 import { withSchemaId, type Header } from './wire-format';
@@ -32,6 +33,7 @@ function setUp(formats: Partial<RecordDecoderOptions> = {}) {
   const decoder = new RecordDecoder({
     engine: fakeSchemaEngine,
     source,
+    cache: new CachedSchemas(),
     clock,
     key: 'auto',
     value: 'auto',
@@ -70,6 +72,24 @@ describe('records in the wire format', () => {
       expect(decoded.map((record) => record.value?.json)).toEqual(['{"s1":"a"}', '{"s1":"b"}']);
     },
   );
+
+  it('share the memory of a cache with other decoders, but no schema', async () => {
+    const cache = new CachedSchemas();
+    const record = { value: framed(1, 'a') };
+    const first = setUp({ cache });
+    await first.one(record);
+    const denied = setUp({ cache });
+    denied.registry.error = 'CLUSTER_AUTHORIZATION_FAILED';
+    expect((await denied.one(record)).value?.error).toBe('CLUSTER_AUTHORIZATION_FAILED');
+    await first.one(record);
+    expect(first.registry.lookups).toHaveLength(1);
+
+    const large = { ...schemaOf('s'), id: 1, imports: [{ name: 'i', text: 'x'.repeat(9 * 1024 * 1024) }] };
+    for (let other = 0; other < 2; other++)
+      await setUp({ cache, source: () => Promise.resolve(success(large)) }).one(record);
+    await first.one(record);
+    expect(first.registry.lookups).toHaveLength(2);
+  });
 
   it('are decoded in order, with one lookup per id, and a misfit fails alone', async () => {
     const { registry, decode } = setUp();

@@ -7,6 +7,7 @@ import {
   type Result,
 } from '@milena/model';
 import type { Clock, PayloadOptions, SchemaEngine, SchemaSource } from '@milena/platform';
+import type { CachedSchemas } from './cached-schemas';
 import type { DecodedData, DecodedRecord } from './decoded-data';
 import { decodeInteger, type IntegerFormat } from './integers';
 import { decodeInternalRecord } from './internal-topics';
@@ -51,6 +52,8 @@ export interface RecordDecoderOptions extends Readonly<Record<RecordPart, DataFo
   readonly engine: Pick<SchemaEngine, 'decode'>;
   /** The registry, with the permissions of one caller. */
   readonly source: SchemaSource;
+  /** The decoders of a process can share this, which bounds their total memory. */
+  readonly cache: CachedSchemas;
   readonly clock: Pick<Clock, 'monotonicMs'>;
 }
 
@@ -71,7 +74,7 @@ export class RecordDecoder {
   readonly #schemas: SchemaCache;
 
   constructor(private readonly options: RecordDecoderOptions) {
-    this.#schemas = new SchemaCache(options.source, options.clock);
+    this.#schemas = new SchemaCache(options.source, options.clock, options.cache);
   }
 
   /** Decodes a record that needs no schema. Returns undefined if the record must be passed to `decode`. */

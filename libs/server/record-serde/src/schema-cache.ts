@@ -1,5 +1,6 @@
 import { failure, type ErrorName, type Result } from '@milena/model';
 import type { Clock, FoundSchema, SchemaLocator, SchemaSource } from '@milena/platform';
+import type { CachedLookup, CachedSchemas } from './cached-schemas';
 
 /** A schema is looked up again after this time, so that a stream loses it when its caller loses the permission. */
 const SCHEMA_TTL_MS = 60_000;
@@ -7,35 +8,28 @@ const SCHEMA_TTL_MS = 60_000;
 const FAILURE_TTL_MS = 10_000;
 /** After this many failed lookups in a window, new ids wait for the next. Binary data can have a new "id" per record. */
 const MISSES_MAX = 100;
-const ENTRIES_MAX = 2_000;
-const CHARACTERS_MAX = 8 * 1024 * 1024;
 /** The failures that concern one schema. Any other means that the registry is unavailable. */
 const MISSES: readonly ErrorName[] = ['RESOURCE_NOT_FOUND', 'CLUSTER_AUTHORIZATION_FAILED', 'INVALID_REQUEST'];
 
-interface Entry {
-  readonly found: Result<FoundSchema>;
-  readonly expiresMs: number;
-  readonly characters: number;
-}
-
 /** Caches what a source returns to one caller, failures included. It retains a schema while the source is unavailable. */
 export class SchemaCache {
-  /** The least recently used entry comes first. */
-  readonly #entries = new Map<string, Entry>();
-  #characters = 0;
+  readonly #prefix: string;
   #misses = { count: 0, untilMs: -Infinity };
   #outage: { readonly failed: Result<never>; readonly untilMs: number } | undefined;
 
   constructor(
     private readonly source: SchemaSource,
     private readonly clock: Pick<Clock, 'monotonicMs'>,
-  ) {}
+    private readonly entries: CachedSchemas,
+  ) {
+    this.#prefix = entries.newPrefix();
+  }
 
   /** Returns a schema, or fails as a `SchemaSource` does. */
   async find(locator: SchemaLocator): Promise<Result<FoundSchema>> {
-    const key = JSON.stringify(locator);
+    const key = this.#prefix + JSON.stringify(locator);
     const nowMs = this.clock.monotonicMs();
-    const cached = this.#entries.get(key);
+    const cached = this.entries.get(key);
     if (cached !== undefined && nowMs < cached.expiresMs) return this.#store(key, cached);
     const retained = cached?.found.ok === true ? cached.found : undefined;
     if (this.#outage !== undefined && nowMs < this.#outage.untilMs) return retained ?? this.#outage.failed;
@@ -45,32 +39,17 @@ export class SchemaCache {
 
     const found = await this.source(locator);
     const expiresMs = this.clock.monotonicMs() + (found.ok ? SCHEMA_TTL_MS : FAILURE_TTL_MS);
-    if (found.ok) return this.#store(key, { found, expiresMs, characters: charactersOf(found.value) });
+    if (found.ok) return this.#store(key, { found, expiresMs });
     if (MISSES.includes(found.error.code)) {
       this.#misses.count += 1;
-      return this.#store(key, { found, expiresMs, characters: 0 });
+      return this.#store(key, { found, expiresMs });
     }
     this.#outage = { failed: found, untilMs: expiresMs };
     return retained ?? found;
   }
 
-  #store(key: string, entry: Entry): Result<FoundSchema> {
-    this.#delete(key);
-    this.#entries.set(key, entry);
-    this.#characters += entry.characters;
-    for (const oldest of this.#entries.keys()) {
-      if (oldest === key || (this.#entries.size <= ENTRIES_MAX && this.#characters <= CHARACTERS_MAX)) break;
-      this.#delete(oldest);
-    }
+  #store(key: string, entry: CachedLookup): Result<FoundSchema> {
+    this.entries.set(key, entry);
     return entry.found;
   }
-
-  #delete(key: string): void {
-    this.#characters -= this.#entries.get(key)?.characters ?? 0;
-    this.#entries.delete(key);
-  }
-}
-
-function charactersOf({ text, imports }: FoundSchema): number {
-  return imports.reduce((sum, each) => sum + each.text.length, text.length);
 }

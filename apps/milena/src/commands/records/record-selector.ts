@@ -2,7 +2,14 @@ import { CommandFailure } from '@milena/cli-runtime';
 import type { RegistryFlags } from '@milena/cli-runtime/kafka';
 import { topicPartitionName } from '@milena/model';
 import { SerialQueue, type SchemaEngine } from '@milena/platform';
-import { RecordDecoder, searchedTexts, type DataFormat, type DecodedData, type RecordPart } from '@milena/record-serde';
+import {
+  CachedSchemas,
+  RecordDecoder,
+  searchedTexts,
+  type DataFormat,
+  type DecodedData,
+  type RecordPart,
+} from '@milena/record-serde';
 import { createSchemaEngine } from '@milena/schema-formats';
 import { printWarnings } from '../print-warnings';
 import { readSchemaFile } from './read-schema-file';
@@ -36,7 +43,11 @@ export async function createRecordSelector(options: SelectorOptions, isTerminal:
   const value = await formatOf(engine, options, 'value');
   const source = await schemaSourceOf(options);
   const clock = { monotonicMs: () => performance.now() };
-  return new RecordSelector(new RecordDecoder({ engine, source, clock, key, value }), options, isTerminal);
+  return new RecordSelector(
+    new RecordDecoder({ engine, source, cache: new CachedSchemas(), clock, key, value }),
+    options,
+    isTerminal,
+  );
 }
 
 async function formatOf(engine: SchemaEngine, options: SelectorOptions, part: RecordPart): Promise<DataFormat> {

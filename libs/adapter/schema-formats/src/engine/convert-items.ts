@@ -37,15 +37,18 @@ export async function convertItems(
   const results = items.map((item): Converted | undefined => (item.length > payloadBytesMax ? tooLarge : undefined));
   let cpuMs = 0;
   let outputBytes = 0;
-  const turnCpuMs = typeof items[0] === 'string' ? Infinity : decodeTurnCpuMs;
+  const isDecoding = typeof items[0] !== 'string';
+  const turnCpuMs = isDecoding ? decodeTurnCpuMs : Infinity;
   const isTurnOver = (): boolean => outputBytes >= outputBytesMax || cpuMs >= turnCpuMs;
   do {
     const next = nextItems(items, results);
     const outcome = await queue.run({ method: 'convert', schema, items: next.map(([, item]) => item), options });
     if (outcome.kind === 'stopped') {
       const culprit = next[outcome.step];
-      if (culprit === undefined) return { ok: false, error: outcome.error };
-      results[culprit[0]] = { ok: false, error: outcome.error };
+      const { code, message } = outcome.error;
+      const stopped = failure(isDecoding && code === 'POLICY_VIOLATION' ? 'REQUEST_TIMED_OUT' : code, message);
+      if (culprit === undefined) return stopped;
+      results[culprit[0]] = stopped;
       cpuMs += cpuMsMax;
       continue;
     }

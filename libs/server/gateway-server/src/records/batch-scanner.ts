@@ -22,6 +22,8 @@ const SLICE_MS = 5;
 const TURN_MS = 500;
 /** A scan ends when the records that wait for their schemas have this size. */
 const WAITING_BYTES_MAX = 2 * 1024 * 1024;
+/** How many scans may hold decoded records at a time. A few bytes can decode to megabytes. */
+const DECODING_SCANS_MAX = 8;
 
 /** Receives the records of a scan, in offset order, until it is full. */
 export interface RecordSink {
@@ -42,10 +44,11 @@ export interface Scan extends TopicPartition {
 /**
  * Turns batches into the records that a Kafka consumer would return. One scan runs at a time, so that a gateway holds
  * one decompressed batch and runs one filter, however many callers there are. Records that need a schema are copied
- * and decoded between two turns, so that a slow registry delays no other caller.
+ * and decoded between two turns, so that a slow registry delays no caller that needs no schema.
  */
 export class BatchScanner {
   readonly #turns = new SerialQueue();
+  readonly #decodings = Array.from({ length: DECODING_SCANS_MAX }, () => ({ queue: new SerialQueue(), length: 0 }));
   #sliceEndMs = 0;
 
   constructor(private readonly platform: Pick<Platform, 'clock' | 'timers' | 'compressor'>) {}
@@ -62,10 +65,23 @@ export class BatchScanner {
     const endMs = Math.min(scan.deadlineMs ?? Infinity, clock.monotonicMs() + TURN_MS);
     for (let first = waiting[0], isFirst = true; first !== undefined; first = waiting[0], isFirst = false) {
       if (scan.page.isFull || (!isFirst && clock.monotonicMs() >= endMs)) return success(first.offset);
-      const decoded = await scan.decoder.decode(scan.topic, waiting);
-      waiting.splice(0, await this.#turns.run(() => this.#scanDecoded(waiting, decoded, scan)));
+      waiting.splice(0, await this.#decode(waiting, scan));
     }
     return scanned;
+  }
+
+  /** Decodes the first records when it is this scan's turn, passes them to the page, and returns how many. */
+  async #decode(records: readonly LazyRecord[], scan: Scan): Promise<number> {
+    const shortest = this.#decodings.reduce((best, each) => (each.length < best.length ? each : best));
+    shortest.length += 1;
+    try {
+      return await shortest.queue.run(async () => {
+        const decoded = await scan.decoder.decode(scan.topic, records);
+        return this.#turns.run(() => this.#scanDecoded(records, decoded, scan));
+      });
+    } finally {
+      shortest.length -= 1;
+    }
   }
 
   /** Passes decoded records to the page, and returns how many. It ignores the deadline, so that no lookup is wasted. */

@@ -9,6 +9,7 @@ interface Decoded {
   readonly errorMessage?: string;
 }
 
+const FROM_START = { parent, start: { position: { case: 'offset', value: 0n } } };
 const framed = (id: number, text: string) => ({
   value: Buffer.concat([Buffer.from([0, 0, 0, 0, id]), Buffer.from(text)]),
 });
@@ -79,6 +80,41 @@ describe('reading records with schemas', () => {
       Array(4).fill('the schema registry did not respond within 3000 ms'),
     );
     expect(lookups).toBe(1);
+  });
+
+  it('decodes for eight callers at a time, and for the others in their turn', async () => {
+    const lookups: (() => void)[] = [];
+    const { fixture, logs } = await cluster(
+      [1],
+      (locator) => new Promise((resolve) => lookups.push(() => resolve(registry(locator)))),
+    );
+    logs[0].append(batchOf([framed(1, 'a')]));
+    const tails = Array.from({ length: 10 }, () => fixture.stream('RecordService/TailRecords', FROM_START));
+    for (const count of [8, 2]) {
+      await fixture.time.advance(100);
+      expect(lookups).toHaveLength(count);
+      for (const respond of lookups.splice(0)) respond();
+    }
+    await fixture.time.advance(100);
+    expect(tails.flatMap(({ messages }) => textsOf(...messages))).toEqual(Array(10).fill('{"name":"a"}'));
+  });
+
+  it('pauses decoding for a principal whose records have stopped the decoder three times, also in a new call', async () => {
+    const { fixture, logs } = await cluster([1], registry);
+    const tail = fixture.stream('RecordService/TailRecords', FROM_START);
+    const outcomes = (...pages: Page[]) =>
+      recordsOf(pages).map(({ decodedValue }) => decodedValue?.errorMessage?.split(' for ')[0] ?? decodedValue?.json);
+    const append = async (text: string, thenMs = 1_000) => {
+      logs[0].append(batchOf([framed(1, text)]));
+      await fixture.time.advance(thenMs);
+    };
+    for (const text of ['spin', '!', 'spin', 'a', 'spin', 'spin']) await append(text);
+    const paused = 'decoding is paused';
+    expect(outcomes(await fixture.call('RecordService/ListRecords', { parent }))).toEqual(Array(6).fill(paused));
+    await append('b', 58_000);
+    await append('c');
+    const before = ['stopped', 'does not match', 'stopped', '{"name":"a"}', 'stopped'];
+    expect(outcomes(...tail.messages)).toEqual([...before, paused, paused, '{"name":"c"}']);
   });
 
   it('decodes with a schema file', async () => {

@@ -3,6 +3,7 @@ import { failure, success, type ResolvedSchema, type Result } from '@milena/mode
 import type { FoundSchema, SchemaSource } from '@milena/platform';
 import { SerdeFormat, type RecordService, type Serde } from '@milena/proto/admin/record';
 import {
+  CachedSchemas,
   encodeData,
   RecordDecoder,
   resolveSchemaFile,
@@ -12,6 +13,7 @@ import {
 } from '@milena/record-serde';
 import { createGrpcSchemaSource } from '@milena/record-serde/grpc';
 import type { GatewayContext } from '../gateway-context';
+import { DecodingPauses } from './decoding-pauses';
 
 /** Timeout of the lookup of a schema for records. It leaves time to fill a page with undecoded records. */
 export const SCHEMA_LOOKUP_TIMEOUT_MS = 3_000;
@@ -34,9 +36,13 @@ type SerdeFields = Pick<ProduceRequest, 'keySerde' | 'valueSerde'>;
 
 /** Applies the `key_serde` and `value_serde` of requests. Schemas are read as the caller, and cached for one call. */
 export class RecordSerdes {
+  readonly #cache = new CachedSchemas();
+  readonly #pauses: DecodingPauses;
   #pausedUntilMs = -Infinity;
 
-  constructor(private readonly context: GatewayContext) {}
+  constructor(private readonly context: GatewayContext) {
+    this.#pauses = new DecodingPauses(context.schemaEngine, context.platform.clock);
+  }
 
   /** Creates the decoder for one call. Fails with INVALID_REQUEST if a serde is invalid. */
   async decoder(request: SerdeFields, caller: AdminCaller): Promise<Result<RecordDecoder>> {
@@ -50,8 +56,10 @@ export class RecordSerdes {
       if (!format.ok) return format;
       formats[part] = format.value;
     }
-    const { schemaEngine: engine, platform } = this.context;
-    return success(new RecordDecoder({ ...formats, engine, source: this.#source(caller), clock: platform.clock }));
+    const ofCaller = { engine: this.#pauses.engineOf(caller.principal), source: this.#source(caller) };
+    return success(
+      new RecordDecoder({ ...formats, ...ofCaller, cache: this.#cache, clock: this.context.platform.clock }),
+    );
   }
 
   /** Encodes the keys or values of a request, and returns them by the index of their record. Fails at the first misfit. */
