@@ -1,4 +1,4 @@
-import { CommandFailure } from '@milena/cli-runtime';
+import { CommandFailure, printableLines } from '@milena/cli-runtime';
 import { CommanderError } from 'commander';
 import { exitOnClosedPipe } from './exit-on-closed-pipe';
 import { runCommand } from './run-command';
@@ -14,7 +14,8 @@ async function main(): Promise<void> {
     if (error instanceof CommanderError) {
       process.exitCode = error.exitCode === 0 ? 0 : 2; // commander has already printed the error
     } else if (error instanceof CommandFailure) {
-      process.stderr.write(`milena: ${error.message}\n`);
+      // A message may quote a schema, or the source of a mirror link.
+      process.stderr.write(`milena: ${printableLines(error.message)}\n`);
       process.exitCode = error.exitCode;
     } else {
       throw error;

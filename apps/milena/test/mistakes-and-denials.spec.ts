@@ -173,6 +173,13 @@ describe('a denied command', () => {
     }
   });
 
+  it('escapes control characters in an error', async () => {
+    const connection = ['-b', addresses.alice, '--command-config', aliceConfig];
+    const { stderr } = await runWithInput('', 'milena', 'group', 'describe', 'a\x1b[2J', ...connection);
+    expect(stderr).toContain('a\\x1b[2J');
+    expect(stderr).not.toContain('\x1b');
+  });
+
   it('names WRITE on the topic if a reader may not get a producer id', async () => {
     await prepare('acl allow alice READ topic orders');
     try {

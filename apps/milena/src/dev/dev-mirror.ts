@@ -1,4 +1,4 @@
-import { CommandFailure, printable, type GatewayOptions } from '@milena/cli-runtime';
+import { CommandFailure, type GatewayOptions } from '@milena/cli-runtime';
 import { kafkaErrorOf, withGateway } from '@milena/cli-runtime/gateway';
 import { MirrorLink_State as State, MirrorService } from '@milena/proto/admin/mirror';
 import { linkSettings, TESTED_CALL } from '../commands/mirror/link-settings';
@@ -30,11 +30,11 @@ export function prepareMirror(options: DevOptions): StartMirror {
         const { warnings } = await (exists
           ? client.updateMirrorLink(request, TESTED_CALL)
           : client.createMirrorLink(request, TESTED_CALL));
-        printWarnings(warnings.map(printable));
+        printWarnings(warnings);
       } catch (error) {
         // The copy from an earlier run is useful without its source, for example on a laptop that is offline.
         if (!exists || kafkaErrorOf(error) !== 'INVALID_REQUEST') throw error;
-        printWarnings([printable(`link ${DEV_LINK} keeps its earlier settings: ${(error as Error).message}`)]);
+        printWarnings([`link ${DEV_LINK} keeps its earlier settings: ${(error as Error).message}`]);
         return `link ${DEV_LINK}, with the settings of an earlier run`;
       }
       const from = since === undefined ? '' : `, from ${new Date(since).toISOString()} on`;

@@ -30,6 +30,7 @@ export { idIn, resourceId, resourceIds } from './definitions/resource-arguments'
 export {
   dataText,
   printable,
+  printableLines,
   printObject,
   printRows,
   tableText,

@@ -1,4 +1,4 @@
-import { printable, type GatewayOptions } from '@milena/cli-runtime';
+import { type GatewayOptions } from '@milena/cli-runtime';
 import { printMessage, withGateway } from '@milena/cli-runtime/gateway';
 import { BackupSchema, BackupService, type Backup } from '@milena/proto/admin/backup';
 import { printWarnings } from '../print-warnings';
@@ -30,5 +30,5 @@ async function printBackup(backup: Backup | undefined, { output }: GatewayOption
     );
   if (!backup.encrypted)
     warnings.push('Without remote.log.backup.encryption.key, the backup has no SCRAM users and no sensitive configs.');
-  printWarnings(warnings.map(printable));
+  printWarnings(warnings);
 }

@@ -49,7 +49,7 @@ export async function restore(options: RestoreOptions): Promise<void> {
     const advice = 'The restore is not complete. When the cause is fixed, run the same command again to resume it.';
     throw new CommandFailure(error.exitCode, `${error.message}\n${advice}`, { cause: error });
   } finally {
-    printWarnings(warnings.map(({ message, dataLoss }) => printable(dataLoss ? `DATA LOSS: ${message}` : message)));
+    printWarnings(warnings.map(({ message, dataLoss }) => (dataLoss ? `DATA LOSS: ${message}` : message)));
   }
   if (dryRun && warnings.some(({ dataLoss }) => dataLoss)) process.exitCode = DATA_LOSS_EXIT_CODE;
 }

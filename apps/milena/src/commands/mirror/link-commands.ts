@@ -1,5 +1,5 @@
 import { equals, create } from '@bufbuild/protobuf';
-import { CommandFailure, dataText, idIn, printable, type GatewayOptions } from '@milena/cli-runtime';
+import { CommandFailure, dataText, idIn, type GatewayOptions } from '@milena/cli-runtime';
 import { messageJson, printMessage } from '@milena/cli-runtime/gateway';
 import {
   CreateMirrorLinkResponseSchema,
@@ -33,7 +33,7 @@ export async function createLink(link: string, options: ChangeOptions & LinkOpti
       ? createdText(link, response, dryRun)
       : await dataText(output, messageJson(CreateMirrorLinkResponseSchema, response)),
   );
-  printWarnings(response.warnings.map(printable));
+  printWarnings(response.warnings);
 }
 
 function createdText(link: string, response: CreateMirrorLinkResponse, dryRun: boolean): string {
@@ -65,7 +65,7 @@ export async function updateLink(link: string, options: ChangeOptions & LinkOpti
     process.stdout.write(
       `${options.dryRun ? 'Would update' : 'Updated'} link ${link}.\n${linkText(response.mirrorLink)}`,
     );
-  printWarnings(response.warnings.map(printable));
+  printWarnings(response.warnings);
 }
 
 /** `milena mirror delete`. */

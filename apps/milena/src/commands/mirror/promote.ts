@@ -32,7 +32,7 @@ export async function promote(link: string, options: PromoteOptions): Promise<vo
     const idleDuration = idle === undefined ? undefined : durationFromMs(idle);
     // The problems of a link, such as a group that is ahead of the source, are no longer reported once it is promoted.
     const { mirrorLink } = await client.getMirrorLink({ name });
-    printWarnings((mirrorLink?.problems ?? []).map(printable));
+    printWarnings(mirrorLink?.problems ?? []);
     const failedOverBefore = new Set((await topicsOf(scope, 'state = STATE_FAILED_OVER')).map((topic) => topic.name));
     const { topicCount } = await client.promoteMirror({ name, topics, idleDuration, validateOnly: dryRun });
     const started = `Started to promote ${counted(topicCount, 'topic')}. The promotion continues without this command; ${cancel}`;

@@ -56,6 +56,11 @@ export function tableText<Row>(rows: readonly Row[], columns: readonly Column<Ro
   return `${lines.map((line) => padded(line).join('  ').trimEnd()).join('\n')}\n`;
 }
 
+/** Like `printable`, for a text that has lines and tabs of its own. */
+export function printableLines(text: string): string {
+  return text.replace(/[^\t\n]+/g, printable);
+}
+
 /** Escapes control characters. Clients choose group ids, paths and other texts, which must not control the terminal. */
 export function printable(text: string): string {
   return text.replace(/\p{Cc}/gu, (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`);
