@@ -40,7 +40,7 @@ describe('records and groups from the command line', () => {
     const last = await run('milena', 'consume', 'orders', '-p', '2', '-o', '-2', '-n', '1', ...address);
     expect(last).toMatchObject({ code: 0, stdout: 'p2\n' });
     expect(await run('milena', 'consume', 'nothing', '-e', ...address)).toMatchObject({ code: 3, stdout: '' });
-    const late = await run('milena', 'consume', 'orders', '-o', 'end', '--timeout', '300', ...address);
+    const late = await run('milena', 'consume', 'orders', '-o', 'end', '--timeout', '300ms', ...address);
     expect(late).toMatchObject({ code: 124, stdout: '' });
     expect(await produce('x', '-p', '9', ...address)).toMatchObject({ code: 3, stdout: '' });
     expect(await run('milena', 'consume', 'orders', '-g', 'g', '-p', '1', ...address)).toMatchObject({ code: 2 });

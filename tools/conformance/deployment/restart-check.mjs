@@ -88,7 +88,7 @@ async function brokers(cluster) {
   // The controller fences the killed broker only after 40 s, so the metadata still lists it in every ISR.
   await cluster.kill9('broker', 3);
   await expectUnsafe(cluster, 'broker', 1, 'three partitions', losesMinIsr);
-  const output = await expectExit(cluster, 124, '2', '--wait', '--timeout', '2');
+  const output = await expectExit(cluster, 124, '2', '--wait', '--timeout', '2s');
   expect(/topics\/orders\/partitions\/0 +under min ISR/.test(output), `the CLI does not list the partition: ${output}`);
   const call = adminCallers['JSON over HTTP']({ http: cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP') });
   const { restartCheck } = await call('ClusterService/GetRestartCheck', { nodeId: 1 });
@@ -115,7 +115,7 @@ async function brokers(cluster) {
     cluster.signal('broker', 2, 'SIGCONT');
   }
   await untilInSync(cluster, 'broker', 3);
-  await expectExit(cluster, 0, '2', '--wait', '--timeout', '60');
+  await expectExit(cluster, 0, '2', '--wait', '--timeout', '60s');
 }
 
 async function controllers(cluster) {

@@ -35,7 +35,7 @@ async function checkBeforeCopy(operator, call, controllers) {
   for (const address of controllers)
     match(await text('migrate', 'status', '--bootstrap-controller', address), /Waiting for node 1: +runs without/);
   const through = ['--bootstrap-controller', controllers.join()];
-  await milenaExits(124, ['migrate', 'status', ...through, '--wait', 'HYBRID', '--timeout', '1']);
+  await milenaExits(124, ['migrate', 'status', ...through, '--wait', 'HYBRID', '--timeout', '1ms']);
   await milenaExits(1, ['migrate', 'finalize', ...through]);
   await milenaExits(0, ['migrate', 'rollback', ...through, '--dry-run']);
   await call('MigrationService/RollbackMigration', { validateOnly: true });

@@ -31,7 +31,7 @@ function install(release, node, option) {
 /** The operator repeats the command, because another fault of the step may leave the quorum without a majority. */
 function rejoinQuorum({ id }, operator) {
   return waitFor(async () => {
-    const args = ['quorum', 'replace-controller', `${id}`, '--timeout', '30000', ...operator.controllerOptions];
+    const args = ['quorum', 'replace-controller', `${id}`, '--timeout', '30s', ...operator.controllerOptions];
     const { code, stderr } = await operator.milena(args, { anyExit: true });
     return code === 0 ? undefined : `controller ${id} is not replaced: ${stderr}`;
   });

@@ -25,7 +25,7 @@ async function restartWithCli({ nodes, operator, directory }) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
   const exec = `"${process.execPath}" -e 'fetch("http://127.0.0.1:${port}/{host}")'`;
-  const args = ['--exec', exec, '--timeout', '120', '--state-file', join(directory, 'rolling-restart.json')];
+  const args = ['--exec', exec, '--timeout', '120s', '--state-file', join(directory, 'rolling-restart.json')];
   await operator
     .milena(['cluster', 'rolling-restart', ...args], { timeoutMs: ROLLING_RESTART_TIMEOUT_MS })
     .finally(() => server.close());

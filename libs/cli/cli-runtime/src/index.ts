@@ -10,6 +10,7 @@ export {
   connectsToCluster,
   prepareConnections,
 } from './definitions/connection-options';
+export { durationMs, timeoutOption } from './definitions/durations';
 export { isoTime, pointInTime } from './definitions/iso-time';
 export { configValues, keyValues } from './definitions/key-value';
 export { MilenaCommand } from './definitions/milena-command';

@@ -63,7 +63,7 @@ export { unknownGroupWarning } from './unknown-group-warning';
 export { MILENA_VERSION } from './version';
 export { isSameList } from './is-same-list';
 export { LOG_LEVELS, parseLogLevel, type LogLevel } from './log-level';
-export { parseQuantity, quantitySyntax, unitOfKey, withoutUnit } from './quantity';
+export { parseQuantity, quantitySyntax, quantityText, unitOfKey, withoutUnit } from './quantity';
 export { sizeText } from './size-text';
 export { inBatches } from './in-batches';
 export { addToSet } from './add-to-set';

@@ -80,7 +80,7 @@ export class Operator {
   async expectPhase(phase) {
     const isOnPage = COMMANDS.some((command) => command.endsWith(`--wait ${phase}`));
     const pattern = isOnPage ? new RegExp(`--wait ${phase}$`) : STATUS;
-    const more = [...(isOnPage ? [] : ['--wait', phase]), '--timeout', `${WITHIN_MS}`];
+    const more = [...(isOnPage ? [] : ['--wait', phase]), '--timeout', `${WITHIN_MS}ms`];
     const { json } = await this.run(pattern, { more });
     equal(json.phase, phase, JSON.stringify(json));
     return json;

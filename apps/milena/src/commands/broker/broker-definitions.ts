@@ -4,8 +4,8 @@ import {
   type GatewayOptions,
   type MilenaCommand,
   nodeId,
-  nonNegativeInteger,
   resourceIds,
+  timeoutOption,
 } from '@milena/cli-runtime';
 import type { ClusterOptions } from '@milena/cli-runtime/kafka';
 import { Option } from 'commander';
@@ -42,13 +42,13 @@ export function addBroker(program: MilenaCommand): void {
     .example('List the partitions that depend on broker 1', 'milena broker restart-check 1')
     .example(
       'Wait up to ten minutes until controller 101 may stop',
-      'milena broker restart-check 101 --wait --timeout 600',
+      'milena broker restart-check 101 --wait --timeout 10min',
     )
     .example('Check a machine before a reboot', 'milena broker restart-check --machine host-2')
     .argument('[node...]', 'Node ids that would stop together; a broker includes the others of its supervisor', nodeIds)
     .option('--machine <id>', 'Check all brokers of this machine (broker.machine.id), and the controllers on its host')
     .option('--wait', 'Repeat the check until the nodes may stop')
-    .option('--timeout <seconds>', 'How long --wait repeats the check', nonNegativeInteger, 300)
+    .addOption(timeoutOption('How long --wait repeats the check', 300_000))
     .option('--strict', 'Also fail if a partition or the quorum can never spare the nodes')
     .action(async (ids: number[], options: RestartCheckOptions) =>
       (await import('./restart-check.js')).checkRestart(ids, options),

@@ -12,7 +12,7 @@ const POLL_MS = 1_000;
 export interface RestartCheckOptions extends GatewayOptions, MachineOption {
   /** Repeat the check until the node may stop. */
   readonly wait?: true;
-  /** How long `wait` repeats the check, in seconds. */
+  /** How long `wait` repeats the check, in milliseconds. */
   readonly timeout: number;
   /** Treat warnings as reasons not to stop the node. */
   readonly strict?: true;
@@ -31,7 +31,7 @@ const COLUMNS: readonly Column<PartitionAtRisk & { readonly risk: string }>[] = 
  * machine is unknown, 124 `--wait` timed out.
  */
 export async function checkRestart(nodeIds: readonly number[], options: RestartCheckOptions): Promise<void> {
-  const deadlineMs = performance.now() + (options.wait ? options.timeout * 1_000 : 0);
+  const deadlineMs = performance.now() + (options.wait ? options.timeout : 0);
   let check = await attempt(nodeIds, options);
   while (check.safe !== true && performance.now() < deadlineMs) {
     await sleep(POLL_MS);
@@ -40,7 +40,7 @@ export async function checkRestart(nodeIds: readonly number[], options: RestartC
   await print(options.output, check);
   const subject = subjectOf(check.nodeIds.length > 0 ? check.nodeIds : nodeIds, options);
   if (check.safe !== true) {
-    const when = options.wait ? `after ${options.timeout} s` : 'now';
+    const when = options.wait ? `after ${options.timeout / 1_000} s` : 'now';
     throw new CommandFailure(options.wait ? 124 : 1, `${subject} must not stop ${when}: ${check.reasons.join('; ')}`);
   }
   if (options.output === 'table')

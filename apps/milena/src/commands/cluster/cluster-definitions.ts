@@ -1,4 +1,4 @@
-import { adminCommand, count, nodeId, type GatewayOptions, type MilenaCommand } from '@milena/cli-runtime';
+import { adminCommand, nodeId, timeoutOption, type GatewayOptions, type MilenaCommand } from '@milena/cli-runtime';
 import { PROCESS_ROLES } from '@milena/model';
 import { Option } from 'commander';
 import { addLimitOptions } from '../balancing/limit-options';
@@ -88,7 +88,7 @@ function addRollingRestart(cluster: MilenaCommand): void {
         .argParser((text, before: readonly number[]) => [...before, nodeId(text)])
         .default([], 'none'),
     )
-    .option('--timeout <seconds>', 'Limit for the command and for each wait', count, 600)
+    .addOption(timeoutOption('Limit for the command and for each wait', 600_000))
     .option('--strict', 'Do not restart a node while its restart check has warnings')
     .option('--dry-run', 'Show the order and the commands, and restart nothing')
     .addOption(new Option('--resume', 'Continue the run that the state file records').conflicts('dryRun'))

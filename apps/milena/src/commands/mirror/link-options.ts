@@ -1,6 +1,5 @@
-import { count, isoTime } from '@milena/cli-runtime';
-import { parseQuantity, quantitySyntax } from '@milena/model';
-import { InvalidArgumentError, Option, type Command } from 'commander';
+import { count, durationMs, isoTime } from '@milena/cli-runtime';
+import { Option, type Command } from 'commander';
 import { byteRate } from '../byte-rate';
 
 /** The options that configure a link. In an update, an option that is not given leaves its setting unchanged. */
@@ -74,13 +73,6 @@ export function sinceOption(): Option {
   return new Option('--since <duration or time>', description).argParser(
     (text) => isoTime(text) ?? Math.max(0, Date.now() - durationMs(text)),
   );
-}
-
-/** Parses a duration such as `5s` into milliseconds. A number needs its unit, because `--since 24` is not meant as 24 ms. */
-export function durationMs(text: string): number {
-  const ms = Number(parseQuantity(text, 'ms') ?? -1);
-  if (ms === 0 || (ms > 0 && Number.isSafeInteger(ms) && /[a-z]/.test(text))) return ms;
-  throw new InvalidArgumentError(`It must be ${quantitySyntax('ms')}.`);
 }
 
 /** Collects patterns. An empty one adds nothing, so that `--exclude-topics ''` clears the list. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { create, toJson } from '@bufbuild/protobuf';
 import { MirrorSettingsSchema } from '@milena/proto/admin/mirror';
 import { createCertificateAuthority } from '@milena/tls';
-import { durationMs, type LinkOptions } from './link-options';
+import type { LinkOptions } from './link-options';
 import { linkSettings } from './link-settings';
 
 const directory = mkdtempSync(join(tmpdir(), 'milena-link-'));
@@ -63,9 +63,4 @@ it('sends only what an update changes, and keeps the other half of a selector', 
 
 it('does not drop the security of a link when only its address is given', () => {
   expect(() => update({ source: 'other:9093' })).toThrow('--source needs --source-config');
-});
-
-it('rejects a duration without a unit', () => {
-  expect([durationMs('90s'), durationMs('0')]).toEqual([90_000, 0]);
-  for (const text of ['24', '-1', '10m']) expect(() => durationMs(text)).toThrow('must be a duration');
 });

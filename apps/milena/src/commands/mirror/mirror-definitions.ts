@@ -1,6 +1,13 @@
-import { adminCommand, resourceId, resourceIds, type GatewayOptions, type MilenaCommand } from '@milena/cli-runtime';
-import { Option } from 'commander';
-import { addLinkOptions, durationMs } from './link-options';
+import {
+  adminCommand,
+  durationMs,
+  resourceId,
+  resourceIds,
+  timeoutOption,
+  type GatewayOptions,
+  type MilenaCommand,
+} from '@milena/cli-runtime';
+import { addLinkOptions } from './link-options';
 
 const links = () => import('./link-commands.js');
 const states = () => import('./state-commands.js');
@@ -82,12 +89,11 @@ function addStateChanges(mirror: MilenaCommand): void {
 }
 
 function addCutover(mirror: MilenaCommand): void {
-  const timeout = new Option('--timeout <duration>', 'Stop waiting after this time; the promotion continues');
   topicsCommand(mirror, 'promote', 'Make mirror topics writable once the source is idle and everything is mirrored')
     .example('Promote a link, after stopping the producers of the source', 'milena mirror promote prod')
     .example('Start the promotion of one topic', 'milena mirror promote prod --topic orders --no-wait')
     .option('--idle <duration>', 'Time without writes after which the source counts as idle (default: 5s)', durationMs)
-    .addOption(timeout.argParser(durationMs).default(600_000, '10min'))
+    .addOption(timeoutOption('Stop waiting after this time; the promotion continues', 600_000))
     .option('--no-wait', 'Return as soon as the promotion has started')
     .option('--dry-run', 'Validate the promotion without starting it', false)
     .action(async (link: string, options) => (await import('./promote.js')).promote(link, options));

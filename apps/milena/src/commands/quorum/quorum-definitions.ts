@@ -2,8 +2,8 @@ import {
   addConnectionOptions,
   DEFAULT_CONTROLLER,
   nodeId,
-  nonNegativeInteger,
   outputOption,
+  timeoutOption,
   type MilenaCommand,
   type ProgramContext,
 } from '@milena/cli-runtime';
@@ -32,7 +32,7 @@ export function addQuorum(program: MilenaCommand, { environment }: ProgramContex
     .example('Add it through a broker', 'milena quorum add-controller 104 -b kafka-1:9092 --endpoint controller-4:9093')
     .argument('<id>', 'Node id of the new controller', nodeId)
     .addOption(endpointOption())
-    .addOption(timeoutOption(ADD_TIMEOUT_MS))
+    .addOption(timeoutOption('Timeout of the voter change', ADD_TIMEOUT_MS))
     .action(async (id: number, options: NewVoterOptions) => (await voters()).addController(id, options));
   quorumCommand(quorum, 'replace-controller', 'Replace a voter by a running controller with a new disk or node id')
     .example('Controller 103 runs on a new, formatted disk', 'milena quorum replace-controller 103')
@@ -40,7 +40,7 @@ export function addQuorum(program: MilenaCommand, { environment }: ProgramContex
     .argument('<id>', 'Node id of the voter to replace', nodeId)
     .option('--with <id>', 'Node id of the new controller (default: the same id)', nodeId)
     .addOption(endpointOption())
-    .addOption(timeoutOption(ADD_TIMEOUT_MS))
+    .addOption(timeoutOption('Timeout of the voter change', ADD_TIMEOUT_MS))
     .action(async (id: number, options: ReplaceControllerOptions) => (await voters()).replaceController(id, options));
   quorumCommand(quorum, 'remove-controller', 'Remove a controller from the voters, whether or not it is running')
     .example(
@@ -49,7 +49,7 @@ export function addQuorum(program: MilenaCommand, { environment }: ProgramContex
     )
     .requiredOption('--controller-id <id>', 'Node id of the controller', nodeId)
     .requiredOption('--controller-directory-id <id>', 'Directory id of the controller, as shown by quorum describe')
-    .addOption(timeoutOption(REMOVE_TIMEOUT_MS))
+    .addOption(timeoutOption('Timeout of the voter change', REMOVE_TIMEOUT_MS))
     .action(async (options: RemoveControllerOptions) => (await voters()).removeController(options));
   quorum
     .command('recover')
@@ -96,8 +96,4 @@ function endpointOption(): Option {
     '--endpoint <host:port>',
     'Listener of the new controller; needed only through a broker, without a gateway',
   );
-}
-
-function timeoutOption(defaultMs: number): Option {
-  return new Option('--timeout <ms>', 'Timeout of the voter change').argParser(nonNegativeInteger).default(defaultMs);
 }

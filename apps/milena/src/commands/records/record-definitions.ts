@@ -7,6 +7,7 @@ import {
   repeatedIntegers,
   resourceId,
   resourceIds,
+  timeoutOption,
 } from '@milena/cli-runtime';
 import { Option } from 'commander';
 import type { ConsumeOptions } from './consume';
@@ -100,7 +101,7 @@ function addConsume(program: MilenaCommand): void {
       ),
     )
     .option('-e, --exit', 'Exit at the current end of the partitions', false)
-    .option('--timeout <ms>', 'Fail with exit code 124 after this time', nonNegativeInteger)
+    .addOption(timeoutOption('Fail with exit code 124 after this time, such as 30s'))
     .action(async (topics: string[], options: ConsumeOptions) =>
       (await import('./consume.js')).consumeRecords(topics, options),
     );

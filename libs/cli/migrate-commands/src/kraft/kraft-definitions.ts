@@ -1,4 +1,4 @@
-import { addControllerOptions, nonNegativeInteger, outputOption, type MilenaCommand } from '@milena/cli-runtime';
+import { addControllerOptions, outputOption, timeoutOption, type MilenaCommand } from '@milena/cli-runtime';
 import { Option } from 'commander';
 import type { CheckOptions } from './check';
 import type { EndOptions } from './end-migration';
@@ -27,7 +27,7 @@ export function addKraftCommands(migrate: MilenaCommand): void {
     .addOption(
       new Option('--wait <phase>', 'Wait for this phase or a later one').choices([...FORWARD_PHASES, 'ROLLED_BACK']),
     )
-    .option('--timeout <ms>', 'Timeout (default: 10000, or 300000 with --wait)', nonNegativeInteger)
+    .addOption(timeoutOption('Timeout (default: 10s, or 5min with --wait)'))
     .action(async (options: StatusOptions) => (await import('./status.js')).status(options));
   addZookeeperOptions(
     command('rollback', 'End the migration to KRaft, and let the brokers elect a controller in ZooKeeper again')
@@ -59,8 +59,4 @@ function addZookeeperOptions(command: MilenaCommand, purpose: string): MilenaCom
 
 function dryRunOption(): Option {
   return new Option('--dry-run', 'Check that the command would be accepted, and change nothing');
-}
-
-function timeoutOption(description: string, defaultMs: number): Option {
-  return new Option('--timeout <ms>', description).argParser(nonNegativeInteger).default(defaultMs);
 }

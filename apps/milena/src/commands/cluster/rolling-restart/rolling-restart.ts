@@ -16,7 +16,7 @@ const HOW_TO_RESUME = 'to continue, repeat the command with --resume';
 
 export interface RollingRestartOptions extends GatewayOptions, NodeSelection {
   readonly exec: string;
-  /** Limits the command and each wait, in seconds. */
+  /** Limits the command and each wait, in milliseconds. */
   readonly timeout: number;
   readonly stateFile: string;
   readonly resume?: true;
@@ -52,7 +52,7 @@ export async function rollingRestart(options: RollingRestartOptions): Promise<vo
     ...ENVIRONMENT,
     cluster,
     template,
-    timeoutMs: options.timeout * 1_000,
+    timeoutMs: options.timeout,
     startCommand: startShellCommand,
     isProcessRunning,
     save: (changed) => writeState(stateFile, changed),
@@ -98,7 +98,7 @@ async function resumedState(cluster: RestartCluster, options: RollingRestartOpti
   }
   // This claims the file before the wait, so that a second --resume is rejected.
   writeState(stateFile, state);
-  const view = await waitFor(async () => ({ value: await cluster.view() }), timeout * 1_000, ENVIRONMENT);
+  const view = await waitFor(async () => ({ value: await cluster.view() }), timeout, ENVIRONMENT);
   if (view.clusterId !== state.clusterId)
     throw new CommandFailure(2, `${stateFile} is for cluster ${state.clusterId}, not for ${view.clusterId}`);
   const supervisors = view.nodes.filter(({ nodeIds }) => nodeIds.some((id) => options.exclude.includes(id)));
