@@ -62,8 +62,8 @@ export const DISK_FAULTS = {
 };
 
 /**
- * Chooses first a kind of file and then a file, so that the few files of most kinds are hit too. Neither Milena nor
- * Apache Kafka detects a corrupt transaction index.
+ * Chooses first a kind of file and then a file, so that the few files of most kinds are hit too. Consumers would
+ * use a corrupt transaction index until Milena's scrubber finds it; Apache Kafka never finds it.
  */
 function chooseFile(directory, random) {
   const paths = readdirSync(directory, { recursive: true, withFileTypes: true })

@@ -125,7 +125,8 @@ export class BackgroundScan {
     const pause = async (bytes: number): Promise<boolean> => (await this.#throttler.pause(bytes)) && this.#isEnabled();
     const scan = await tracker.scan(partition, baseOffset, pause);
     if (scan.ok) {
-      if (scan.value.corruptRanges.length > 0 || !scan.value.hasIntactIndexes) onCorrupt(partition, baseOffset);
+      const { corruptRanges, hasIntactIndexes, hasIntactTransactionIndex } = scan.value;
+      if (corruptRanges.length > 0 || !hasIntactIndexes || !hasIntactTransactionIndex) onCorrupt(partition, baseOffset);
     } else if (scan.error.code === 'KAFKA_STORAGE_ERROR') {
       const fields = { ...partition.topicPartition, segmentBaseOffset: baseOffset, error: scan.error.message };
       platform.logger.warn('failed to scan log segment', fields);

@@ -160,6 +160,7 @@ export class RepairQueue {
     if (needsScan || recorded.length !== inSegment().length) {
       const scan = await tracker.scan(partition, base, this.#pause);
       if (!scan.ok) return;
+      if (!scan.value.hasIntactTransactionIndex) await this.#markStateStale(partition, base);
       if (!scan.value.hasIntactIndexes) await this.#rebuildIndexes(partition, base);
     }
     const ranges = inSegment();
@@ -229,6 +230,15 @@ export class RepairQueue {
       const fields = { ...topicPartition, error: outcome.error.message };
       platform.logger.warn('failed to rebuild producer state after a repair; retrying later', fields);
     }
+  }
+
+  async #markStateStale(partition: Partition, base: Offset): Promise<void> {
+    const { logger } = this.options.platform;
+    const fields = { ...partition.topicPartition, directory: partition.log.dir, segmentBaseOffset: base };
+    logger.error('found corrupt transaction index; read_committed consumers may have received wrong records', fields);
+    const outcome = await partition.log.integrity.markStateStale(base);
+    if (!outcome.ok)
+      logger.warn('failed to rebuild corrupt transaction index', { ...fields, error: outcome.error.message });
   }
 
   async #rebuildIndexes(partition: Partition, base: Offset): Promise<void> {

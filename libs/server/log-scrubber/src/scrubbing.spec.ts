@@ -193,3 +193,25 @@ describe('a repair on a broker that started without producer snapshots', () => {
     expect(derivedState(fixture, 2)).toEqual(expected);
   });
 });
+
+test('the log scrubber rebuilds a transaction index that has been deleted', async () => {
+  const fixture = new ScrubberFixture({ config: { 'log.scrubber.interval.ms': '10000' } });
+  await fixture.start(1, 2);
+  fixture.createTopic([1, 2], {}, { 'segment.ms': '10000' });
+  await fixture.time.advance(100);
+  await writeInTransaction(fixture, 'aborted', 0);
+  await endTransaction(fixture, 'abort');
+  await fixture.time.advance(20_000);
+  await fixture.produced(1, ['in the next segment']);
+  // The recovery point must be checkpointed, or the start would rebuild the index.
+  await fixture.time.advance(120_000);
+  fixture.kill(2);
+  fixture.disk(2).removeFile(FIRST.replace('.log', '.txnindex'));
+  await fixture.start(2);
+  await fixture.time.advance(11_000);
+  const { log } = replicaOn(fixture, 2);
+  expect(log.abortedTransactions(log.logStartOffset, log.logEndOffset)).toMatchObject([
+    { firstOffset: 0, lastOffset: 1 },
+  ]);
+  expect(log.integrity.hasStaleState).toBe(false);
+});

@@ -16,7 +16,7 @@ export class IndexCheck {
 
   static async open(reader: SegmentReader): Promise<IndexCheck> {
     const { offsetIndex, timeIndex } = reader.segment;
-    return new IndexCheck(reader, await entriesOf(reader, offsetIndex.file), await entriesOf(reader, timeIndex.file));
+    return new IndexCheck(reader, await readIndex(reader, offsetIndex.file), await readIndex(reader, timeIndex.file));
   }
 
   /** Steps over the entries that describe this batch. An entry that describes no batch is never passed. */
@@ -43,7 +43,7 @@ export class IndexCheck {
 }
 
 /** Reads all entries of an index. Entries that cannot be read are returned as bytes that match no batch. */
-async function entriesOf(reader: SegmentReader, { path, entryCount, entryBytes }: IndexFile): Promise<Buffer> {
+export async function readIndex(reader: SegmentReader, { path, entryCount, entryBytes }: IndexFile): Promise<Buffer> {
   reader.check();
   const entries = Buffer.alloc(entryCount * entryBytes, 0xff);
   if (entryCount === 0) return entries;

@@ -14,6 +14,7 @@ import { rebuildDerivedState, type RebuildRequest } from './rebuild-derived-stat
 import { repairSegment, type RepairRequest } from './repair-segment';
 import { rewriteSegment } from './rewrite-segment';
 import { ScanInterrupted, SegmentReader, type Pause } from './segment-reader';
+import { TransactionIndexCheck } from './transaction-index-check';
 import { walkSegment } from './walk-segment';
 
 /** A segment's corruption beyond this many ranges is recorded as one range. */
@@ -25,6 +26,8 @@ export interface SegmentScan {
   readonly corruptRanges: readonly CorruptRange[];
   /** False if the segment is closed and has only intact batches, but its offset or time index does not match them. */
   readonly hasIntactIndexes: boolean;
+  /** False if the segment is closed and has only intact batches, but its transaction index contradicts them. */
+  readonly hasIntactTransactionIndex: boolean;
 }
 
 /**
@@ -52,18 +55,23 @@ export class LogIntegrity {
   scan(at: Offset, pause: Pause): Promise<Result<SegmentScan>> {
     return this.#onSegment(at, async (segment) => {
       const reader = new SegmentReader(this.log, segment, pause);
-      const indexes = this.log.segments.isClosed(segment) ? await IndexCheck.open(reader) : undefined;
+      const isClosed = this.log.segments.isClosed(segment);
+      const indexes = isClosed ? await IndexCheck.open(reader) : undefined;
+      const transactions = isClosed ? await TransactionIndexCheck.open(reader) : undefined;
       const ranges: CorruptRange[] = [];
       for await (const part of walkSegment(reader)) {
         const last = 'header' in part || ranges.length < RANGES_MAX ? undefined : ranges.pop();
-        if ('header' in part) indexes?.visit(part);
-        else if (last === undefined) ranges.push(part);
+        if ('header' in part) {
+          indexes?.visit(part);
+          transactions?.visit(part);
+        } else if (last === undefined) ranges.push(part);
         else ranges.push({ ...last, upTo: part.upTo, bytes: part.position + part.bytes - last.position });
       }
       reader.check();
       segment.corruptRanges = ranges;
       const hasIntactIndexes = ranges.length > 0 || indexes?.isIntact !== false;
-      return { bytes: reader.size, corruptRanges: ranges, hasIntactIndexes };
+      const hasIntactTransactionIndex = ranges.length > 0 || transactions?.isIntact !== false;
+      return { bytes: reader.size, corruptRanges: ranges, hasIntactIndexes, hasIntactTransactionIndex };
     });
   }
 
@@ -112,7 +120,12 @@ export class LogIntegrity {
     });
   }
 
-  /** Whether a repair or a discard has replaced batches, and `rebuildDerivedState` has not succeeded since. Survives a restart. */
+  /** Makes `rebuildDerivedState` due from a segment on, which stops compaction until then. Must not overlap with `repair`. */
+  markStateStale(at: Offset): Promise<Result<void>> {
+    return this.#onSegment(at, ({ baseOffset }) => this.log.staleState.lowerTo(baseOffset));
+  }
+
+  /** Whether `rebuildDerivedState` is due, after a repair, a discard or `markStateStale`. Survives a restart. */
   get hasStaleState(): boolean {
     return this.log.staleState.offset !== undefined;
   }

@@ -33,6 +33,11 @@ function entryIn(bytes: Buffer): AbortedTransaction {
   };
 }
 
+/** Decodes the entries in the content of a transaction index, one at a time. */
+export function* entriesIn(bytes: Buffer): Generator<AbortedTransaction, undefined> {
+  for (let at = 0; at < bytes.length; at += ENTRY_BYTES) yield entryIn(bytes.subarray(at));
+}
+
 function writeEntry(
   bytes: Buffer,
   { producerId, firstOffset, lastOffset, lastStableOffset }: AbortedTransaction,
