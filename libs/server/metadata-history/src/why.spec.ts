@@ -88,6 +88,28 @@ it('returns nothing for a subject that never existed', () => {
   expect(chain({ kind: 'partition', topic: 'orders', partition: 7 })).toEqual([]);
 });
 
+it.each([
+  [{ type: 'AbortTransactionRecord', reason: 'failover' }, [[0], []]],
+  [
+    { type: 'EndTransactionRecord' },
+    [
+      [0, 2],
+      [3, 4],
+    ],
+  ],
+] as const)('lists the records of a metadata transaction only if they took effect (%j)', (end, expected) => {
+  const log = history(
+    { records: [fence(1)] },
+    { records: [{ type: 'BeginTransactionRecord', name: 'load' }, fence(1)] },
+    { records: [{ type: 'TopicRecord', name: 'orders', topicId: NEW }, partition(NEW, 0), end] },
+  );
+  const subjects: HistorySubject[] = [
+    { kind: 'broker', id: 1 },
+    { kind: 'partition', topic: 'orders', partition: 0 },
+  ];
+  expect(subjects.map((subject) => why(subject, log).map(({ offset: at }) => at))).toEqual(expected);
+});
+
 it('retains only the newest links, and reports that it dropped some', () => {
   const explanation = new Explanation({ kind: 'partition', topic: 'orders', partition: 0 }, 2);
   for (const each of HISTORY) explanation.add(each);

@@ -39,6 +39,8 @@ export class Explanation {
   #changes: { readonly change: HistoryRecord; readonly step: PartitionStep }[] = [];
   #candidates: HistoryRecord[] = [];
   #last: HistoryRecord | undefined;
+  /** Restores the state at the start of the last metadata transaction (KIP-868). No transaction changes znodes. */
+  #rollBack: (() => void) | undefined;
 
   /** Only the newest `linksMax` links are retained. */
   constructor(
@@ -57,6 +59,8 @@ export class Explanation {
     this.#last = each;
     const { record } = each;
     if (record === undefined) return;
+    if (record.type === 'BeginTransactionRecord') this.#beginTransaction();
+    if (record.type === 'AbortTransactionRecord') this.#rollBack?.();
     const { subject } = this;
     if (record.type === 'TopicRecord' && record.name === this.#topic) this.#restart(record.topicId);
     if (this.#isChange(record)) {
@@ -88,7 +92,23 @@ export class Explanation {
     return kind === 'partition' ? isElrClearable(this.#roles) : this.#topicId !== undefined;
   }
 
-  #restart(topicId: Uuid): void {
+  #beginTransaction(): void {
+    this.#endGroup();
+    const topicId = this.#topicId;
+    const links = [...this.#links];
+    const isTruncated = this.#isTruncated;
+    const isPartitionSeen = this.#isPartitionSeen;
+    const roles = this.#roles;
+    this.#rollBack = () => {
+      this.#restart(topicId);
+      this.#links = links;
+      this.#isTruncated = isTruncated;
+      this.#isPartitionSeen = isPartitionSeen;
+      this.#roles = roles;
+    };
+  }
+
+  #restart(topicId: Uuid | undefined): void {
     this.#topicId = topicId;
     [this.#links, this.#changes, this.#candidates] = [[], [], []];
     this.#isTruncated = false;
