@@ -131,9 +131,15 @@ it.each(['admin', 'controller'] as const)('changes a dedicated controller throug
 });
 
 it('lists and describes topics without an audited denial', async () => {
-  await prepare('acl allow alice DESCRIBE topic orders');
-  for (const line of ['topic list', 'topic describe orders']) expect((await alice(line)).stdout).toContain('orders');
-  await prepare('acl remove alice DESCRIBE topic orders');
+  // The health of an under-replicated topic depends on its configs and on the reassignments.
+  await cluster.startBroker(2, 'PLAINTEXT');
+  await prepare('topic create weak --replication-factor 2');
+  await cluster.stopLast();
+  await prepare('acl allow alice DESCRIBE topic weak');
+  await until(async () => (await alice('topic list')).stdout.includes('1 under-replicated'));
+  expect((await alice('topic describe weak')).stdout).toContain('weak');
+  await prepare('acl remove alice DESCRIBE topic weak');
+  await prepare('topic delete weak');
   await alice('acl list');
   const denials = () => readFileSync(auditLog, 'utf8').match(/^.*"denied".*$/gm) ?? [];
   await until(() => denials().some((line) => line.includes('DescribeAcls')));

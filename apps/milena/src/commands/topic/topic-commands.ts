@@ -5,15 +5,15 @@ import {
   createPartitions,
   createTopics,
   deleteTopics,
-  describeCluster,
   describeTopicPartitions,
   listPartitionReassignments,
   metadata,
   type ResponseOf,
 } from '@milena/kafka-protocol';
-import { ACL_CODES, reportedReplicationFactor, type TopicHealth } from '@milena/metadata';
+import { reportedReplicationFactor, type TopicHealth } from '@milena/metadata';
 import { errorName, ZERO_UUID } from '@milena/model';
 import { printWarnings } from '../print-warnings';
+import { mayDescribeCluster } from './may-describe-cluster';
 import { readTopicConfig } from './read-topic-config';
 import { healthOfTopics } from './topic-health';
 
@@ -140,23 +140,16 @@ export async function describeTopics(names: readonly string[], options: ClusterO
 
 /** Returns the tiered ones among `topics`. Makes no request that would be denied, which the broker would audit. */
 async function tieredTopics(client: KafkaClient, topics: readonly DescribedTopic[]) {
-  const readable = topics
-    .filter(({ topicAuthorizedOperations: bits }) => (bits & (1 << ACL_CODES.operation.DESCRIBE_CONFIGS)) !== 0)
-    .map(({ name, partitions }) => ({ name: name ?? '', partitions }));
+  const named = topics.map(({ name, partitions }) => ({ name: name ?? '', partitions }));
   const values = await readTopicConfig(
     client,
-    readable.map(({ name }) => name),
+    named.map(({ name }) => name),
     'remote.storage.enable',
   );
-  const tiered = readable.filter(({ name }) => values.get(name) === 'true');
+  const tiered = named.filter(({ name }) => values.get(name) === 'true');
   if (tiered.length === 0 || (await mayDescribeCluster(client))) return tiered;
   printWarnings(['the tiered storage of a topic is shown only with DESCRIBE on the cluster']);
   return [];
-}
-
-async function mayDescribeCluster(client: KafkaClient): Promise<boolean> {
-  const cluster = await client.request(describeCluster, { includeClusterAuthorizedOperations: true });
-  return (cluster.clusterAuthorizedOperations & (1 << ACL_CODES.operation.DESCRIBE)) !== 0;
 }
 
 const PARTITION_COLUMNS: readonly Column<{ readonly name: string; readonly partition: DescribedPartition }>[] = [

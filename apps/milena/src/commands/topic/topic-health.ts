@@ -1,13 +1,14 @@
 import type { KafkaClient } from '@milena/cli-runtime/kafka';
 import { listPartitionReassignments, type metadata, type ResponseOf } from '@milena/kafka-protocol';
 import { topicHealth, type TopicHealth } from '@milena/metadata';
+import { mayDescribeCluster } from './may-describe-cluster';
 import { readTopicConfig } from './read-topic-config';
 
 type ListedTopic = ResponseOf<typeof metadata>['topics'][number];
 
 /**
- * Returns the health of each topic of a Metadata response, by name. Like Kafka's tool, it ignores denials: a caller who
- * may not read `min.insync.replicas` or the reassignments sees such topics as under-replicated.
+ * Returns the health of each topic of a Metadata response, by name. A caller who may not
+ * read `min.insync.replicas` or the reassignments sees such topics as under-replicated.
  */
 export async function healthOfTopics(
   client: KafkaClient,
@@ -17,8 +18,8 @@ export async function healthOfTopics(
     .filter(({ partitions }) => partitions.some(({ isrNodes, replicaNodes }) => isrNodes.length < replicaNodes.length))
     .map(({ name }) => name ?? '');
   const minIsrs = await readTopicConfig(client, incomplete, 'min.insync.replicas');
-  const moving =
-    incomplete.length === 0 ? [] : (await client.request(listPartitionReassignments, { topics: null })).topics;
+  const listsMoves = incomplete.length > 0 && (await mayDescribeCluster(client));
+  const moving = listsMoves ? (await client.request(listPartitionReassignments, { topics: null })).topics : [];
   const adding = new Map(
     moving.flatMap(({ name, partitions }) =>
       partitions.map(({ partitionIndex, addingReplicas }) => [`${name} ${partitionIndex}`, addingReplicas] as const),
