@@ -68,7 +68,7 @@ function tlsAs(name?: string, more: ConnectionOptions = {}): Required<Pick<Clien
     const pem = name === undefined ? undefined : readFileSync(dir.path(`${name}.pem`));
     return { host: '127.0.0.1', ca: readFileSync(dir.path('ca.crt')), ...(pem && { key: pem, cert: pem }), ...more };
   };
-  return { tls: { options } };
+  return { tls: { options, hasCertificate: name !== undefined } };
 }
 
 function connectorFor({ tls }: ClientSecurity) {

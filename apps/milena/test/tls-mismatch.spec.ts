@@ -81,6 +81,19 @@ describe('a command whose security.protocol does not match the port', () => {
   });
 });
 
+it('reports that a command for the controllers has no client certificate', async () => {
+  const withPassword = ['--command-config', certificates.path('admin.properties')];
+  const { code, stderr } = await run(
+    'milena',
+    'quorum',
+    'describe',
+    '--bootstrap-controller',
+    '127.0.0.1:1',
+    ...withPassword,
+  );
+  expect([code, stderr]).toEqual([2, expect.stringContaining('needs a client certificate with the role operator')]);
+});
+
 it('reports a TLS port that does not speak HTTP/2 in one line', async () => {
   await certificates.issue('server', { roles: ['gateway'], hosts: ['127.0.0.1'] });
   const pem = readFileSync(certificates.path('server.pem'));

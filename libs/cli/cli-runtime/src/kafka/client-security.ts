@@ -17,7 +17,7 @@ const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
 /** The TLS and SASL settings of a command. Without both, it connects in plaintext and does not authenticate. */
 export interface ClientSecurity {
-  readonly tls?: { readonly options: (host?: string) => ConnectionOptions };
+  readonly tls?: { readonly options: (host?: string) => ConnectionOptions; readonly hasCertificate: boolean };
   readonly sasl?: {
     readonly mechanism: (typeof MECHANISMS)[number];
     readonly username: string;
@@ -91,7 +91,10 @@ export function clientSecurity({ commandConfig: file }: CommandConfig): ClientSe
   if (!file) return {};
   const keys = clientProperties(file);
   return reading(file, () =>
-    securityOf(keys, (stores) => ({ options: (host?: string) => clientOptions(stores, host) })),
+    securityOf(keys, (stores) => ({
+      options: (host?: string) => clientOptions(stores, host),
+      hasCertificate: stores.current().options.cert !== undefined,
+    })),
   );
 }
 
