@@ -61,6 +61,13 @@ describe('the bundled CLI and services', () => {
     const again = await run('milena', 'topic', 'create', 'orders', ...address);
     expect(again).toMatchObject({ code: 1, stdout: '' });
     expect(again.stderr).toContain('topic orders: TOPIC_ALREADY_EXISTS');
+    // No consumer has created __consumer_offsets yet.
+    const reset = await fetch(`http://${ready.http}/milena.admin.v1.GroupService/ResetGroupOffsets`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ name: 'groups/billing', topic: 'topics/orders', partitionIndexes: [1], offset: 0 }),
+    });
+    expect(await reset.json()).toMatchObject({ offsets: [{ partitionIndex: 1 }] });
     const missing = await run('milena', 'topic', 'describe', 'nothing', ...address);
     expect(missing).toMatchObject({ code: 3, stdout: '' });
     const quorum = await run(

@@ -170,13 +170,18 @@ async function offsetsOf(
   });
 }
 
-/** Commits offsets without being a group member, as Kafka's admin client does. The group must be empty. */
+/**
+ * Commits offsets without being a group member, as Kafka's admin client does. The group must be empty. Like FindCoordinator,
+ * it creates `__consumer_offsets` if necessary.
+ */
 export async function commitGroupOffsets(
   broker: Broker,
   request: Plain<CommitGroupOffsetsRequest>,
 ): Promise<Result<object>> {
   const { groups } = broker;
   const { groupId, topic, offsets } = request;
+  const located = await groups.locate(groupId);
+  if (!located.ok) return located;
   if (await isShareGroup(groups, groupId)) return alterShareOffsets(broker, request);
   const partitions = offsets.map((each) => ({ ...each, metadata: '' }));
   const error = await groups.commitWithoutMember(groupId, [{ topic, partitions }]);

@@ -10,7 +10,7 @@ import {
 } from '@milena/groups';
 import { fakeGroups, fakeShares } from '@milena/kafka-apis/testing';
 import { consumerAssignment } from '@milena/kafka-protocol';
-import { errorCode, addOffset, NO_EPOCH, ZERO_OFFSET, type ErrorName, type Result } from '@milena/model';
+import { errorCode, addOffset, NO_EPOCH, success, ZERO_OFFSET, type ErrorName, type Result } from '@milena/model';
 import type { ServiceHost, UnaryHandler } from '@milena/platform';
 import { TOPIC } from '@milena/replica-manager/testing';
 import { BrokerFixture } from '../testing/broker-fixture';
@@ -368,6 +368,7 @@ describe('BrokerAdminService: groups', () => {
 it('BrokerAdminService reports why the offsets of a non-empty group cannot be changed', async () => {
   const rejected = (error: ErrorName) => [{ topic: 't', partitions: [{ partition: 0, error }] }];
   const call = administered({
+    locate: () => Promise.resolve(success({ nodeId: 1 })),
     commitWithoutMember: () => Promise.resolve('NON_EMPTY_GROUP'),
     deleteOffsets: () => Promise.resolve({ error: 'NONE', topics: rejected('GROUP_SUBSCRIBED_TO_TOPIC') }),
   });

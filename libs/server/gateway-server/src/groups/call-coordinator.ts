@@ -1,6 +1,6 @@
 import { groupName, type AdminCall } from '@milena/admin-api';
 import type { Rpc } from '@milena/cluster-protocol';
-import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
+import { isActiveBroker, OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
 import { failure, groupPartition, NO_NODE, success, type ErrorName, type Failure, type Result } from '@milena/model';
 import { sleep } from '@milena/platform';
 import type { GatewayContext } from '../gateway-context';
@@ -23,8 +23,8 @@ export interface GroupCoordinatorReply<Response> {
 }
 
 /**
- * Sends a request to a group's coordinator, and retries while the coordinator is moving or loading. Fails with
- * GROUP_ID_NOT_FOUND if `__consumer_offsets` does not exist yet.
+ * Sends a request to a group's coordinator, and retries while the coordinator is moving or loading. `locate`
+ * chooses the broker; by default the call fails with GROUP_ID_NOT_FOUND if `__consumer_offsets` does not exist yet.
  */
 export async function callCoordinator<Request, Response>(
   context: GatewayContext,
@@ -32,6 +32,7 @@ export async function callCoordinator<Request, Response>(
   rpc: Rpc<Request, Response>,
   request: Request,
   call: AdminCall,
+  locate = coordinatorOf,
 ): Promise<Result<GroupCoordinatorReply<Response>>> {
   const { clock, timers } = context.platform;
   const deadline = clock.monotonicMs() + RETRY_TIMEOUT_MS;
@@ -42,7 +43,7 @@ export async function callCoordinator<Request, Response>(
   for (;;) {
     const metadata = context.metadata();
     if (!metadata.ok) return metadata;
-    const coordinator = coordinatorOf(metadata.value.image, groupId);
+    const coordinator = locate(metadata.value.image, groupId);
     const response = coordinator.ok ? await callBroker(coordinator.value) : coordinator;
     if (response.ok) return response;
     if (!RETRIABLE_ERRORS.has(response.error.code) || clock.monotonicMs() >= deadline)
@@ -59,6 +60,13 @@ export function coordinatorOf(image: MetadataImage, groupId: string): Result<num
   const leader = topic.partition(partition)?.leader ?? NO_NODE;
   if (leader !== NO_NODE) return success(leader);
   return failure('COORDINATOR_NOT_AVAILABLE', `partition ${partition} of ${OFFSETS_TOPIC} has no leader`);
+}
+
+/** Like `coordinatorOf`, but while `__consumer_offsets` does not exist, it returns any broker that can create it. */
+export function coordinatorOrCreator(image: MetadataImage, groupId: string): Result<number> {
+  if (image.topicByName(OFFSETS_TOPIC) !== undefined) return coordinatorOf(image, groupId);
+  const broker = image.brokers().find((each) => isActiveBroker(each));
+  return broker === undefined ? failure('BROKER_NOT_AVAILABLE', 'no broker is active') : success(broker.id);
 }
 
 function ofGroup(failed: Failure, groupId: string): { readonly ok: false; readonly error: Failure } {

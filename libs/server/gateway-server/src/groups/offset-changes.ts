@@ -16,7 +16,7 @@ import { partitionFields } from '../lists/partition-query';
 import { partitionKey } from '../partition-key';
 import { denialOf } from '../security/denial-of';
 import { findTopic } from '../topics/topic-message';
-import { callCoordinator } from './call-coordinator';
+import { callCoordinator, coordinatorOrCreator } from './call-coordinator';
 import { checkEmpty } from './check-empty';
 import { visibleOffsets } from './group-offsets';
 import { targetOffsets, type ResetPartition } from './target-offsets';
@@ -113,7 +113,14 @@ export async function resetGroupOffsets(
   for (const commit of commits) {
     const done = await (request.validateOnly
       ? checkEmpty(context, commit.groupId, call)
-      : callCoordinator(context, commit.groupId, brokerAdminRpcs.commitGroupOffsets, commit, call));
+      : callCoordinator(
+          context,
+          commit.groupId,
+          brokerAdminRpcs.commitGroupOffsets,
+          commit,
+          call,
+          coordinatorOrCreator,
+        ));
     if (!done.ok && !(request.validateOnly && done.error.code === 'GROUP_ID_NOT_FOUND')) return done;
   }
   return success({

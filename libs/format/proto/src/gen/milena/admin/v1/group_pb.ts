@@ -922,7 +922,6 @@ export const GroupService: GenService<{
    * created if it does not exist, as a consumer group. `shift` and `all_topics` select only partitions that have a
    * committed offset, so they also need DESCRIBE on the group, and fail with RESOURCE_NOT_FOUND if there is none. They
    * fail with POLICY_VIOLATION if the group has more than 10,000 offsets, and `all_topics` also with more than 100 topics.
-   * Fails with GROUP_ID_NOT_FOUND until the first Kafka client has used a group, which creates `__consumer_offsets`.
    *
    * @generated from rpc milena.admin.v1.GroupService.ResetGroupOffsets
    */

@@ -1288,7 +1288,8 @@ export const BrokerAdminService: GenService<{
     output: typeof GetThroughputResponseSchema;
   },
   /**
-   * Commits offsets on behalf of a group. Fails with NON_EMPTY_GROUP if the group has members.
+   * Commits offsets on behalf of a group. Fails with NON_EMPTY_GROUP if the group has members. Creates
+   * `__consumer_offsets` if necessary, and then fails with a retriable error unless this broker is the coordinator.
    *
    * @generated from rpc milena.broker.v1.BrokerAdminService.CommitGroupOffsets
    */
