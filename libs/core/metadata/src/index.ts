@@ -105,6 +105,7 @@ export type {
   MirrorTls,
   NameSelector,
 } from './mirror/mirror-link';
+export { MIRROR_SASL_MECHANISMS } from './mirror/mirror-link';
 export {
   isReadOnlyMirror,
   type MirrorCutover,
@@ -118,6 +119,7 @@ export { isReadOnlyMirrorName } from './mirror/is-read-only-mirror-name';
 export {
   mirrorCutoverOnWire,
   mirrorLinkSettingsOnWire,
+  mirrorMechanismFromWire,
   mirrorPromotionOnWire,
   mirrorStopOnWire,
 } from './mirror/mirror-wire-values';

@@ -16,3 +16,4 @@ export { offsetToCommit } from './sync/offset-to-commit';
 export { INITIAL_MIRROR_CONFIGS, planConfigs } from './sync/plan-configs';
 export { promotionObstacle, type PromotedPartition, type PromotionObstacle } from './sync/promotion-obstacle';
 export { reservedTopicError } from './reserved-topic-error';
+export { followsSource, linkTopics, type LinkTopic } from './link-topics';

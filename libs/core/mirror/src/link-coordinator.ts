@@ -1,5 +1,5 @@
 import { isActiveBroker, type MetadataImage } from '@milena/metadata';
-import { groupPartition, type Uuid } from '@milena/model';
+import { stringHashCode, type Uuid } from '@milena/model';
 
 /**
  * Returns the id of the broker that coordinates a link (decision 89), or undefined if no broker is active. Two brokers
@@ -9,7 +9,7 @@ import { groupPartition, type Uuid } from '@milena/model';
  * restart of a broker moves only its own links.
  */
 export function linkCoordinator(image: Pick<MetadataImage, 'brokers'>, linkId: Uuid): number | undefined {
-  const hash = groupPartition(linkId, { partitionCount: 2 ** 31, hasLegacyKeyHash: true });
+  const hash = stringHashCode(linkId) & 0x7fffffff;
   let best: { readonly id: number; readonly rank: number } | undefined;
   for (const { id } of image.brokers().filter(isActiveBroker)) {
     const rank = Math.imul(hash ^ Math.imul(id, 0x9e3779b1), 0x85ebca6b);

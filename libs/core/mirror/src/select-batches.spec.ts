@@ -6,7 +6,7 @@ import { selectBatches } from './select-batches';
 const LOG = { logStartOffset: offset(0), logEndOffset: offset(10), lastEpoch: 3, leaderEpoch: 5 };
 const EMPTY_LOG = { ...LOG, logStartOffset: offset(10), lastEpoch: -1 };
 
-/** Encodes a batch of two records, whose timestamp is its offset. */
+/** Encodes a batch of two records. */
 function batch(at: number, partitionLeaderEpoch: number, magic = 2): Buffer {
   const records = [{ value: null }, { value: null }];
   const bytes = encodeBatch({ baseOffset: offset(at), partitionLeaderEpoch, timestamp: timestampMs(at), records });
@@ -28,9 +28,9 @@ describe('selectBatches', () => {
     const records = Buffer.concat([FIRST, batch(14, 5)]);
     for (let length = FIRST.length; length < records.length; length += 1) {
       const selected = selectBatches(records.subarray(0, length), LOG);
-      expect(selected).toEqual({ bytes: FIRST.length, lastTimestamp: 12, obstacle: undefined });
+      expect(selected).toEqual({ bytes: FIRST.length, obstacle: undefined });
     }
-    expect(selectBatches(records, LOG)).toMatchObject({ bytes: records.length, lastTimestamp: 14 });
+    expect(selectBatches(records, LOG)).toMatchObject({ bytes: records.length });
   });
 
   it.each([

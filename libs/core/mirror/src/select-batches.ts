@@ -1,4 +1,4 @@
-import { NO_TIMESTAMP, offset, type Offset, type TimestampMs } from '@milena/model';
+import { offset, type Offset } from '@milena/model';
 import {
   BATCH_HEADER_BYTES,
   LOG_OVERHEAD_BYTES,
@@ -24,8 +24,6 @@ export interface MirrorLogEnd {
 export type BatchObstacle =
   /** The controller must first raise the partition's leader epoch to `leaderEpoch`, the highest in the response. */
   | { readonly kind: 'higher-epoch'; readonly leaderEpoch: number }
-  /** The source's batch spans the log end offset. So the source has replaced the records from `offset` on. */
-  | { readonly kind: 'diverging'; readonly offset: Offset }
   /** The first batch spans the log end offset. So the source has replaced the records from `offset` on. */
   | { readonly kind: 'diverging'; readonly offset: Offset }
   /** The batch can never be mirrored, so the partition must stop. */
@@ -37,15 +35,13 @@ export type BatchObstacle =
 export interface SelectedBatches {
   /** The size of those batches; 0 if there are none. */
   readonly bytes: number;
-  /** The largest timestamp of the last of those batches; -1 if there is none. */
-  readonly lastTimestamp: TimestampMs;
   /** What is wrong with the next batch. Undefined if there is none, or if the response ends inside it. */
   readonly obstacle: BatchObstacle | undefined;
 }
 
 /** Checks the batch headers in the records of a fetch response against the log. It does not verify CRCs. */
 export function selectBatches(records: Buffer, log: MirrorLogEnd): SelectedBatches {
-  let selected = { bytes: 0, lastTimestamp: NO_TIMESTAMP };
+  let bytes = 0;
   let previous: Previous = { nextOffset: log.logEndOffset, partitionLeaderEpoch: log.lastEpoch };
   let obstacle: BatchObstacle | undefined;
   for (let position = 0; obstacle === undefined && position + MAGIC_AT < records.length;) {
@@ -55,12 +51,11 @@ export function selectBatches(records: Buffer, log: MirrorLogEnd): SelectedBatch
     else {
       position += next.sizeInBytes;
       previous = next;
-      if (next.partitionLeaderEpoch <= log.leaderEpoch)
-        selected = { bytes: position, lastTimestamp: next.maxTimestamp };
+      if (next.partitionLeaderEpoch <= log.leaderEpoch) bytes = position;
     }
   }
   const leaderEpoch = previous.partitionLeaderEpoch;
-  return { ...selected, obstacle: leaderEpoch > log.leaderEpoch ? { kind: 'higher-epoch', leaderEpoch } : obstacle };
+  return { bytes, obstacle: leaderEpoch > log.leaderEpoch ? { kind: 'higher-epoch', leaderEpoch } : obstacle };
 }
 
 type Previous = Pick<BatchHeader, 'nextOffset' | 'partitionLeaderEpoch'>;

@@ -1,7 +1,7 @@
 import { mirrorFetcherRpcs, type Plain } from '@milena/cluster-protocol';
+import type { LinkTopic } from '@milena/mirror';
 import { NO_NODE, type Uuid } from '@milena/model';
 import type { MirrorPartitionStatus } from '@milena/proto/broker/broker_mirror';
-import type { LinkTopic } from './link-topics';
 import type { LocalRound } from './round/round';
 
 const TIMEOUT_MS = 5_000;

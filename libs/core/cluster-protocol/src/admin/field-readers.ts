@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import type { MirrorSasl } from '@milena/metadata';
+import { mirrorMechanismFromWire } from '@milena/metadata';
 import { isErrorName, parseLogLevel, type ErrorName, type Int64, type LogLevel } from '@milena/model';
 import { offsetFromWire, offsetOrNoneFromWire, uuidFromWire } from '../wire-values';
 
@@ -22,11 +22,6 @@ function logLevel(text: string): LogLevel {
 
 function kafkaError(name: string): ErrorName {
   return isErrorName(name) ? name : 'UNKNOWN_SERVER_ERROR';
-}
-
-function saslMechanism(name: string): MirrorSasl['mechanism'] {
-  if (name === 'PLAIN' || name === 'SCRAM-SHA-256' || name === 'SCRAM-SHA-512') return name;
-  throw new MalformedInput('unknown SASL mechanism');
 }
 
 function roles(names: readonly string[]): readonly string[] {
@@ -81,7 +76,7 @@ export const FIELD_READERS = {
   'milena.broker.v1.TopicAccess': { topicId: uuidFromWire },
   'milena.broker.v1.VerifyMirrorPartitionRequest': { topicId: uuidFromWire },
   'milena.controller.v1.AttachedNode': { roles },
-  'milena.metadata.v1.MirrorConnection.Sasl': { mechanism: saslMechanism },
+  'milena.metadata.v1.MirrorConnection.Sasl': { mechanism: mirrorMechanismFromWire },
   'milena.node.v1.CallNodeRequest': { nodeId: anyNumber },
   'milena.node.v1.CertificateExpiry': { expiresMs: anyNumber },
   'milena.node.v1.GetNodeResponse': { nodeId: anyNumber },

@@ -1,4 +1,5 @@
 import type { Endpoint, Uuid } from '@milena/model';
+import { SCRAM_MECHANISMS } from '../scram-credential';
 import type { MirrorPromotion } from './mirror-topic';
 
 /** How brokers connect to the source cluster of a link. `password` and `privateKeyPem` are secrets. */
@@ -21,9 +22,12 @@ export interface MirrorTls {
   readonly verifiesHostname: boolean;
 }
 
+/** The SASL mechanisms with which a link can authenticate. */
+export const MIRROR_SASL_MECHANISMS = ['PLAIN', ...SCRAM_MECHANISMS] as const;
+
 /** The SASL credentials of a link. */
 export interface MirrorSasl {
-  readonly mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
+  readonly mechanism: (typeof MIRROR_SASL_MECHANISMS)[number];
   readonly username: string;
   readonly password: string;
 }

@@ -9,10 +9,8 @@ import type {
   MirrorStopSchema,
 } from '@milena/proto/metadata/mirror_records';
 import { longFromWire, offsetFromWire, wireNames } from '../codec/wire-values';
-import type { MirrorConnection, MirrorLinkSettings, MirrorSasl } from './mirror-link';
+import { MIRROR_SASL_MECHANISMS, type MirrorConnection, type MirrorLinkSettings, type MirrorSasl } from './mirror-link';
 import type { MirrorCutover, MirrorPromotion, MirrorStop } from './mirror-topic';
-
-const SASL_MECHANISMS: readonly MirrorSasl['mechanism'][] = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
 const stopReasonOnWire = wireNames('reason of a stop', { 'source-truncated': 0, 'invalid-batch': 1 });
 
@@ -33,7 +31,11 @@ const mirrorConnectionOnWire = {
         privateKeyPem: tls.privateKeyPem,
         verifiesHostname: tls.verifiesHostname,
       },
-      sasl: sasl && { mechanism: mechanismFromWire(sasl.mechanism), username: sasl.username, password: sasl.password },
+      sasl: sasl && {
+        mechanism: mirrorMechanismFromWire(sasl.mechanism),
+        username: sasl.username,
+        password: sasl.password,
+      },
     };
   },
 };
@@ -113,11 +115,10 @@ function offsetOrNone(value: bigint): Offset {
   return value === -1n ? NO_OFFSET : offsetFromWire(value);
 }
 
-function mechanismFromWire(name: string): MirrorSasl['mechanism'] {
-  return required(
-    SASL_MECHANISMS.find((each) => each === name),
-    'SASL mechanism',
-  );
+/** Validates the SASL mechanism of a link. Throws MalformedInput if it is unknown. */
+export function mirrorMechanismFromWire(name: string): MirrorSasl['mechanism'] {
+  const mechanism = MIRROR_SASL_MECHANISMS.find((each) => each === name);
+  return required(mechanism, 'SASL mechanism');
 }
 
 function required<Value>(value: Value | undefined, what: string): Value {

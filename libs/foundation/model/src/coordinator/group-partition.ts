@@ -1,3 +1,5 @@
+import { stringHashCode } from '../string-hash-code';
+
 const INT32_MIN = -0x80000000;
 
 /**
@@ -9,8 +11,7 @@ export function groupPartition(
   groupId: string,
   { partitionCount, hasLegacyKeyHash }: { readonly partitionCount: number; readonly hasLegacyKeyHash: boolean },
 ): number {
-  let hash = 0;
-  for (let index = 0; index < groupId.length; index += 1) hash = (Math.imul(hash, 31) + groupId.charCodeAt(index)) | 0;
+  const hash = stringHashCode(groupId);
   if (hasLegacyKeyHash) return (hash & 0x7fffffff) % partitionCount;
   // Kafka's `Utils.abs` returns 0 for Integer.MIN_VALUE, whose absolute value does not fit into an int.
   return (hash === INT32_MIN ? 0 : Math.abs(hash)) % partitionCount;

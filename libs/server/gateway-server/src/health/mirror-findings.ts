@@ -91,12 +91,10 @@ const offsets = (count: number): string => `${count} ${agreeing(count, 'offset',
 const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
 
 function topicsOf(image: MetadataImage, link: MirrorLink): readonly Topic[] {
-  return topicsOfLink(image, link)
-    .map(({ topic: { id, name, partitionCount }, mirror }) => {
-      const partitions = [...image.mirrorPartitions(id)].map(([, partition]) => partition);
-      return { ...mirror, name, partitionCount, partitions };
-    })
-    .sort(byName);
+  return topicsOfLink(image, link).map(({ id, name, partitionCount, mirror }) => {
+    const partitions = [...image.mirrorPartitions(id)].map(([, partition]) => partition);
+    return { ...mirror, name, partitionCount, partitions };
+  });
 }
 
 /** Returns one finding, or none if no topic is affected. */

@@ -31,7 +31,7 @@ export async function changeState(
   if (!scope.ok) return scope;
   const { image, link, topics } = scope.value;
   const isNamed = request.topics.length > 0;
-  const topicIds = isNamed ? topics.map(({ topic }) => topic.id) : [];
+  const topicIds = isNamed ? topics.map((topic) => topic.id) : [];
   const change = await changeOf(scope.value);
   const { validateOnly } = request;
   const written = await changeMirrors(
@@ -76,8 +76,8 @@ export async function failoverChange(
   const status = await queryScopeStatus(context, { ...scope, topics }, call);
   const stored = (value: number | undefined) => (value === undefined ? NO_OFFSET : offset(value));
   const cutovers = topics.map((each) => ({
-    topicId: each.topic.id,
-    partitions: indexesOf(each.topic).map((index) => {
+    topicId: each.id,
+    partitions: indexesOf(each).map((index) => {
       const { endOffset, sourceEndOffset } = partitionProgress(scope.image, status, each, index);
       return {
         mirrorEndOffset: stored(endOffset),

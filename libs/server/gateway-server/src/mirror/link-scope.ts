@@ -1,15 +1,10 @@
 import { resourceId, type AdminCall } from '@milena/admin-api';
-import type { MetadataImage, MirrorLink, MirrorTopic, TopicImage } from '@milena/metadata';
+import type { MetadataImage, MirrorLink } from '@milena/metadata';
+import { linkTopics, type LinkTopic } from '@milena/mirror';
 import { failure, success, type Result } from '@milena/model';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { GatewayContext } from '../gateway-context';
 import { aboutTopic } from '../topics/topic-message';
-
-/** A topic with its mirror state. */
-export interface LinkTopic {
-  readonly topic: TopicImage;
-  readonly mirror: MirrorTopic;
-}
 
 /** The link that a request names, and the topics that it is about, in one metadata image. */
 export interface LinkScope {
@@ -44,7 +39,7 @@ export async function readScope(
   const all = topicsOfLink(image, link);
   if (named.length === 0) return success({ image, link, topics: all });
   const wanted = new Set(named.map(resourceId));
-  const topics = all.filter(({ topic }) => wanted.delete(topic.name));
+  const topics = all.filter((topic) => wanted.delete(topic.name));
   const [missing] = wanted;
   if (missing === undefined) return success({ image, link, topics });
   return failure('RESOURCE_NOT_FOUND', `link '${link.name}' has no mirror topic '${missing}'`, aboutTopic(missing));
@@ -52,14 +47,10 @@ export async function readScope(
 
 /** Returns the topics of a link, sorted by name. It includes those that have become writable. */
 export function topicsOfLink(image: MetadataImage, link: MirrorLink): readonly LinkTopic[] {
-  const topics = image.mirrorTopicsOf(link.id).flatMap((mirror) => {
-    const topic = image.topicById(mirror.topicId);
-    return topic === undefined ? [] : [{ topic, mirror }];
-  });
-  return topics.sort((left, right) => (left.topic.name < right.topic.name ? -1 : 1));
+  return linkTopics(image, link.id).toSorted((left, right) => (left.name < right.name ? -1 : 1));
 }
 
 /** Returns the partition indexes of a topic. */
-export function indexesOf({ partitionCount }: TopicImage): readonly number[] {
+export function indexesOf({ partitionCount }: LinkTopic): readonly number[] {
   return Array.from({ length: partitionCount }, (_, index) => index);
 }

@@ -1,7 +1,12 @@
 // Converts the settings of a link between the admin API and the metadata.
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { invalidField } from '@milena/admin-api';
-import type { MirrorConnection, MirrorLinkSettings, NameSelector } from '@milena/metadata';
+import {
+  MIRROR_SASL_MECHANISMS,
+  type MirrorConnection,
+  type MirrorLinkSettings,
+  type NameSelector,
+} from '@milena/metadata';
 import { selectorProblem } from '@milena/mirror';
 import { endpointText, parseReachableEndpoint, success, type Endpoint, type Result } from '@milena/model';
 import type {
@@ -11,8 +16,6 @@ import type {
 } from '@milena/proto/admin/mirror';
 import { requestedMs } from '../requests/timestamp-field';
 import { timestampMessage } from '../timestamp';
-
-const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
 /** The settings to which CreateMirrorLink is applied. The rules of that request require `connection` and `topics`. */
 export const DEFAULT_SETTINGS: MirrorLinkSettings = {
@@ -79,9 +82,9 @@ function parseConnection({
     verifiesHostname: !givenTls.skipHostnameVerification,
   };
   if (sasl === undefined) return success({ bootstrapServers, tls, sasl });
-  const mechanism = MECHANISMS.find((each) => each === sasl.mechanism);
+  const mechanism = MIRROR_SASL_MECHANISMS.find((each) => each === sasl.mechanism);
   if (mechanism === undefined)
-    return invalidField('settings.connection.sasl.mechanism', `must be one of ${MECHANISMS.join(', ')}`);
+    return invalidField('settings.connection.sasl.mechanism', `must be one of ${MIRROR_SASL_MECHANISMS.join(', ')}`);
   return success({ bootstrapServers, tls, sasl: { mechanism, username: sasl.username, password: sasl.password } });
 }
 

@@ -8,10 +8,11 @@ import {
   type AdminResponse,
   type ListFields,
 } from '@milena/admin-api';
+import type { LinkTopic } from '@milena/mirror';
 import { success, type Result } from '@milena/model';
 import { MirrorTopic_StateSchema, type MirrorService } from '@milena/proto/admin/mirror';
 import type { GatewayContext } from '../gateway-context';
-import { indexesOf, readScope, topicsOfLink, type LinkScope, type LinkTopic } from './link-scope';
+import { indexesOf, readScope, topicsOfLink, type LinkScope } from './link-scope';
 import { linkMessage, mirrorPartitionMessage, mirrorTopicMessage } from './mirror-messages';
 import { topicProgress, type MirrorProgress } from './mirror-progress';
 import { TOPIC_STATES } from './mirror-states';
@@ -22,9 +23,9 @@ type ListedTopic = LinkTopic & { readonly progress?: MirrorProgress };
 
 const UNFILTERED = { filter: '', orderBy: '' };
 const TOPIC_FIELDS: ListFields<ListedTopic> = {
-  name: { type: 'string', of: ({ topic }) => topicName(topic.name) },
+  name: { type: 'string', of: (topic) => topicName(topic.name) },
   state: enumField(MirrorTopic_StateSchema, ({ mirror }) => TOPIC_STATES[mirror.state]),
-  partition_count: { type: 'number', of: ({ topic }) => topic.partitionCount },
+  partition_count: { type: 'number', of: (topic) => topic.partitionCount },
   lag: { type: 'number', of: ({ progress }) => progress?.lag },
   stopped_partition_count: { type: 'number', of: ({ progress }) => progress?.stoppedPartitionCount },
 };
@@ -70,7 +71,7 @@ export async function listMirrorTopics(
   call: AdminCall,
 ): AdminResponse<Service, 'listMirrorTopics'> {
   const listing = [request.parent, 'topics', ...request.topics].join();
-  const query = listQuery(request, { listing, fields: TOPIC_FIELDS, key: ({ topic }) => [topic.name] });
+  const query = listQuery(request, { listing, fields: TOPIC_FIELDS, key: (topic) => [topic.name] });
   if (!query.ok) return query;
   const visible = await readVisible(context, request, call);
   if (!visible.ok) return visible;
@@ -92,14 +93,14 @@ export async function listMirrorPartitions(
   call: AdminCall,
 ): AdminResponse<Service, 'listMirrorPartitions'> {
   const listing = [request.parent, 'partitions', ...request.topics].join();
-  const key = ({ of, index }: { readonly of: LinkTopic; readonly index: number }) => [of.topic.name, index];
+  const key = ({ of, index }: { readonly of: LinkTopic; readonly index: number }) => [of.name, index];
   const query = listQuery({ ...request, ...UNFILTERED }, { listing, fields: {}, key });
   if (!query.ok) return query;
   const visible = await readVisible(context, request, call);
   if (!visible.ok) return visible;
   const scope = visible.value;
   const { items, ...page } = query.value.page(
-    scope.topics.flatMap((of) => indexesOf(of.topic).map((index) => ({ of, index }))),
+    scope.topics.flatMap((of) => indexesOf(of).map((index) => ({ of, index }))),
   );
   const status = await queryScopeStatus(context, { ...scope, topics: [...new Set(items.map(({ of }) => of))] }, call);
   const mirrorPartitions = items.map(({ of, index }) => mirrorPartitionMessage(scope, status, of, index));
@@ -117,6 +118,6 @@ async function readVisible(
   if (!scope.ok || access.may('ALTER', 'CLUSTER')) return scope;
   return success({
     ...scope.value,
-    topics: scope.value.topics.filter(({ topic }) => access.may('DESCRIBE', 'TOPIC', topic.name)),
+    topics: scope.value.topics.filter((topic) => access.may('DESCRIBE', 'TOPIC', topic.name)),
   });
 }

@@ -3,7 +3,7 @@ import type { MessageInitShape } from '@bufbuild/protobuf';
 import { durationFromMs } from '@bufbuild/protobuf/wkt';
 import { mirrorLinkName, topicName, type AdminCall } from '@milena/admin-api';
 import { isReadOnlyMirror, type MetadataImage, type MirrorLink } from '@milena/metadata';
-import { linkCoordinator } from '@milena/mirror';
+import { linkCoordinator, type LinkTopic } from '@milena/mirror';
 import { NO_NODE, NO_OFFSET } from '@milena/model';
 import {
   MirrorPartition_Stop_Reason as Reason,
@@ -12,7 +12,7 @@ import {
   type MirrorTopicSchema,
 } from '@milena/proto/admin/mirror';
 import { timestampMessage } from '../timestamp';
-import { type LinkScope, type LinkTopic } from './link-scope';
+import type { LinkScope } from './link-scope';
 import { settingsMessage } from './link-settings';
 import { partitionProgress, topicProgress, totalProgress, type MirrorProgress } from './mirror-progress';
 import { LINK_STATES, TOPIC_STATES } from './mirror-states';
@@ -89,17 +89,17 @@ export function mirrorTopicMessage(
   status: MirrorStatus,
   each: LinkTopic,
 ): MessageInitShape<typeof MirrorTopicSchema> {
-  const { topic, mirror } = each;
+  const { name, partitionCount, mirror } = each;
   const progress = topicProgress(image, status, each);
   const reported = status.link(link.id);
   const warnings = reported.ok && !isReadOnlyMirror(mirror) ? reported.value.warnings : [];
-  const late = warnings.find((warning) => warning.kind === 'source-written' && warning.topic === topic.name);
+  const late = warnings.find((warning) => warning.kind === 'source-written' && warning.topic === name);
   return {
-    name: topicName(topic.name),
+    name: topicName(name),
     mirrorLink: mirrorLinkName(link.name),
     state: TOPIC_STATES[mirror.state],
     stateTime: timeOf(mirror.changedAtMs),
-    partitionCount: topic.partitionCount,
+    partitionCount,
     ...progressFields(progress),
     errorMessage: progress.error,
     stoppedPartitionCount: progress.stoppedPartitionCount,
@@ -120,8 +120,8 @@ function waitingFor(reported: ReturnType<MirrorStatus['link']>, promotionId: str
 }
 
 /** Until a leader has confirmed the cutover, it may still reject writes, with an error that producers do not retry. */
-function unconfirmedCutover(image: MetadataImage, { topic }: LinkTopic): string {
-  for (const [index, { cutover }] of image.mirrorPartitions(topic.id))
+function unconfirmedCutover(image: MetadataImage, { id }: LinkTopic): string {
+  for (const [index, { cutover }] of image.mirrorPartitions(id))
     if (cutover?.mirrorStableOffset === NO_OFFSET)
       return `The leader of partition ${index} has not confirmed the cutover yet.`;
   return '';
@@ -133,16 +133,16 @@ export function mirrorPartitionMessage(
   each: LinkTopic,
   index: number,
 ): MessageInitShape<typeof MirrorPartitionSchema> {
-  const { topic, mirror } = each;
+  const { id, name, mirror } = each;
   const progress = partitionProgress(image, status, each, index);
-  const stored = image.mirrorPartition(topic.id, index);
+  const stored = image.mirrorPartition(id, index);
   const stop = progress.stoppedPartitionCount > 0 ? stored?.stop : undefined;
-  const leader = topic.partition(index)?.leader;
+  const leader = image.partition(id, index)?.leader;
   return {
-    topic: topicName(topic.name),
+    topic: topicName(name),
     partitionIndex: index,
     leaderId: leader === NO_NODE ? undefined : leader,
-    startOffset: int64(isReadOnlyMirror(mirror) ? status.partition(topic.id, index)?.logStartOffset : undefined),
+    startOffset: int64(isReadOnlyMirror(mirror) ? status.partition(id, index)?.logStartOffset : undefined),
     endOffset: int64(progress.endOffset),
     lastStableOffset: int64(progress.stableOffset),
     sourceEndOffset: int64(progress.sourceEndOffset),

@@ -1,6 +1,7 @@
 import { isReadOnlyMirror, type MetadataImage } from '@milena/metadata';
+import type { LinkTopic } from '@milena/mirror';
 import { NO_NODE } from '@milena/model';
-import { indexesOf, type LinkTopic } from './link-scope';
+import { indexesOf } from './link-scope';
 import type { MirrorStatus } from './mirror-status';
 
 /** How far a partition, a topic or a link is behind its source. An unknown lag is undefined, and never 0. */
@@ -27,24 +28,19 @@ const known = (offset = -1): number | undefined => (offset < 0 ? undefined : off
 export function partitionProgress(
   image: MetadataImage,
   status: MirrorStatus,
-  { topic, mirror }: LinkTopic,
+  { id, mirror }: LinkTopic,
   index: number,
 ): PartitionProgress {
-  const {
-    stop,
-    cutover,
-    missedOffsetCount = 0,
-    truncatedOffsetCount = 0,
-  } = image.mirrorPartition(topic.id, index) ?? {};
+  const { stop, cutover, missedOffsetCount = 0, truncatedOffsetCount = 0 } = image.mirrorPartition(id, index) ?? {};
   const isReadOnly = isReadOnlyMirror(mirror);
-  const live = isReadOnly ? status.partition(topic.id, index) : undefined;
+  const live = isReadOnly ? status.partition(id, index) : undefined;
   const endOffset = known(isReadOnly ? live?.highWatermark : cutover?.mirrorEndOffset);
-  const sourceEndOffset = isReadOnly ? status.sourceEndOffset(topic.id, index) : known(cutover?.sourceEndOffset);
+  const sourceEndOffset = isReadOnly ? status.sourceEndOffset(id, index) : known(cutover?.sourceEndOffset);
   // From a truncation on, the source has other records than the mirror.
   const sharedEnd = stop?.reason === 'source-truncated' ? stop.offset : endOffset;
   const lag =
     sharedEnd === undefined || sourceEndOffset === undefined ? undefined : Math.max(0, sourceEndOffset - sharedEnd);
-  const leaderless = topic.partition(index)?.leader === NO_NODE ? 'the partition has no leader' : '';
+  const leaderless = image.partition(id, index)?.leader === NO_NODE ? 'the partition has no leader' : '';
   return {
     endOffset,
     stableOffset: known(isReadOnly ? live?.lastStableOffset : cutover?.mirrorStableOffset),
@@ -61,7 +57,7 @@ export function partitionProgress(
 
 /** Adds up the progress of a topic's partitions. */
 export function topicProgress(image: MetadataImage, status: MirrorStatus, each: LinkTopic): MirrorProgress {
-  const partitions = indexesOf(each.topic).map((index) => partitionProgress(image, status, each, index));
+  const partitions = indexesOf(each).map((index) => partitionProgress(image, status, each, index));
   const failing = partitions.findIndex(({ error }) => error !== '');
   const error = failing < 0 ? '' : `partition ${failing}: ${partitions[failing]?.error}`;
   return { ...totalProgress(partitions), error: (isReadOnlyMirror(each.mirror) && each.mirror.failure) || error };

@@ -7,15 +7,15 @@ import {
   type AdminStreamCall,
 } from '@milena/admin-api';
 import { mirrorCoordinatorRpcs, mirrorVerificationRpcs, type Plain, type Rpc } from '@milena/cluster-protocol';
-import { isReadOnlyMirror, type MetadataImage, type TopicImage } from '@milena/metadata';
-import { linkCoordinator } from '@milena/mirror';
+import { isReadOnlyMirror, type MetadataImage } from '@milena/metadata';
+import { linkCoordinator, type LinkTopic } from '@milena/mirror';
 import { failure, inBatches, NO_NODE, success, type Failure, type Result } from '@milena/model';
 import type { MirrorService } from '@milena/proto/admin/mirror';
 import type { CompareMirrorOffsetsResponse } from '@milena/proto/broker/broker_mirror_coordinator';
 import type { MirrorDifference, VerifyMirrorPartitionResponse } from '@milena/proto/broker/mirror_verification';
 import type { GatewayContext } from '../gateway-context';
 import { isTransient } from '../records/topic-leaders';
-import { indexesOf, readScope, type LinkScope, type LinkTopic } from './link-scope';
+import { indexesOf, readScope, type LinkScope } from './link-scope';
 
 /** Includes the broker's requests to the source, and its wait for the rate limit. */
 const STEP_TIMEOUT_MS = 60_000;
@@ -49,7 +49,7 @@ export async function* verifyMirror(
   if (!scope.ok) return yield scope;
   const send = stepSender(context, call);
   const { image, topics } = scope.value;
-  const partitions = topics.flatMap((each) => indexesOf(each.topic).map((index) => ({ each, index })));
+  const partitions = topics.flatMap((each) => indexesOf(each).map((index) => ({ each, index })));
   for (const batch of inBatches(partitions, CONCURRENT_PARTITIONS, () => 1)) {
     const results = await Promise.all(batch.map(({ each, index }) => verifyPartition(send, image, each, index)));
     for (const value of results) yield success({ result: { case: 'mirrorPartition', value } });
@@ -93,7 +93,7 @@ function stepSender(context: GatewayContext, call: AdminStreamCall): SendStep {
 const errorFields = (error: Failure | undefined) => ({ error: error?.code ?? '', errorMessage: error?.message ?? '' });
 
 /** Compares a partition step by step, until its end or the first error. */
-async function compareSteps(send: SendStep, topic: TopicImage, partition: number) {
+async function compareSteps(send: SendStep, topic: LinkTopic, partition: number) {
   const leaderIn = (image: MetadataImage) => image.topicById(topic.id)?.partition(partition)?.leader;
   const totals = { equalBatchCount: 0n, compactedBatchCount: 0n, differenceCount: 0 };
   const differences: Plain<MirrorDifference>[] = [];
@@ -120,7 +120,8 @@ async function compareSteps(send: SendStep, topic: TopicImage, partition: number
   return { first, last, totals, differences, error };
 }
 
-async function verifyPartition(send: SendStep, image: MetadataImage, { topic, mirror }: LinkTopic, partition: number) {
+async function verifyPartition(send: SendStep, image: MetadataImage, topic: LinkTopic, partition: number) {
+  const { mirror } = topic;
   const lost = () => Promise.resolve(failure('UNKNOWN_TOPIC_ID', `the topic has failed: ${mirror.failure}`));
   const {
     first,
@@ -159,7 +160,7 @@ async function verifyGroups(send: SendStep, { link, topics }: LinkScope, hasName
   const totals = { groupCount: 0, offsetCount: 0, pendingOffsetCount: 0, differenceCount: 0, skippedGroupCount: 0 };
   // The offsets of a writable topic belong to this cluster's consumers.
   if (!topics.some(({ mirror }) => isReadOnlyMirror(mirror))) return totals;
-  const topicIds = hasNamedTopics ? topics.map(({ topic }) => topic.id) : [];
+  const topicIds = hasNamedTopics ? topics.map(({ id }) => id) : [];
   const differences: Plain<CompareMirrorOffsetsResponse>['differences'][number][] = [];
   const skippedReasons: string[] = [];
   let afterGroupId = '';

@@ -1,9 +1,8 @@
 import type { Plain } from '@milena/cluster-protocol';
 import { isReadOnlyMirror } from '@milena/metadata';
-import { compileSelector } from '@milena/mirror';
+import { compileSelector, followsSource, linkTopics, type LinkTopic } from '@milena/mirror';
 import { errorInfo, failure, success, type Result } from '@milena/model';
 import type * as Rpc from '@milena/proto/broker/broker_mirror_coordinator';
-import { followsSource, linkTopics, type LinkTopic } from '../link-topics';
 import type { Round } from '../round/round';
 import { describeSource, sourceTopicOf } from '../source/describe-source';
 import type { SourceOffset } from '../source/source-groups';

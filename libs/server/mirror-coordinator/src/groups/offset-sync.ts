@@ -1,10 +1,9 @@
 import type { Plain } from '@milena/cluster-protocol';
 import { isReadOnlyMirror } from '@milena/metadata';
-import { compileSelector } from '@milena/mirror';
+import { compileSelector, type LinkTopic } from '@milena/mirror';
 import { errorInfo, success, type ErrorName, type Failure, type Result, type Uuid } from '@milena/model';
 import { SerialQueue, TimeSlicer } from '@milena/platform';
 import type * as Rpc from '@milena/proto/broker/broker_mirror_coordinator';
-import type { LinkTopic } from '../link-topics';
 import { readMirrorStatuses } from '../read-mirror-statuses';
 import type { Round, Warning } from '../round/round';
 import { sourceTopicOf, type SourceCluster } from '../source/describe-source';

@@ -1,6 +1,6 @@
 import { OFFSETS_TOPIC } from '@milena/metadata';
+import type { LinkTopic } from '@milena/mirror';
 import { errorInfo, type Endpoint, type Failure } from '@milena/model';
-import type { LinkTopic } from '../link-topics';
 import type { Round } from '../round/round';
 import { describeSource, sourceTopicOf, type SourceCluster } from '../source/describe-source';
 import { fetchSourceOffsets, listSourceGroups, type SourceOffset } from '../source/source-groups';

@@ -1,7 +1,6 @@
 import type { MirrorTopicCutover } from '@milena/controller';
-import { promotionObstacle, type PromotedPartition, type PromotionObstacle } from '@milena/mirror';
+import { promotionObstacle, type LinkTopic, type PromotedPartition, type PromotionObstacle } from '@milena/mirror';
 import { NO_OFFSET, offset, topicPartitionName } from '@milena/model';
-import type { LinkTopic } from '../link-topics';
 import { readMirrorStatuses } from '../read-mirror-statuses';
 import type { Round } from '../round/round';
 import { describeSource, sourceTopicOf, type SourceTopic } from '../source/describe-source';

@@ -1,10 +1,9 @@
 import { completeMirrorPromotionRpc } from '@milena/cluster-protocol';
 import { isReadOnlyMirror, type MetadataImage, type MirrorLink, type MirrorPromotion } from '@milena/metadata';
-import type { PromotionObstacle } from '@milena/mirror';
+import { linkTopics, type LinkTopic, type PromotionObstacle } from '@milena/mirror';
 import type { Result } from '@milena/model';
 import type { CoordinatorContext } from '../coordinator-context';
 import type { OffsetSync } from '../groups/offset-sync';
-import { linkTopics, type LinkTopic } from '../link-topics';
 import { changeMirrors } from '../round/change-mirrors';
 import type { ConfigSync } from '../round/config-sync';
 import { OPTIONAL_STEPS } from '../round/optional-steps';

@@ -1,7 +1,7 @@
 import { listItems } from '@milena/config-schema';
 import { isReadOnlyMirror } from '@milena/metadata';
+import type { LinkTopic } from '@milena/mirror';
 import { success, type Result } from '@milena/model';
-import type { LinkTopic } from '../link-topics';
 import { readMirrorStatuses } from '../read-mirror-statuses';
 import type { LocalRound } from './round';
 

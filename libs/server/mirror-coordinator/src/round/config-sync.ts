@@ -1,9 +1,8 @@
 import type { SyncedMirrorTopic } from '@milena/controller';
 import { responseResult } from '@milena/kafka-client';
 import { describeConfigs } from '@milena/kafka-protocol';
-import { planConfigs } from '@milena/mirror';
+import { planConfigs, type LinkTopic } from '@milena/mirror';
 import { failure, inBatches, success, type Result, type Uuid } from '@milena/model';
-import type { LinkTopic } from '../link-topics';
 import { describeSource, sourceTopicOf, type SourceCluster } from '../source/describe-source';
 import { writeTopics } from './change-mirrors';
 import type { Round, Warning } from './round';

@@ -1,8 +1,8 @@
 import type { Plain } from '@milena/cluster-protocol';
 import { isReadOnlyMirror, type MetadataImage } from '@milena/metadata';
+import type { LinkTopic } from '@milena/mirror';
 import { NO_OFFSET, success, type Result, type Uuid } from '@milena/model';
 import type { SourceTopicEnds } from '@milena/proto/broker/broker_mirror_coordinator';
-import type { LinkTopic } from '../link-topics';
 import { sourceTopicOf, type SourceCluster, type SourceTopic } from '../source/describe-source';
 import { readSourceEnds } from '../source/read-source-ends';
 import type { Round, Warning } from './round';

@@ -1,9 +1,9 @@
 import type { MirrorLink } from '@milena/metadata';
+import { followsSource, linkTopics } from '@milena/mirror';
 import { success, type Failure, type Result } from '@milena/model';
 import type { CoordinatorContext } from '../coordinator-context';
 import { OffsetSync } from '../groups/offset-sync';
 import { LinkReport, type StepName } from '../link-report';
-import { followsSource, linkTopics } from '../link-topics';
 import { describeSource, type SourceCluster } from '../source/describe-source';
 import { checkTombstones } from './check-tombstones';
 import { ConfigSync } from './config-sync';

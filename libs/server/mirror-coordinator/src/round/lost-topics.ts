@@ -1,7 +1,7 @@
 import { failMirrorTopicsRpc } from '@milena/cluster-protocol';
 import { MIRROR_REPORTS_MAX } from '@milena/controller';
+import type { LinkTopic } from '@milena/mirror';
 import { failure, success, ZERO_UUID, type Result } from '@milena/model';
-import type { LinkTopic } from '../link-topics';
 import { describeSourceAt, sourceTopicOf, type SourceCluster } from '../source/describe-source';
 import { changeMirrors } from './change-mirrors';
 import type { Round } from './round';

@@ -1,9 +1,8 @@
 import type { SyncedMirrorTopic } from '@milena/controller';
 import { isReadOnlyMirror } from '@milena/metadata';
-import { compileTopicSelector, INITIAL_MIRROR_CONFIGS } from '@milena/mirror';
+import { compileTopicSelector, INITIAL_MIRROR_CONFIGS, type LinkTopic } from '@milena/mirror';
 import { ZERO_UUID, type Result } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
-import type { LinkTopic } from '../link-topics';
 import { sourceTopicOf, type SourceCluster } from '../source/describe-source';
 import { writeTopics } from './change-mirrors';
 import type { Round } from './round';

@@ -17,7 +17,7 @@ export function linkTopics(image: MetadataImage, linkId: Uuid): readonly LinkTop
   });
 }
 
-/** Whether the partitions, configs and group offsets of a topic follow its source. */
+/** Whether the records, partitions, configs and group offsets of a topic follow its source. */
 export function followsSource({ mirror: { state } }: Pick<LinkTopic, 'mirror'>): boolean {
   return state === 'mirroring' || state === 'promoting';
 }
