@@ -46,10 +46,10 @@ async function operate({ page, visit, check, openDialog, submitDialog }) {
 
   await visit('/topics/orders');
   await follow('read-only mirror');
-  await tableRow(page, ['0', '1', '8', '7', '2']).getByText('stopped', { exact: true }).waitFor();
+  await tableRow(page, ['0', '1', '8', '8', '7', '2']).getByText('stopped', { exact: true }).waitFor();
   await check();
   await act('Truncate and resume', 'orders');
-  await tableRow(page, ['0', '1', '7', '7', '0']).getByText('The mirror deleted 3 offsets').waitFor();
+  await tableRow(page, ['0', '1', '7', '7', '7', '0']).getByText('The mirror deleted 3 offsets').waitFor();
   await act('Promote', 'orders');
   await page.getByText('promoted', { exact: true }).waitFor();
 

@@ -108,6 +108,7 @@ export type {
 export { MIRROR_SASL_MECHANISMS } from './mirror/mirror-link';
 export {
   isReadOnlyMirror,
+  type MirrorCheckpoint,
   type MirrorCutover,
   type MirrorPartition,
   type MirrorPromotion,
@@ -117,6 +118,7 @@ export {
 } from './mirror/mirror-topic';
 export { isReadOnlyMirrorName } from './mirror/is-read-only-mirror-name';
 export {
+  mirrorCheckpointOnWire,
   mirrorCutoverOnWire,
   mirrorLinkSettingsOnWire,
   mirrorMechanismFromWire,

@@ -283,7 +283,7 @@ export class MetadataImage {
     return this.#contents.mirrorTopics.get(topicId);
   }
 
-  /** The mirror state of a partition; undefined until it has stopped, missed offsets or become writable. */
+  /** The mirror state of a partition; undefined until it has something to record, such as a stop. */
   mirrorPartition(topicId: Uuid, index: number): MirrorPartition | undefined {
     return this.#contents.mirrorPartitions.get(topicId)?.get(index);
   }

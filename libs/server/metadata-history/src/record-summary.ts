@@ -186,10 +186,13 @@ function partitionFacts(record: Omit<PartitionChangeRecord, 'type'>): string {
   ]);
 }
 
-function mirrorFacts({ stop, cutover, missedOffsetCount, truncatedOffsetCount }: MirrorPartition): string {
+function mirrorFacts(partition: MirrorPartition): string {
+  const { stop, cutover, checkpoint, missedOffsetCount, truncatedOffsetCount } = partition;
   return joined('is not stopped', [
     stop !== undefined && `is stopped at offset ${stop.offset} (${stop.reason})`,
     cutover !== undefined && 'is writable',
+    checkpoint?.isAccepted === true && 'may lack tombstones',
+    checkpoint?.isAccepted === false && `was complete at offset ${checkpoint.offset}`,
     missedOffsetCount > 0 && `has missed ${missedOffsetCount} offsets`,
     truncatedOffsetCount > 0 && `was truncated by ${truncatedOffsetCount} offsets`,
   ]);

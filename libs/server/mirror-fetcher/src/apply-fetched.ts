@@ -1,9 +1,9 @@
 import { responseResult } from '@milena/kafka-client';
-import { committedPrefix, positionBeforeDivergence } from '@milena/mirror';
+import { committedPrefix, lacksOffsets, mayHaveExpired, positionBeforeDivergence } from '@milena/mirror';
 import { errorCode, failure, OFFSET_MAX, success, unreachable, type Result } from '@milena/model';
 import type { EpochEnd } from '@milena/replication';
 import type { LinkContext } from './link-context';
-import { reportStop, reportToController, reportTruncation } from './report-to-controller';
+import { reportExpiredTombstones, reportStop, reportToController, reportTruncation } from './report-to-controller';
 import type { FetchedPart, SessionEntry } from './source-fetch-session';
 
 const OFFSET_OUT_OF_RANGE = errorCode('OFFSET_OUT_OF_RANGE');
@@ -49,6 +49,12 @@ function append(link: LinkContext, { mirrored, source, position }: SessionEntry,
   if (committed.length === 0) {
     const message = `the source's batch at offset ${position.offset} is beyond its high watermark ${limits.highWatermark} or its leader epoch ${limits.leaderEpoch}`;
     return failure('CORRUPT_MESSAGE', message);
+  }
+  // The topic's cleanup.policy does not matter: the source's may have changed during a pause.
+  const nowMs = link.context.platform.clock.wallMs();
+  if (mayHaveExpired(mirrored.tombstoneKnowledge(), nowMs) && lacksOffsets(committed, position.offset)) {
+    reportExpiredTombstones(link, mirrored);
+    return DONE;
   }
   const appended = mirrored.leader.append(committed);
   if (!appended.ok) return appended;

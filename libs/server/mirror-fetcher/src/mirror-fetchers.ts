@@ -1,5 +1,6 @@
 import type { BrokerConfig } from '@milena/broker-lifecycle';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
+import { followsSource } from '@milena/mirror';
 import { failure, ZERO_OFFSET, type Result, type Uuid } from '@milena/model';
 import { RateLimitedWarning, type Platform } from '@milena/platform';
 import type { MirrorLeader, MirrorLeaders, Partition, ReplicaManager } from '@milena/replica-manager';
@@ -117,9 +118,10 @@ export class MirrorFetchers {
     if (topic === undefined || !leader.isCurrent) return;
     const mirrored = this.#partitions.get(leader) ?? new MirroredPartition(leader, topic, this.#context);
     this.#partitions.set(leader, mirrored);
-    const isStopped = this.#image?.mirrorPartition(leader.topicId, mirrored.partition)?.stop !== undefined;
+    const stored = this.#image?.mirrorPartition(leader.topicId, mirrored.partition);
+    mirrored.checkpoint = stored?.checkpoint;
     const fetcher = this.#links.get(topic.linkId);
-    if ((topic.state === 'mirroring' || topic.state === 'promoting') && !isStopped) return fetcher?.add(mirrored);
+    if (followsSource({ mirror: topic }) && stored?.stop === undefined) return fetcher?.add(mirrored);
     fetcher?.remove(mirrored);
     mirrored.error = '';
   }

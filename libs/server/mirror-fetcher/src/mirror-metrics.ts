@@ -37,7 +37,7 @@ export function registerMirrorMetrics(meter: Meter, { image, links, partitions }
   );
   meter.gauge(
     'milena_mirror_stopped_partitions',
-    'Mirror partitions that this broker leads, and that a truncation of the source or an invalid batch has stopped.',
+    'Mirror partitions that this broker leads, and that have stopped until an administrator resumes them.',
     byTopic(
       (total, { leader, partition }) =>
         total + Number(image()?.mirrorPartition(leader.topicId, partition)?.stop !== undefined),

@@ -1,6 +1,6 @@
 import type { mirrorFetcherRpcs } from '@milena/cluster-protocol';
-import type { MirrorTopic } from '@milena/metadata';
-import { MirrorLag, type FetchPosition } from '@milena/mirror';
+import type { MirrorCheckpoint, MirrorTopic } from '@milena/metadata';
+import { MirrorLag, type FetchPosition, type TombstoneKnowledge } from '@milena/mirror';
 import { topicPartitionName, type Endpoint, type Uuid } from '@milena/model';
 import type { MirrorBlocker, MirrorLeader } from '@milena/replica-manager';
 import type { FetcherContext } from './fetcher-context';
@@ -50,9 +50,15 @@ export class MirroredPartition {
   error = '';
   /** The number of consecutive failed attempts. */
   failures = 0;
+  /** The partition's checkpoint in the metadata. */
+  checkpoint: MirrorCheckpoint | undefined;
+  /** The monotonic time at which a new checkpoint was last considered. */
+  checkpointCheckedMs = -Infinity;
   readonly #lag = new MirrorLag();
   readonly #beganMs: number;
   #confirmedMs: number | undefined;
+  /** When the log was last seen without records, to which no tombstone can apply. */
+  #emptyMs = -Infinity;
 
   constructor(
     readonly leader: MirrorLeader,
@@ -88,6 +94,23 @@ export class MirroredPartition {
     if (this.heldUntilMs === Infinity) return;
     this.error = '';
     this.failures = 0;
+  }
+
+  /** Call it before every append, because it also notes that the log is still empty. */
+  tombstoneKnowledge(): TombstoneKnowledge {
+    const { clock } = this.context.platform;
+    const { logStartOffset, logEndOffset, highWatermark, partition } = this.leader;
+    const nowMs = clock.monotonicMs();
+    if (logStartOffset >= logEndOffset) this.#emptyMs = nowMs;
+    const ageMs = nowMs - Math.max(this.#emptyMs, this.#lag.caughtUpAtMs(highWatermark) ?? -Infinity);
+    return {
+      createdAtMs: this.mirror.createdAtMs,
+      checkpoint: this.checkpoint,
+      completeAtMs: Math.floor(clock.wallMs() - ageMs),
+      logEndOffset,
+      isCompacted: partition.settings.isCompacted,
+      deleteRetentionMs: partition.settings.compaction.deleteRetentionMs,
+    };
   }
 
   status(): MirrorPartitionStatus {

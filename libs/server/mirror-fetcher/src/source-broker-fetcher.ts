@@ -6,6 +6,7 @@ import { applyFetched } from './apply-fetched';
 import type { LinkContext } from './link-context';
 import { lookUpOffsets } from './look-up-offsets';
 import type { MirroredPartition } from './mirrored-partition';
+import { reportCheckpoint } from './report-to-controller';
 import { SourceFetchSession, type FetchedPart, type SessionEntry } from './source-fetch-session';
 import { metadataRequest, SourceMetadata } from './source-metadata';
 
@@ -208,7 +209,10 @@ export class SourceBrokerFetcher {
       const { mirrored, source } = entry;
       if (omission === 'error' && !parts.has(entry))
         this.#fail(entry, { code: 'UNKNOWN_SERVER_ERROR', message: `the Fetch response lacks ${mirrored.name}` });
-      else if (mirrored.isConfirmed && mirrored.source === source) mirrored.confirmed(times);
+      else if (mirrored.isConfirmed && mirrored.source === source) {
+        mirrored.confirmed(times);
+        reportCheckpoint(this.link, mirrored, times.receivedMs);
+      }
     }
   }
 

@@ -13,7 +13,7 @@ interface Target {
 }
 
 /** The buttons that the state of a link or topic offers. */
-export type MirrorAction = 'pause' | 'resume' | 'truncate' | 'promote' | 'failover';
+export type MirrorAction = 'pause' | 'resume' | 'accept' | 'truncate' | 'promote' | 'failover';
 
 const requestOf = ({ link, topic }: Target) => ({
   name: `mirrorLinks/${link}`,
@@ -32,6 +32,13 @@ const ACTIONS = {
     method: resumeMirror,
     isDestructive: false,
     effect: 'Mirroring continues, and a promotion in progress is cancelled. No record is deleted.',
+  },
+  accept: {
+    label: 'Accept and resume',
+    method: resumeMirror,
+    isDestructive: true,
+    effect:
+      'The stopped partitions continue, and may retain deleted keys and show aborted records as committed. For an exact copy, delete the topic instead; the link then copies it again.',
   },
   truncate: {
     label: 'Truncate and resume',

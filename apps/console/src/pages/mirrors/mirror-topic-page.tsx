@@ -35,6 +35,7 @@ const COLUMNS: readonly Column<MirrorPartition>[] = [
     kind: 'number',
     cell: ({ leaderId }) => (leaderId === undefined ? UNKNOWN : <BrokerLink id={leaderId} />),
   },
+  { title: 'Stable', kind: 'number', cell: ({ lastStableOffset }) => formatCount(lastStableOffset) },
   { title: 'Mirror end', kind: 'number', cell: ({ endOffset }) => formatCount(endOffset) },
   { title: 'Source end', kind: 'number', cell: ({ sourceEndOffset }) => formatCount(sourceEndOffset) },
   { title: 'Lag', kind: 'number', cell: ({ lag }) => formatCount(lag) },
@@ -55,10 +56,13 @@ function actionsOf(topic: MirrorTopic, partitions: readonly MirrorPartition[]): 
   const { state, stoppedPartitionCount } = topic;
   const actions = ACTIONS.get(state) ?? [];
   if (stoppedPartitionCount === 0 || state === State.FAILED) return actions;
-  // Only an invalid batch is resumed without a truncation. Such a partition may be on another page.
+  // A stopped partition may be on another page, so its reason may be unknown.
   const truncated = partitions.filter(({ stop }) => stop?.reason === Reason.SOURCE_TRUNCATED);
   const needsResume = truncated.length < stoppedPartitionCount && !actions.includes('resume');
-  return ['truncate', ...(needsResume ? (['resume'] as const) : []), ...actions];
+  const expired = partitions.filter(({ stop }) => stop?.reason === Reason.TOMBSTONES_EXPIRED);
+  const offered: MirrorAction[] = [...(needsResume ? (['resume'] as const) : []), ...actions];
+  if (expired.length < stoppedPartitionCount) offered.unshift('truncate');
+  return offered.map((action) => (action === 'resume' && expired.length > 0 ? 'accept' : action));
 }
 
 /** One mirror topic and its partitions. */
@@ -128,7 +132,7 @@ function TopicStatus({ topic }: { readonly topic: MirrorTopic }): ReactNode {
         </Notice>
       )}
       {waitingFor !== '' && (
-        <Notice title="The promotion is waiting">
+        <Notice title={isWritable ? 'The cutover is not confirmed yet' : 'The promotion is waiting'}>
           <Prose text={waitingFor} />
         </Notice>
       )}

@@ -36,11 +36,18 @@ export async function pause(link: string, options: StateOptions): Promise<void> 
 /** `milena mirror resume`. */
 export async function resume(link: string, options: StateOptions & { readonly truncate: boolean }): Promise<void> {
   const { output, dryRun, truncate } = options;
-  const { response, diverged } = await withScope(link, options, async (scope) => {
+  const { response, stopped, isNamed } = await withScope(link, options, async (scope) => {
     const { client, name, topics } = scope;
-    const diverged = await divergedPartitions(scope);
-    return { diverged, response: await client.resumeMirror({ name, topics, truncate, validateOnly: dryRun }) };
+    const stopped = await stoppedPartitions(scope);
+    const response = await client.resumeMirror({ name, topics, truncate, validateOnly: dryRun });
+    return { stopped, response, isNamed: topics.length > 0 };
   });
+  const diverged = stopped.filter(({ stop }) => stop?.reason === Reason.SOURCE_TRUNCATED);
+  const expired = stopped.filter(({ stop }) => stop?.reason === Reason.TOMBSTONES_EXPIRED);
+  const outcome = isNamed
+    ? 'may retain deleted keys and aborted records'
+    : 'stays stopped; only resume --topic accepts that it may miss tombstones';
+  printWarnings(expired.map(({ topic, partitionIndex }) => `${idIn('topics', topic)}-${partitionIndex} ${outcome}`));
   if (!truncate)
     printWarnings(diverged.map((each) => `only resume --truncate continues, and deletes ${rangeText(each)}`));
   if (output !== 'table') return await printMessage(output, ResumeMirrorResponseSchema, response);
@@ -49,11 +56,9 @@ export async function resume(link: string, options: StateOptions & { readonly tr
   process.stdout.write(linesText([...deleted, resumed]));
 }
 
-/** The partitions that have stopped because their source was truncated. */
-async function divergedPartitions(scope: MirrorScope): Promise<readonly MirrorPartition[]> {
+async function stoppedPartitions(scope: MirrorScope): Promise<readonly MirrorPartition[]> {
   const topics = (await topicsOf(scope, 'stopped_partition_count > 0')).map(({ name }) => name);
-  const partitions = topics.length === 0 ? [] : await partitionsOf({ ...scope, topics });
-  return partitions.filter(({ stop }) => stop?.reason === Reason.SOURCE_TRUNCATED);
+  return topics.length === 0 ? [] : partitionsOf({ ...scope, topics });
 }
 
 function rangeText({ topic, partitionIndex, stop }: MirrorPartition): string {

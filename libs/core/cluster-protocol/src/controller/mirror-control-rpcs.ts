@@ -20,6 +20,7 @@ import type {
   UpdateMirrorLinkRequest,
 } from '@milena/controller';
 import {
+  mirrorCheckpointOnWire,
   mirrorCutoverOnWire,
   mirrorLinkSettingsOnWire,
   mirrorPromotionOnWire,
@@ -332,6 +333,8 @@ function eventToWire(event: MirrorPartitionEvent) {
       return { case: 'sourceEpoch', value: event.epoch } as const;
     case 'stop':
       return { case: 'stop', value: mirrorStopOnWire.toWire(event.stop) } as const;
+    case 'checkpoint':
+      return { case: 'checkpoint', value: mirrorCheckpointOnWire.toWire(event.checkpoint) } as const;
     case 'missed': {
       const value = { startOffset: BigInt(event.startOffset), endOffset: BigInt(event.endOffset) };
       return { case: 'missed', value } as const;
@@ -348,6 +351,7 @@ function eventToWire(event: MirrorPartitionEvent) {
 function eventFromWire({ case: kind, value }: WireReport['event']): MirrorPartitionEvent {
   if (kind === 'sourceEpoch') return { kind: 'raise-epoch', epoch: naturalFromWire(value, 'leader epoch') };
   if (kind === 'stop') return { kind, stop: mirrorStopOnWire.fromWire(value) };
+  if (kind === 'checkpoint') return { kind, checkpoint: mirrorCheckpointOnWire.fromWire(value) };
   if (kind === 'cutover')
     return { kind, stableOffset: offsetFromWire(value.stableOffset), endOffset: offsetFromWire(value.endOffset) };
   if (kind === undefined) throw new MalformedInput('the event of a mirror partition is missing');

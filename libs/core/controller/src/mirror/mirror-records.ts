@@ -41,7 +41,7 @@ export function newMirrorRecord(
   topic: Pick<MirrorTopic, 'topicId' | 'sourceTopicId' | 'changedAtMs'>,
 ): MetadataRecord {
   const state = promotion === undefined ? 'mirroring' : 'promoting';
-  const initial = { version: 1, failure: '', firstWritableEpoch: undefined };
+  const initial = { version: 1, createdAtMs: topic.changedAtMs, failure: '', firstWritableEpoch: undefined };
   return { type: 'MirrorTopicRecord', ...topic, linkId, state, promotion, ...initial };
 }
 

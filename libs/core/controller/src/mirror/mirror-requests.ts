@@ -1,6 +1,7 @@
 import type {
   Acl,
   ClientQuotaRecord,
+  MirrorCheckpoint,
   MirrorCutover,
   MirrorLinkSettings,
   MirrorPromotion,
@@ -127,6 +128,7 @@ export type MirrorPartitionEvent =
   /** The leader must append a batch with the leader epoch `epoch`, which is above its own. */
   | { readonly kind: 'raise-epoch'; readonly epoch: number }
   | { readonly kind: 'stop'; readonly stop: MirrorStop }
+  | { readonly kind: 'checkpoint'; readonly checkpoint: MirrorCheckpoint }
   /** The source has deleted these offsets before they were mirrored. The log continues at `endOffset`, also if there are none. */
   | { readonly kind: 'missed'; readonly startOffset: Offset; readonly endOffset: Offset }
   /** The partition was cut over at `endOffset`, which aborted transactions from `stableOffset` on. */

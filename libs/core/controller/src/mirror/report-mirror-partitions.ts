@@ -1,4 +1,5 @@
 import { isReadOnlyMirror, type MetadataImage, type MirrorStop } from '@milena/metadata';
+import { followsSource } from '@milena/mirror';
 import { failure, NO_OFFSET, success, unreachable, type Offset } from '@milena/model';
 import { checkBrokerEpoch } from '../cluster/check-broker-epoch';
 import type { Decision } from '../decision';
@@ -50,6 +51,11 @@ function decideEvent(image: MetadataImage, report: MirrorPartitionReport, wallMs
       );
     case 'stop':
       return stopped(image, key, event.stop, wallMs);
+    case 'checkpoint': {
+      const { checkpoint } = event;
+      const isNewer = checkpoint.atMs > (partitionState(image, key).checkpoint?.atMs ?? -1);
+      return success(isNewer ? [partitionRecord(image, key, { checkpoint })] : []);
+    }
     case 'missed':
       return missed(image, key, event, wallMs);
     case 'cutover': {
@@ -66,7 +72,7 @@ function decideEvent(image: MetadataImage, report: MirrorPartitionReport, wallMs
 function stopped(image: MetadataImage, key: PartitionKey, stop: MirrorStop, wallMs: number): Outcome {
   if (partitionState(image, key).stop !== undefined) return success([]);
   const topic = image.mirrorTopic(key.topicId);
-  const isFetching = topic?.state === 'mirroring' || topic?.state === 'promoting';
+  const isFetching = topic !== undefined && followsSource({ mirror: topic });
   if (stop.reason === 'source-truncated' && isFetching && image.mirrorLink(topic.linkId)?.settings.followsTruncation)
     return success(truncationRecords(image, key, stop, wallMs));
   return success([partitionRecord(image, key, { stop: { ...stop, message: retainedMessage(stop.message) } })]);

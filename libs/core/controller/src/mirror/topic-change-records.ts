@@ -1,17 +1,17 @@
 import { isReadOnlyMirror, type MetadataImage, type MetadataRecord, type MirrorTopic } from '@milena/metadata';
 import { nextTopicState } from '@milena/mirror';
-import { NO_NODE, unreachable } from '@milena/model';
+import { NO_NODE, unreachable, ZERO_OFFSET } from '@milena/model';
 import { partitionRecord, topicRecord, truncationRecords, writableRecords } from './mirror-records';
 import type { MirrorChange } from './mirror-requests';
 
 /**
  * Returns a function that gives the records of an action for one topic. It gives none if the action has been applied to
- * the topic, or if the topic's state does not allow it.
+ * the topic, or if the topic's state does not allow it. `isNamed` is false for an action on a whole link.
  */
 export function topicChangeRecords(
   image: MetadataImage,
   change: MirrorChange,
-  changedAtMs: number,
+  { changedAtMs, isNamed }: { readonly changedAtMs: number; readonly isNamed: boolean },
 ): (topic: MirrorTopic) => readonly MetadataRecord[] {
   const cutovers = new Map(change.action === 'failover' ? change.cutovers.map((each) => [each.topicId, each]) : []);
   return (topic) => {
@@ -22,7 +22,7 @@ export function topicChangeRecords(
       case 'pause':
         return entered();
       case 'resume':
-        return [...entered(), ...resumedPartitionRecords(image, topic, change.truncates, changedAtMs)];
+        return [...entered(), ...resumedPartitionRecords(image, topic, { ...change, isNamed }, changedAtMs)];
       case 'promote': {
         const { promotion } = change;
         return topic.promotion?.id === promotion.id ? [] : [topicRecord(topic, { state, changedAtMs, promotion })];
@@ -38,18 +38,23 @@ export function topicChangeRecords(
 /**
  * A partition whose source was truncated resumes only by being truncated: once the source has grown again, a fetch may
  * no longer show the divergence. It needs a leader, because the next election would void the order to truncate.
+ * Missed tombstones are accepted only for a named topic, so that the end of a link's pause accepts none.
  */
 function resumedPartitionRecords(
   image: MetadataImage,
   { topicId, linkId }: MirrorTopic,
-  truncates: boolean,
+  { truncates, isNamed }: { readonly truncates: boolean; readonly isNamed: boolean },
   wallMs: number,
 ): readonly MetadataRecord[] {
   const mayTruncate = truncates || image.mirrorLink(linkId)?.settings.followsTruncation === true;
   return [...image.mirrorPartitions(topicId)].flatMap(([partitionId, { stop }]) => {
     const key = { topicId, partitionId };
     if (stop === undefined) return [];
-    if (stop.reason !== 'source-truncated') return [partitionRecord(image, key, { stop: undefined })];
+    if (stop.reason === 'invalid-batch') return [partitionRecord(image, key, { stop: undefined })];
+    if (stop.reason === 'tombstones-expired') {
+      const checkpoint = { atMs: wallMs, offset: ZERO_OFFSET, isAccepted: true };
+      return isNamed ? [partitionRecord(image, key, { stop: undefined, checkpoint })] : [];
+    }
     const hasLeader = image.partition(topicId, partitionId)?.leader !== NO_NODE;
     return mayTruncate && hasLeader ? truncationRecords(image, key, stop, wallMs) : [];
   });

@@ -25,6 +25,8 @@ export interface MirrorTopic {
   /** Starts at 1 and grows with every change of the state, for compare-and-set. */
   readonly version: number;
   readonly state: MirrorTopicState;
+  /** When the mirror topic was created, in milliseconds since 1970. */
+  readonly createdAtMs: number;
   /** When the topic entered its state, in milliseconds since 1970. */
   readonly changedAtMs: number;
   /** Why the topic is `failed`; otherwise empty. */
@@ -37,8 +39,8 @@ export interface MirrorTopic {
 
 /** Why a mirror partition has stopped fetching. It stays stopped until an administrator resumes it. */
 export interface MirrorStop {
-  readonly reason: 'source-truncated' | 'invalid-batch';
-  /** The first offset that the source no longer has, or the offset of the invalid batch. */
+  readonly reason: 'source-truncated' | 'invalid-batch' | 'tombstones-expired';
+  /** The first offset that the source no longer has, or the offset of the batch that was not mirrored. */
   readonly offset: Offset;
   /** The log end offset of the mirror when it stopped. */
   readonly endOffset: Offset;
@@ -56,6 +58,19 @@ export interface MirrorCutover {
   readonly mirrorStableOffset: Offset;
 }
 
+/**
+ * A time at which a mirror partition had all records of its source, or none. The source retains the tombstones and
+ * transaction markers that the partition still needs for `delete.retention.ms` from then on.
+ */
+export interface MirrorCheckpoint {
+  /** In milliseconds since 1970. */
+  readonly atMs: number;
+  /** The checkpoint does not hold for a log that ends below this offset, as after an unclean election. */
+  readonly offset: Offset;
+  /** Whether an administrator has instead accepted, at `atMs`, that some may be missing. */
+  readonly isAccepted: boolean;
+}
+
 /** What the metadata log holds about one partition of a mirror topic. */
 export interface MirrorPartition {
   readonly stop: MirrorStop | undefined;
@@ -71,6 +86,8 @@ export interface MirrorPartition {
   readonly lastLossAtMs: number;
   /** Set when the topic becomes writable. */
   readonly cutover: MirrorCutover | undefined;
+  /** Absent until the first one. The creation of the topic then takes its place. */
+  readonly checkpoint?: MirrorCheckpoint;
 }
 
 /** Whether a topic rejects writes because it is a mirror. */

@@ -2,6 +2,7 @@ import type { MessageInitShape, MessageShape } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
 import { NO_OFFSET, type Offset } from '@milena/model';
 import type {
+  MirrorCheckpointSchema,
   MirrorConnectionSchema,
   MirrorCutoverSchema,
   MirrorLinkSettingsSchema,
@@ -10,9 +11,13 @@ import type {
 } from '@milena/proto/metadata/mirror_records';
 import { longFromWire, offsetFromWire, wireNames } from '../codec/wire-values';
 import { MIRROR_SASL_MECHANISMS, type MirrorConnection, type MirrorLinkSettings, type MirrorSasl } from './mirror-link';
-import type { MirrorCutover, MirrorPromotion, MirrorStop } from './mirror-topic';
+import type { MirrorCheckpoint, MirrorCutover, MirrorPromotion, MirrorStop } from './mirror-topic';
 
-const stopReasonOnWire = wireNames('reason of a stop', { 'source-truncated': 0, 'invalid-batch': 1 });
+const stopReasonOnWire = wireNames('reason of a stop', {
+  'source-truncated': 0,
+  'invalid-batch': 1,
+  'tombstones-expired': 2,
+});
 
 /** Converts a MirrorConnection to and from its protobuf message. `fromWire` throws MalformedInput if it is invalid. */
 const mirrorConnectionOnWire = {
@@ -108,6 +113,20 @@ export const mirrorCutoverOnWire = {
     mirrorEndOffset: offsetOrNone(message.mirrorEndOffset),
     sourceEndOffset: offsetOrNone(message.sourceEndOffset),
     mirrorStableOffset: offsetOrNone(message.mirrorStableOffset),
+  }),
+};
+
+/** Converts a MirrorCheckpoint to and from its protobuf message. `fromWire` throws MalformedInput if it is invalid. */
+export const mirrorCheckpointOnWire = {
+  toWire: ({ atMs, offset, isAccepted }: MirrorCheckpoint): MessageInitShape<typeof MirrorCheckpointSchema> => ({
+    atMs: BigInt(Math.floor(atMs)),
+    offset: BigInt(offset),
+    isAccepted,
+  }),
+  fromWire: ({ atMs, offset, isAccepted }: MessageShape<typeof MirrorCheckpointSchema>): MirrorCheckpoint => ({
+    atMs: longFromWire(atMs),
+    offset: offsetFromWire(offset),
+    isAccepted,
   }),
 };
 

@@ -11,6 +11,7 @@ import { longFromWire, offsetFromWire, wireNames } from '../codec/wire-values';
 import type { MirrorLink } from '../mirror/mirror-link';
 import type { MirrorPartition, MirrorTopic } from '../mirror/mirror-topic';
 import {
+  mirrorCheckpointOnWire,
   mirrorCutoverOnWire,
   mirrorLinkSettingsOnWire,
   mirrorPromotionOnWire,
@@ -114,6 +115,7 @@ export const MIRROR_RECORD_TYPES: RecordTypes<AnyMirrorRecord, MirrorDraft> = {
         sourceTopicId: record.sourceTopicId,
         version: BigInt(record.version),
         state: topicStateOnWire.toWire(record.state),
+        createdAtMs: BigInt(record.createdAtMs),
         changedAtMs: BigInt(record.changedAtMs),
         failure: record.failure,
         ...(promotion && { promotion: mirrorPromotionOnWire.toWire(promotion) }),
@@ -126,6 +128,7 @@ export const MIRROR_RECORD_TYPES: RecordTypes<AnyMirrorRecord, MirrorDraft> = {
         sourceTopicId: message.sourceTopicId,
         version: longFromWire(message.version),
         state: topicStateOnWire.fromWire(message.state),
+        createdAtMs: longFromWire(message.createdAtMs),
         changedAtMs: longFromWire(message.changedAtMs),
         failure: message.failure,
         promotion: promotion && mirrorPromotionOnWire.fromWire(promotion),
@@ -143,7 +146,7 @@ export const MIRROR_RECORD_TYPES: RecordTypes<AnyMirrorRecord, MirrorDraft> = {
     id: 115,
     message: recordMessage(
       MirrorPartitionRecordSchema,
-      ({ stop, truncation, cutover, ...record }: MirrorPartitionRecord) => ({
+      ({ stop, truncation, cutover, checkpoint, ...record }: MirrorPartitionRecord) => ({
         topicId: record.topicId,
         partitionId: record.partitionId,
         ...(stop && { stop: mirrorStopOnWire.toWire(stop) }),
@@ -153,8 +156,9 @@ export const MIRROR_RECORD_TYPES: RecordTypes<AnyMirrorRecord, MirrorDraft> = {
         truncatedOffsetCount: BigInt(record.truncatedOffsetCount),
         lastLossAtMs: BigInt(record.lastLossAtMs),
         ...(cutover && { cutover: mirrorCutoverOnWire.toWire(cutover) }),
+        ...(checkpoint && { checkpoint: mirrorCheckpointOnWire.toWire(checkpoint) }),
       }),
-      ({ stop, truncation, cutover, ...message }) => ({
+      ({ stop, truncation, cutover, checkpoint, ...message }) => ({
         type: 'MirrorPartitionRecord',
         topicId: message.topicId,
         partitionId: message.partitionId,
@@ -165,6 +169,7 @@ export const MIRROR_RECORD_TYPES: RecordTypes<AnyMirrorRecord, MirrorDraft> = {
         truncatedOffsetCount: longFromWire(message.truncatedOffsetCount),
         lastLossAtMs: longFromWire(message.lastLossAtMs),
         cutover: cutover && mirrorCutoverOnWire.fromWire(cutover),
+        ...(checkpoint && { checkpoint: mirrorCheckpointOnWire.fromWire(checkpoint) }),
       }),
     ),
     replay: (draft, { type: _type, topicId, partitionId, ...state }) => {

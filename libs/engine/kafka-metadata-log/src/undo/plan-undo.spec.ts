@@ -80,7 +80,7 @@ describe('planUndo', () => {
 
   it('blocks a mirror topic until it is writable', () => {
     const ids = { topicId: FIRST, linkId: FIRST, sourceTopicId: FIRST };
-    const mirror = { ...ids, version: 1, changedAtMs: 0, failure: '', promotion: undefined };
+    const mirror = { ...ids, version: 1, createdAtMs: 0, changedAtMs: 0, failure: '', promotion: undefined };
     const blockersOf = (state: 'paused' | 'failed-over', firstWritableEpoch?: number) =>
       undo(topic(), [...topic(), { type: 'MirrorTopicRecord', ...mirror, state, firstWritableEpoch }]).blockers;
     expect(blockersOf('paused')).toEqual([expect.stringContaining("topic 'orders' is a read-only mirror")]);

@@ -68,7 +68,7 @@ export class CoordinatedLink extends MirrorFixture {
   change(change: MirrorChange, ...names: readonly string[]): void {
     const topicIds = names.flatMap((name) => this.mirror(name)?.topicId ?? []);
     const request = { principal: '', validateOnly: false, timeoutMs: 0, linkId: LINK.id, topicIds, change };
-    this.log.append(changeMirrorState(this.log.image, request, 0).records);
+    this.log.append(changeMirrorState(this.log.image, request, Math.floor(this.time.clock.wallMs())).records);
   }
 
   promote({ idleMs = 2_000, traceparent = '', names = [] as readonly string[] } = {}): void {

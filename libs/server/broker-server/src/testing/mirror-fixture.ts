@@ -98,6 +98,7 @@ export class MirrorFixture extends ClusterFixture<BrokerServer> {
       sourceTopicId: TOPIC.id,
       version: 0,
       state: 'mirroring',
+      createdAtMs: this.time.clock.wallMs(),
       changedAtMs: this.time.clock.wallMs(),
       failure: '',
       promotion: undefined,

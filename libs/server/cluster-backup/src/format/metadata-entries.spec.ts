@@ -6,7 +6,7 @@ function mirrorTopic(name: string, firstWritableEpoch: number | undefined): read
   const topicId = uuidFromBytes(Buffer.alloc(16, name));
   const replicas = { replicas: [1], isr: [1], addingReplicas: [], removingReplicas: [], directories: [ZERO_UUID] };
   const leader = { leader: 1, leaderEpoch: 1, partitionEpoch: 1, leaderRecoveryState: 'RECOVERED' } as const;
-  const link = { linkId: ZERO_UUID, sourceTopicId: ZERO_UUID, version: 1, changedAtMs: 0, failure: '' };
+  const link = { linkId: ZERO_UUID, sourceTopicId: ZERO_UUID, version: 1, createdAtMs: 0, changedAtMs: 0, failure: '' };
   const state = firstWritableEpoch === undefined ? 'mirroring' : 'failed-over';
   return [
     { type: 'TopicRecord', name, topicId },

@@ -135,6 +135,7 @@ function stopped({ link, topics }: LinkState): readonly Finding[] {
   };
   const truncated = stopsFor('source-truncated');
   const invalid = stopsFor('invalid-batch');
+  const expired = stopsFor('tombstones-expired');
   return [
     ...about(link, truncated.names, {
       code: 'MIRROR_STOPPED',
@@ -148,6 +149,12 @@ function stopped({ link, topics }: LinkState): readonly Finding[] {
       problem: `${invalid.subject}, because the source has a batch that cannot be mirrored.`,
       action:
         '`milena mirror describe LINK --partitions` shows the batch. When the source has deleted it, run `milena mirror resume LINK --topic TOPIC`.',
+    }),
+    ...about(link, expired.names, {
+      code: 'MIRROR_STOPPED',
+      problem: `${expired.subject}, because the source may have removed tombstones and transaction markers that were not mirrored.`,
+      action:
+        'Run `milena topic delete TOPIC`; the link then copies the topic again. To accept deleted keys and aborted records in the mirror instead, run `milena mirror resume LINK --topic TOPIC`.',
     }),
   ];
 }

@@ -43,16 +43,22 @@ export async function changeState(
   if (!written.ok) return written;
   // The controller resumes a failed topic only if the request names it.
   const reached = topics.filter(({ mirror }) => isNamed || change.action !== 'resume' || mirror.state !== 'failed');
-  const topicCount = reached.filter(({ mirror }) => isAffected(image, mirror, change)).length;
+  const topicCount = reached.filter(({ mirror }) => isAffected(image, mirror, change, isNamed)).length;
   return success({ topicCount, ...written.value });
 }
 
-function isAffected(image: MetadataImage, { topicId, state }: MirrorTopic, change: MirrorChange): boolean {
+function isAffected(
+  image: MetadataImage,
+  { topicId, state }: MirrorTopic,
+  change: MirrorChange,
+  isNamed: boolean,
+): boolean {
   const next = nextTopicState(state, change.action);
   if (next !== state) return next !== undefined;
   if (change.action !== 'resume') return false;
   const stops = [...image.mirrorPartitions(topicId)].flatMap(([, { stop }]) => stop ?? []);
-  return stops.some(({ reason }) => change.truncates || reason !== 'source-truncated');
+  const resumes = { 'source-truncated': change.truncates, 'invalid-batch': true, 'tombstones-expired': isNamed };
+  return stops.some(({ reason }) => resumes[reason]);
 }
 
 /** A new promotion. The link coordinator continues the trace of the call. */

@@ -20,7 +20,11 @@ import type { MirrorStatus } from './mirror-status';
 
 /** The number of groups that `waiting_for` names. */
 const NAMED_GROUPS_MAX = 5;
-const STOP_REASONS = { 'source-truncated': Reason.SOURCE_TRUNCATED, 'invalid-batch': Reason.INVALID_BATCH };
+const STOP_REASONS = {
+  'source-truncated': Reason.SOURCE_TRUNCATED,
+  'invalid-batch': Reason.INVALID_BATCH,
+  'tombstones-expired': Reason.TOMBSTONES_EXPIRED,
+};
 
 const int64 = (value: number | undefined) => (value === undefined ? undefined : BigInt(value));
 const timeOf = (ms = -1) => (ms < 0 ? undefined : timestampMessage(ms));

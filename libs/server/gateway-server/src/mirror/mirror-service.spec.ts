@@ -41,6 +41,7 @@ function mirror(id: number, more: Partial<MirrorTopic> = {}): MetadataRecord {
     linkId,
     sourceTopicId: testUuid(60 + id),
     version: 1,
+    createdAtMs: 0,
     changedAtMs: 0,
     failure: '',
   };

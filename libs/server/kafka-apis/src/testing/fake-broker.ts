@@ -122,7 +122,15 @@ export function topicRecords({ name, id }: { name: string; id: Uuid }, leaders: 
 export function mirrorRecord({ id: topicId }: { id: Uuid }): MetadataRecord {
   const ids = { topicId, linkId: testUuid(90), sourceTopicId: testUuid(91) };
   const unset = { failure: '', promotion: undefined, firstWritableEpoch: undefined };
-  return { type: 'MirrorTopicRecord', ...ids, ...unset, version: 1, state: 'mirroring', changedAtMs: 0 };
+  return {
+    type: 'MirrorTopicRecord',
+    ...ids,
+    ...unset,
+    version: 1,
+    state: 'mirroring',
+    createdAtMs: 0,
+    changedAtMs: 0,
+  };
 }
 
 function replayed(image: MetadataImage, records: readonly MetadataRecord[]): MetadataDelta {

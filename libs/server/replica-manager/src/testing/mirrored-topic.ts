@@ -17,6 +17,7 @@ const MIRROR: MirrorTopic = {
   sourceTopicId: testUuid(61),
   version: 1,
   state: 'mirroring',
+  createdAtMs: 0,
   changedAtMs: 0,
   failure: '',
   promotion: undefined,

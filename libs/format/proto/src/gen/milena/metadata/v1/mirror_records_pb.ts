@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/metadata/v1/mirror_records.proto.
  */
 export const file_milena_metadata_v1_mirror_records: GenFile = /*@__PURE__*/
-  fileDesc("CidtaWxlbmEvbWV0YWRhdGEvdjEvbWlycm9yX3JlY29yZHMucHJvdG8SEm1pbGVuYS5tZXRhZGF0YS52MSKgAwoQTWlycm9yQ29ubmVjdGlvbhJGChFib290c3RyYXBfc2VydmVycxgBIAMoCzIrLm1pbGVuYS5tZXRhZGF0YS52MS5NaXJyb3JDb25uZWN0aW9uLlNlcnZlchI1CgN0bHMYAiABKAsyKC5taWxlbmEubWV0YWRhdGEudjEuTWlycm9yQ29ubmVjdGlvbi5UbHMSNwoEc2FzbBgDIAEoCzIpLm1pbGVuYS5tZXRhZGF0YS52MS5NaXJyb3JDb25uZWN0aW9uLlNhc2waJAoGU2VydmVyEgwKBGhvc3QYASABKAkSDAoEcG9ydBgCIAEoBRpvCgNUbHMSGwoTY2FfY2VydGlmaWNhdGVzX3BlbRgBIAEoCRIXCg9jZXJ0aWZpY2F0ZV9wZW0YAiABKAkSFwoPcHJpdmF0ZV9rZXlfcGVtGAMgASgJEhkKEXZlcmlmaWVzX2hvc3RuYW1lGAQgASgIGj0KBFNhc2wSEQoJbWVjaGFuaXNtGAEgASgJEhAKCHVzZXJuYW1lGAIgASgJEhAKCHBhc3N3b3JkGAMgASgJItgDChJNaXJyb3JMaW5rU2V0dGluZ3MSOAoKY29ubmVjdGlvbhgBIAEoCzIkLm1pbGVuYS5tZXRhZGF0YS52MS5NaXJyb3JDb25uZWN0aW9uEj8KBnRvcGljcxgCIAEoCzIvLm1pbGVuYS5tZXRhZGF0YS52MS5NaXJyb3JMaW5rU2V0dGluZ3MuU2VsZWN0b3ISPwoGZ3JvdXBzGAMgASgLMi8ubWlsZW5hLm1ldGFkYXRhLnYxLk1pcnJvckxpbmtTZXR0aW5ncy5TZWxlY3RvchIUCgxtaXJyb3JzX2FjbHMYBCABKAgSFgoObWlycm9yc19xdW90YXMYBSABKAgSFwoPbWlycm9yc19zY2hlbWFzGAYgASgIEiMKG3JhdGVfbGltaXRfYnl0ZXNfcGVyX3NlY29uZBgHIAEoAxIaChJzdGFydF90aW1lc3RhbXBfbXMYCCABKAMSGgoSZm9sbG93c190cnVuY2F0aW9uGAkgASgIEhgKEGNvbXBhY3RzX21pcnJvcnMYCiABKAgSGgoScmVwbGljYXRpb25fZmFjdG9yGAsgASgFGiwKCFNlbGVjdG9yEg8KB2luY2x1ZGUYASADKAkSDwoHZXhjbHVkZRgCIAMoCSJcCg9NaXJyb3JQcm9tb3Rpb24SCgoCaWQYASABKAkSFwoPcmVxdWVzdGVkX2F0X21zGAIgASgDEg8KB2lkbGVfbXMYAyABKAMSEwoLdHJhY2VwYXJlbnQYBCABKAki2QEKEE1pcnJvckxpbmtSZWNvcmQSDAoEbmFtZRgBIAEoCRIKCgJpZBgCIAEoCRIPCgd2ZXJzaW9uGAMgASgDEhkKEXNvdXJjZV9jbHVzdGVyX2lkGAQgASgJEg0KBXN0YXRlGAUgASgFEjgKCHNldHRpbmdzGAYgASgLMiYubWlsZW5hLm1ldGFkYXRhLnYxLk1pcnJvckxpbmtTZXR0aW5ncxI2Cglwcm9tb3Rpb24YByABKAsyIy5taWxlbmEubWV0YWRhdGEudjEuTWlycm9yUHJvbW90aW9uIikKFlJlbW92ZU1pcnJvckxpbmtSZWNvcmQSDwoHbGlua19pZBgBIAEoCSKLAgoRTWlycm9yVG9waWNSZWNvcmQSEAoIdG9waWNfaWQYASABKAkSDwoHbGlua19pZBgCIAEoCRIXCg9zb3VyY2VfdG9waWNfaWQYAyABKAkSDwoHdmVyc2lvbhgEIAEoAxINCgVzdGF0ZRgFIAEoBRIVCg1jaGFuZ2VkX2F0X21zGAYgASgDEg8KB2ZhaWx1cmUYByABKAkSNgoJcHJvbW90aW9uGAggASgLMiMubWlsZW5hLm1ldGFkYXRhLnYxLk1pcnJvclByb21vdGlvbhIhChRmaXJzdF93cml0YWJsZV9lcG9jaBgJIAEoBUgAiAEBQhcKFV9maXJzdF93cml0YWJsZV9lcG9jaCJRCgpNaXJyb3JTdG9wEg4KBnJlYXNvbhgBIAEoBRIOCgZvZmZzZXQYAiABKAMSEgoKZW5kX29mZnNldBgDIAEoAxIPCgdtZXNzYWdlGAQgASgJImMKDU1pcnJvckN1dG92ZXISGQoRbWlycm9yX2VuZF9vZmZzZXQYASABKBISGQoRc291cmNlX2VuZF9vZmZzZXQYAiABKBISHAoUbWlycm9yX3N0YWJsZV9vZmZzZXQYAyABKBIikAMKFU1pcnJvclBhcnRpdGlvblJlY29yZBIQCgh0b3BpY19pZBgBIAEoCRIUCgxwYXJ0aXRpb25faWQYAiABKAUSLAoEc3RvcBgDIAEoCzIeLm1pbGVuYS5tZXRhZGF0YS52MS5NaXJyb3JTdG9wEkgKCnRydW5jYXRpb24YBCABKAsyNC5taWxlbmEubWV0YWRhdGEudjEuTWlycm9yUGFydGl0aW9uUmVjb3JkLlRydW5jYXRpb24SGwoTbWlzc2VkX29mZnNldF9jb3VudBgFIAEoAxIZChFtaXNzZWRfZW5kX29mZnNldBgGIAEoAxIeChZ0cnVuY2F0ZWRfb2Zmc2V0X2NvdW50GAcgASgDEhcKD2xhc3RfbG9zc19hdF9tcxgIIAEoEhIyCgdjdXRvdmVyGAkgASgLMiEubWlsZW5hLm1ldGFkYXRhLnYxLk1pcnJvckN1dG92ZXIaMgoKVHJ1bmNhdGlvbhIUCgxsZWFkZXJfZXBvY2gYASABKAUSDgoGb2Zmc2V0GAIgASgDIlkKEU1pcnJvcmVkQWNsUmVjb3JkEg8KB2xpbmtfaWQYASABKAkSMwoDYWNsGAIgASgLMiYubWlsZW5hLm1ldGFkYXRhLnYxLkFjY2Vzc0NvbnRyb2xFbnRyeSJkChNNaXJyb3JlZFF1b3RhUmVjb3JkEg8KB2xpbmtfaWQYASABKAkSLwoGZW50aXR5GAIgAygLMh8ubWlsZW5hLm1ldGFkYXRhLnYxLlF1b3RhRW50aXR5EgsKA2tleRgDIAEoCWIGcHJvdG8z", [file_milena_metadata_v1_records]);
+  fileDesc("CidtaWxlbmEvbWV0YWRhdGEvdjEvbWlycm9yX3JlY29yZHMucHJvdG8SEm1pbGVuYS5tZXRhZGF0YS52MSKgAwoQTWlycm9yQ29ubmVjdGlvbhJGChFib290c3RyYXBfc2VydmVycxgBIAMoCzIrLm1pbGVuYS5tZXRhZGF0YS52MS5NaXJyb3JDb25uZWN0aW9uLlNlcnZlchI1CgN0bHMYAiABKAsyKC5taWxlbmEubWV0YWRhdGEudjEuTWlycm9yQ29ubmVjdGlvbi5UbHMSNwoEc2FzbBgDIAEoCzIpLm1pbGVuYS5tZXRhZGF0YS52MS5NaXJyb3JDb25uZWN0aW9uLlNhc2waJAoGU2VydmVyEgwKBGhvc3QYASABKAkSDAoEcG9ydBgCIAEoBRpvCgNUbHMSGwoTY2FfY2VydGlmaWNhdGVzX3BlbRgBIAEoCRIXCg9jZXJ0aWZpY2F0ZV9wZW0YAiABKAkSFwoPcHJpdmF0ZV9rZXlfcGVtGAMgASgJEhkKEXZlcmlmaWVzX2hvc3RuYW1lGAQgASgIGj0KBFNhc2wSEQoJbWVjaGFuaXNtGAEgASgJEhAKCHVzZXJuYW1lGAIgASgJEhAKCHBhc3N3b3JkGAMgASgJItgDChJNaXJyb3JMaW5rU2V0dGluZ3MSOAoKY29ubmVjdGlvbhgBIAEoCzIkLm1pbGVuYS5tZXRhZGF0YS52MS5NaXJyb3JDb25uZWN0aW9uEj8KBnRvcGljcxgCIAEoCzIvLm1pbGVuYS5tZXRhZGF0YS52MS5NaXJyb3JMaW5rU2V0dGluZ3MuU2VsZWN0b3ISPwoGZ3JvdXBzGAMgASgLMi8ubWlsZW5hLm1ldGFkYXRhLnYxLk1pcnJvckxpbmtTZXR0aW5ncy5TZWxlY3RvchIUCgxtaXJyb3JzX2FjbHMYBCABKAgSFgoObWlycm9yc19xdW90YXMYBSABKAgSFwoPbWlycm9yc19zY2hlbWFzGAYgASgIEiMKG3JhdGVfbGltaXRfYnl0ZXNfcGVyX3NlY29uZBgHIAEoAxIaChJzdGFydF90aW1lc3RhbXBfbXMYCCABKAMSGgoSZm9sbG93c190cnVuY2F0aW9uGAkgASgIEhgKEGNvbXBhY3RzX21pcnJvcnMYCiABKAgSGgoScmVwbGljYXRpb25fZmFjdG9yGAsgASgFGiwKCFNlbGVjdG9yEg8KB2luY2x1ZGUYASADKAkSDwoHZXhjbHVkZRgCIAMoCSJcCg9NaXJyb3JQcm9tb3Rpb24SCgoCaWQYASABKAkSFwoPcmVxdWVzdGVkX2F0X21zGAIgASgDEg8KB2lkbGVfbXMYAyABKAMSEwoLdHJhY2VwYXJlbnQYBCABKAki2QEKEE1pcnJvckxpbmtSZWNvcmQSDAoEbmFtZRgBIAEoCRIKCgJpZBgCIAEoCRIPCgd2ZXJzaW9uGAMgASgDEhkKEXNvdXJjZV9jbHVzdGVyX2lkGAQgASgJEg0KBXN0YXRlGAUgASgFEjgKCHNldHRpbmdzGAYgASgLMiYubWlsZW5hLm1ldGFkYXRhLnYxLk1pcnJvckxpbmtTZXR0aW5ncxI2Cglwcm9tb3Rpb24YByABKAsyIy5taWxlbmEubWV0YWRhdGEudjEuTWlycm9yUHJvbW90aW9uIikKFlJlbW92ZU1pcnJvckxpbmtSZWNvcmQSDwoHbGlua19pZBgBIAEoCSKiAgoRTWlycm9yVG9waWNSZWNvcmQSEAoIdG9waWNfaWQYASABKAkSDwoHbGlua19pZBgCIAEoCRIXCg9zb3VyY2VfdG9waWNfaWQYAyABKAkSDwoHdmVyc2lvbhgEIAEoAxINCgVzdGF0ZRgFIAEoBRIVCg1jaGFuZ2VkX2F0X21zGAYgASgDEg8KB2ZhaWx1cmUYByABKAkSNgoJcHJvbW90aW9uGAggASgLMiMubWlsZW5hLm1ldGFkYXRhLnYxLk1pcnJvclByb21vdGlvbhIhChRmaXJzdF93cml0YWJsZV9lcG9jaBgJIAEoBUgAiAEBEhUKDWNyZWF0ZWRfYXRfbXMYCiABKANCFwoVX2ZpcnN0X3dyaXRhYmxlX2Vwb2NoIlEKCk1pcnJvclN0b3ASDgoGcmVhc29uGAEgASgFEg4KBm9mZnNldBgCIAEoAxISCgplbmRfb2Zmc2V0GAMgASgDEg8KB21lc3NhZ2UYBCABKAkiYwoNTWlycm9yQ3V0b3ZlchIZChFtaXJyb3JfZW5kX29mZnNldBgBIAEoEhIZChFzb3VyY2VfZW5kX29mZnNldBgCIAEoEhIcChRtaXJyb3Jfc3RhYmxlX29mZnNldBgDIAEoEiJGChBNaXJyb3JDaGVja3BvaW50Eg0KBWF0X21zGAEgASgDEg4KBm9mZnNldBgCIAEoAxITCgtpc19hY2NlcHRlZBgDIAEoCCLKAwoVTWlycm9yUGFydGl0aW9uUmVjb3JkEhAKCHRvcGljX2lkGAEgASgJEhQKDHBhcnRpdGlvbl9pZBgCIAEoBRIsCgRzdG9wGAMgASgLMh4ubWlsZW5hLm1ldGFkYXRhLnYxLk1pcnJvclN0b3ASSAoKdHJ1bmNhdGlvbhgEIAEoCzI0Lm1pbGVuYS5tZXRhZGF0YS52MS5NaXJyb3JQYXJ0aXRpb25SZWNvcmQuVHJ1bmNhdGlvbhIbChNtaXNzZWRfb2Zmc2V0X2NvdW50GAUgASgDEhkKEW1pc3NlZF9lbmRfb2Zmc2V0GAYgASgDEh4KFnRydW5jYXRlZF9vZmZzZXRfY291bnQYByABKAMSFwoPbGFzdF9sb3NzX2F0X21zGAggASgSEjIKB2N1dG92ZXIYCSABKAsyIS5taWxlbmEubWV0YWRhdGEudjEuTWlycm9yQ3V0b3ZlchI4CgpjaGVja3BvaW50GAogASgLMiQubWlsZW5hLm1ldGFkYXRhLnYxLk1pcnJvckNoZWNrcG9pbnQaMgoKVHJ1bmNhdGlvbhIUCgxsZWFkZXJfZXBvY2gYASABKAUSDgoGb2Zmc2V0GAIgASgDIlkKEU1pcnJvcmVkQWNsUmVjb3JkEg8KB2xpbmtfaWQYASABKAkSMwoDYWNsGAIgASgLMiYubWlsZW5hLm1ldGFkYXRhLnYxLkFjY2Vzc0NvbnRyb2xFbnRyeSJkChNNaXJyb3JlZFF1b3RhUmVjb3JkEg8KB2xpbmtfaWQYASABKAkSLwoGZW50aXR5GAIgAygLMh8ubWlsZW5hLm1ldGFkYXRhLnYxLlF1b3RhRW50aXR5EgsKA2tleRgDIAEoCWIGcHJvdG8z", [file_milena_metadata_v1_records]);
 
 /**
  * How brokers connect to the source cluster of a link.
@@ -470,6 +470,13 @@ export type MirrorTopicRecord = Message<"milena.metadata.v1.MirrorTopicRecord"> 
    * @generated from field: optional int32 first_writable_epoch = 9;
    */
   firstWritableEpoch?: number | undefined;
+
+  /**
+   * When the mirror topic was created, in milliseconds since 1970.
+   *
+   * @generated from field: int64 created_at_ms = 10;
+   */
+  createdAtMs: bigint;
 };
 
 /**
@@ -486,14 +493,14 @@ export const MirrorTopicRecordSchema: GenMessage<MirrorTopicRecord> = /*@__PURE_
  */
 export type MirrorStop = Message<"milena.metadata.v1.MirrorStop"> & {
   /**
-   * 0 if the source was truncated, 1 for an invalid batch.
+   * 0 if the source was truncated, 1 for an invalid batch, 2 if the source may have removed tombstones.
    *
    * @generated from field: int32 reason = 1;
    */
   reason: number;
 
   /**
-   * First offset that the source no longer has, or the offset of the invalid batch.
+   * First offset that the source no longer has, or the offset of the batch that was not mirrored.
    *
    * @generated from field: int64 offset = 2;
    */
@@ -556,6 +563,41 @@ export type MirrorCutover = Message<"milena.metadata.v1.MirrorCutover"> & {
  */
 export const MirrorCutoverSchema: GenMessage<MirrorCutover> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_mirror_records, 7);
+
+/**
+ * A time at which a mirror partition could not lack a tombstone or a transaction marker of its source.
+ *
+ * @generated from message milena.metadata.v1.MirrorCheckpoint
+ */
+export type MirrorCheckpoint = Message<"milena.metadata.v1.MirrorCheckpoint"> & {
+  /**
+   * The time, in milliseconds since 1970.
+   *
+   * @generated from field: int64 at_ms = 1;
+   */
+  atMs: bigint;
+
+  /**
+   * The checkpoint holds for a log that ends at this offset or later.
+   *
+   * @generated from field: int64 offset = 2;
+   */
+  offset: bigint;
+
+  /**
+   * True if an administrator has accepted that some may be missing.
+   *
+   * @generated from field: bool is_accepted = 3;
+   */
+  isAccepted: boolean;
+};
+
+/**
+ * Describes the message milena.metadata.v1.MirrorCheckpoint.
+ * Use `create(MirrorCheckpointSchema)` to create a new message.
+ */
+export const MirrorCheckpointSchema: GenMessage<MirrorCheckpoint> = /*@__PURE__*/
+  messageDesc(file_milena_metadata_v1_mirror_records, 8);
 
 /**
  * Record type 115. Replaces the mirror state of a partition. Most partitions of a read-only mirror have none.
@@ -625,6 +667,13 @@ export type MirrorPartitionRecord = Message<"milena.metadata.v1.MirrorPartitionR
    * @generated from field: milena.metadata.v1.MirrorCutover cutover = 9;
    */
   cutover?: MirrorCutover | undefined;
+
+  /**
+   * The last checkpoint; unset if there is none.
+   *
+   * @generated from field: milena.metadata.v1.MirrorCheckpoint checkpoint = 10;
+   */
+  checkpoint?: MirrorCheckpoint | undefined;
 };
 
 /**
@@ -632,7 +681,7 @@ export type MirrorPartitionRecord = Message<"milena.metadata.v1.MirrorPartitionR
  * Use `create(MirrorPartitionRecordSchema)` to create a new message.
  */
 export const MirrorPartitionRecordSchema: GenMessage<MirrorPartitionRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_mirror_records, 8);
+  messageDesc(file_milena_metadata_v1_mirror_records, 9);
 
 /**
  * An order to the leader to truncate its log before it begins to lead.
@@ -660,7 +709,7 @@ export type MirrorPartitionRecord_Truncation = Message<"milena.metadata.v1.Mirro
  * Use `create(MirrorPartitionRecord_TruncationSchema)` to create a new message.
  */
 export const MirrorPartitionRecord_TruncationSchema: GenMessage<MirrorPartitionRecord_Truncation> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_mirror_records, 8, 0);
+  messageDesc(file_milena_metadata_v1_mirror_records, 9, 0);
 
 /**
  * Record type 116. Marks an existing ACL as one that a link has created, and may delete. Any later record about the ACL,
@@ -689,7 +738,7 @@ export type MirroredAclRecord = Message<"milena.metadata.v1.MirroredAclRecord"> 
  * Use `create(MirroredAclRecordSchema)` to create a new message.
  */
 export const MirroredAclRecordSchema: GenMessage<MirroredAclRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_mirror_records, 9);
+  messageDesc(file_milena_metadata_v1_mirror_records, 10);
 
 /**
  * Record type 117. Marks an existing client quota as one that a link has set, and may change. Any later record about the
@@ -725,5 +774,5 @@ export type MirroredQuotaRecord = Message<"milena.metadata.v1.MirroredQuotaRecor
  * Use `create(MirroredQuotaRecordSchema)` to create a new message.
  */
 export const MirroredQuotaRecordSchema: GenMessage<MirroredQuotaRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_mirror_records, 10);
+  messageDesc(file_milena_metadata_v1_mirror_records, 11);
 
