@@ -1,5 +1,5 @@
 import { withLinkedClusters } from '../harness/mirror/linked-clusters.mjs';
-import { checkSourceChanges, SHORT_SESSIONS } from '../harness/mirror/source-changes.mjs';
+import { checkSourceChanges, SOURCE_SETTINGS } from '../harness/mirror/source-changes.mjs';
 
 export const title =
   'a mirror of Apache Kafka 4.4 follows or reports truncation, retention, deletion and corruption, and loses nothing silently';
@@ -11,7 +11,7 @@ export const covers = ['libs/core/mirror/', 'libs/server/mirror-fetcher/', 'libs
 
 export function run(note, { startCluster }) {
   return withLinkedClusters(
-    { startCluster, source: { version: '4.4', brokers: 3, set: SHORT_SESSIONS }, cluster: { brokers: 2 } },
+    { startCluster, source: { version: '4.4', brokers: 3, set: SOURCE_SETTINGS }, cluster: { brokers: 2 } },
     (clusters) => checkSourceChanges(clusters, note),
   );
 }

@@ -10,7 +10,15 @@ const MESSAGE_CHARACTERS_MAX = 1_000;
 
 /** A step of a round. */
 export type StepName =
-  'source' | 'topics' | 'lost-topics' | 'configs' | 'end-offsets' | 'groups' | 'tombstones' | OptionalStep['name'];
+  | 'source'
+  | 'topics'
+  | 'lost-topics'
+  | 'late-topics'
+  | 'configs'
+  | 'end-offsets'
+  | 'groups'
+  | 'tombstones'
+  | OptionalStep['name'];
 
 const CAUSES: Partial<Record<ErrorName, string>> = {
   BROKER_NOT_AVAILABLE: 'unreachable',

@@ -7,6 +7,7 @@ import type { Connector } from '@milena/platform';
 import type * as Rpc from '@milena/proto/broker/broker_mirror_coordinator';
 import type { CoordinatorContext } from './coordinator-context';
 import { OffsetCommitter } from './groups/offset-committer';
+import { OffsetRewinder } from './groups/offset-rewinder';
 import { registerLinkMetrics } from './link-metrics';
 import { LinkWorker } from './link-worker';
 import { testSource } from './source/test-source';
@@ -22,12 +23,14 @@ export class MirrorCoordinator {
   readonly #peers: BrokerPeers;
   readonly #context: CoordinatorContext;
   readonly #committer: OffsetCommitter;
+  readonly #rewinder: OffsetRewinder;
   #isClosed = false;
 
   constructor(options: MirrorCoordinatorOptions) {
     this.#peers = new BrokerPeers(options, 'mirror');
     this.#context = { ...options, peers: this.#peers };
     this.#committer = new OffsetCommitter(this.#context);
+    this.#rewinder = new OffsetRewinder(this.#context);
     registerLinkMetrics(this.#context, () => this.#workers.values());
   }
 
@@ -35,6 +38,7 @@ export class MirrorCoordinator {
   apply(delta: MetadataDelta, image: MetadataImage): void {
     if (this.#isClosed) return;
     this.#committer.apply(image);
+    this.#rewinder.apply(delta, image);
     const { nodeId } = this.#context.config;
     for (const [id, worker] of this.#workers) {
       if (image.mirrorLink(worker.link.id) !== undefined && linkCoordinator(image, worker.link.id) === nodeId) continue;
@@ -81,6 +85,7 @@ export class MirrorCoordinator {
     this.#isClosed = true;
     for (const worker of this.#workers.values()) worker.close();
     this.#workers.clear();
+    this.#rewinder.close();
     this.#peers.close();
   }
 }

@@ -19,8 +19,12 @@ import { linkAcl } from './source-kafka.mjs';
 const DIFFERS = 4;
 const ORIGINAL = ['0 a', '1 b', '2 c'];
 
-/** Broker settings with which the source notices a killed broker soon. */
-export const SHORT_SESSIONS = { 'broker.session.timeout.ms': '6000', 'zookeeper.session.timeout.ms': '6000' };
+/** Broker settings with which the source notices a killed broker soon, and compacts soon. */
+export const SOURCE_SETTINGS = {
+  'log.cleaner.backoff.ms': '500',
+  'broker.session.timeout.ms': '6000',
+  'zookeeper.session.timeout.ms': '6000',
+};
 
 /** Creates a topic on the first two brokers of the source, and waits until its records `ORIGINAL` are mirrored. */
 async function mirrorTopic(clusters, topic, config = {}) {
@@ -59,6 +63,13 @@ async function withAdmin({ cluster }, use) {
   const admin = new kafkajs.Kafka(options).admin();
   await admin.connect();
   return use(admin).finally(() => admin.disconnect());
+}
+
+function committedOffset(clusters, groupId, topic) {
+  return withAdmin(
+    clusters,
+    async (admin) => (await admin.fetchOffsets({ groupId, topics: [topic] }))[0].partitions[0].offset,
+  );
 }
 
 /** @type {Scenario} */
@@ -240,11 +251,7 @@ async function alteredBatch(clusters, topic) {
 /** @type {Scenario} */
 async function offsetBeyondTheMirror(clusters, topic) {
   const groupId = 'ahead';
-  const committed = () =>
-    withAdmin(
-      clusters,
-      async (admin) => (await admin.fetchOffsets({ groupId, topics: [topic] }))[0].partitions[0].offset,
-    );
+  const committed = () => committedOffset(clusters, groupId, topic);
   await mirrorTopic(clusters, topic);
   // Without READ the link still sees the topic and the group's offset, but cannot fetch.
   const acl = linkAcl(`DENY READ TOPIC ${topic}`);
@@ -257,8 +264,8 @@ async function offsetBeyondTheMirror(clusters, topic) {
   await untilStatus(groupId, committed, (offset) => offset === '5');
 }
 
-/** Opens a transaction with one record at the source. `end` commits it. */
-async function openTransaction({ source }, topic) {
+/** Opens a transaction at the source, with one record or else an offset of `groupId`. `end` commits it. */
+async function openTransaction({ source }, topic, groupId = '') {
   const producer = source.client.producer({
     transactionalId: topic,
     transactionTimeout: 600_000,
@@ -266,7 +273,9 @@ async function openTransaction({ source }, topic) {
   });
   await producer.connect();
   const transaction = await producer.transaction();
-  await transaction.send({ topic, messages: [{ value: 'in-transaction' }] });
+  const topics = [{ topic, partitions: [{ partition: 0, offset: '2' }] }];
+  if (groupId === '') await transaction.send({ topic, messages: [{ value: 'in-transaction' }] });
+  else await transaction.sendOffsets({ consumerGroupId: groupId, topics });
   return { end: () => transaction.commit().finally(() => producer.disconnect()) };
 }
 
@@ -283,6 +292,48 @@ async function promotionWithOpenTransaction(clusters, topic) {
   await clusters.produce(topic, 'late', 'later');
   await clusters.untilTopic(topic, ({ lateOffsetCount }) => lateOffsetCount === '2');
   deepStrictEqual(await clusters.read(topic), [...ORIGINAL, '3 in-transaction', '5 local']);
+}
+
+/**
+ * Kafka reports the pending offset of a partition without a committed one only if the request names the partition.
+ * @type {Scenario}
+ */
+async function promotionWithPendingFirstOffset(clusters, topic) {
+  await mirrorTopic(clusters, topic);
+  const transaction = await openTransaction(clusters, topic, 'pending');
+  await clusters.mirror(`promote --topic ${topic} --idle 1s --no-wait`);
+  await clusters.untilTopic(topic, ({ waitingFor }) => /group 'pending'.*unstable/i.test(waitingFor));
+  await transaction.end();
+  await clusters.untilTopic(topic, ({ state }) => state === 'STATE_PROMOTED');
+  equal(await committedOffset(clusters, 'pending', topic), '2');
+}
+
+/** @type {Scenario} */
+async function expiredTombstone(clusters, topic) {
+  const { source } = clusters;
+  const config = { 'delete.retention.ms': '100', 'segment.ms': '100', 'min.cleanable.dirty.ratio': '0' };
+  await clusters.createSourceTopics({ [topic]: { 'cleanup.policy': 'compact', ...config } });
+  const kcat = (args, input) =>
+    run('kcat', ['-b', source.nodes[0].address, '-t', topic, ...args], { input, env: { KCAT_CONFIG: undefined } });
+  const write = (line) => kcat(['-P', '-K:', '-Z'], line);
+  const sourceKeys = async () => (await kcat(['-C', '-e', '-q', '-f', '%k '])).stdout;
+  await write('deleted:a\n');
+  await clusters.untilMirrored(topic);
+  await whilePaused(clusters, topic, async () => {
+    await write('deleted:\n');
+    // Kafka cleans a log only after a segment has rolled.
+    await untilStatus(
+      topic,
+      () => write('other:b\n').then(sourceKeys),
+      (keys) => !keys.includes('deleted'),
+    );
+  });
+  const { stop } = await clusters.untilPartition(topic, (partition) => partition.stop !== undefined);
+  deepStrictEqual(stop, { reason: 'REASON_TOMBSTONES_EXPIRED', offset: '1', endOffset: '1' });
+  match((await clusters.mirror('resume')).stderr, /stays stopped/);
+  deepStrictEqual(await clusters.read(topic), ['0 a']);
+  match((await clusters.mirror(`resume --topic ${topic}`)).stderr, /may retain deleted keys/);
+  await clusters.untilMirrored(topic);
 }
 
 /** @type {Scenario} */
@@ -351,6 +402,8 @@ const SCENARIOS = [
   alteredBatch,
   offsetBeyondTheMirror,
   promotionWithOpenTransaction,
+  promotionWithPendingFirstOffset,
+  expiredTombstone,
   failoverWithOpenTransaction,
   uncleanElection,
 ];

@@ -1,6 +1,6 @@
 import { listGroups, offsetFetch } from '@milena/kafka-protocol';
 import { linkCoordinator } from '@milena/mirror';
-import { errorCode } from '@milena/model';
+import { errorCode, offset } from '@milena/model';
 import { CoordinatedLink } from '../testing/coordinated-link';
 import { LINK } from '../testing/mirror-fixture';
 
@@ -9,6 +9,55 @@ async function compare(fixture: CoordinatedLink) {
   const compared = await fixture.time.resolve(fixture.coordinator.compareOffsets(request));
   return compared.ok ? compared.value : compared.error;
 }
+
+/** Mirrors offsets 1 and 5 of two groups. The source then hangs, and the mirror is stopped to be truncated to 3. */
+async function stoppedAtTruncation() {
+  const fixture = await CoordinatedLink.start();
+  await fixture.source.produced(1, ['d', 'e']);
+  await fixture.commit(fixture.source, 'behind', 1);
+  await fixture.commit(fixture.source, 'g', 5, 'note');
+  await fixture.link();
+  fixture.hung.add(1).add(2);
+  await fixture.rounds();
+  const stop = { reason: 'source-truncated', offset: offset(3), endOffset: offset(5), message: '' } as const;
+  const losses = { missedOffsetCount: 0, missedEndOffset: offset(0), truncatedOffsetCount: 0, lastLossAtMs: -1 };
+  const key = { topicId: fixture.mirror()!.topicId, partitionId: 0 };
+  fixture.log.append([
+    { type: 'MirrorPartitionRecord', ...key, ...losses, stop, truncation: undefined, cutover: undefined },
+  ]);
+  return fixture;
+}
+
+describe('a group offset beyond a truncation', () => {
+  it('moves back without the source', async () => {
+    const fixture = await stoppedAtTruncation();
+    fixture.change({ action: 'resume', truncates: true });
+    await fixture.time.advance(200);
+    expect([await fixture.committed('g'), await fixture.committed('behind')]).toEqual(['3', '1']);
+  });
+
+  it('moves back at a failover if it arrived late, and a later commit stays', async () => {
+    const fixture = await stoppedAtTruncation();
+    fixture.change({ action: 'resume', truncates: true });
+    await fixture.time.advance(200);
+    await fixture.commit(fixture, 'g', 5);
+    await fixture.time.advance(10);
+    fixture.change({ action: 'failover', cutovers: [] });
+    await fixture.time.advance(10);
+    await fixture.commit(fixture, 'local', 4);
+    await fixture.time.advance(1_000);
+    expect([await fixture.committed('g'), await fixture.committed('local')]).toEqual(['3', '4']);
+  });
+
+  it('moves back after a restart of the brokers', async () => {
+    const fixture = await stoppedAtTruncation();
+    for (const id of [1, 2]) fixture.kill(id);
+    fixture.change({ action: 'resume', truncates: true });
+    await fixture.start(1, 2);
+    await fixture.rounds(3);
+    expect(await fixture.committed('g')).toBe('3');
+  });
+});
 
 describe('the group offsets of a link', () => {
   it.each([7, 9])('follow the source with OffsetFetch %i, up to the end of the mirror', async (version) => {

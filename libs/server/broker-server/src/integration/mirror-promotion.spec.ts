@@ -1,5 +1,5 @@
 import { listGroups, metadata, offsetFetch } from '@milena/kafka-protocol';
-import { errorCode, type ErrorName } from '@milena/model';
+import { errorCode, type ErrorName, type ProducerId } from '@milena/model';
 import { createRecordingTracer } from '@milena/platform/testing';
 import { endTransaction, testUuid, TOPIC, writeInTransaction } from '@milena/replica-manager/testing';
 import { CoordinatedLink } from '../testing/coordinated-link';
@@ -48,7 +48,11 @@ describe('a promotion', () => {
     await source.produced(1, ['late', 'later']);
     fixture.createSourceTopic('other', testUuid(51));
     await fixture.rounds(2);
-    expect(fixture.status).toMatchObject({ promotions: [], warnings: [{ kind: 'source-written', offsetCount: 2 }] });
+    expect(fixture.status).toMatchObject({
+      promotions: [],
+      warnings: expect.arrayContaining([expect.objectContaining({ kind: 'source-written', offsetCount: 2 })]),
+    });
+    expect(fixture.warnings.toSorted()).toEqual(['source-written events', 'topic-skipped other']);
     expect(fixture.mirror('other')).toBeUndefined();
     expect(tracer.outline(tracer.spans.find(({ name }) => name === 'promote')!)).toEqual([
       'promote',
@@ -104,6 +108,25 @@ describe('a promotion', () => {
     fixture.rewrite(offsetFetch, undefined);
     expect(await promoted(fixture)).toBe(true);
     expect(fixture.log.image.mirrorLink(LINK.id)?.state).toBe('active');
+  });
+
+  it.each([7, 9])("waits for a transaction with a group's first offset, with OffsetFetch %i", async (version) => {
+    const fixture = await CoordinatedLink.start();
+    fixture.limitVersion(offsetFetch, version);
+    await fixture.link();
+    const groups = await fixture.groupsOf(fixture.source, 'g');
+    const transaction = { producerId: 7 as ProducerId, producerEpoch: 0 };
+    const topics = [{ topic: TOPIC.name, partitions: [{ partition: 0, offset: 2, leaderEpoch: -1, metadata: '' }] }];
+    await fixture.time.resolve(
+      groups.commitOffsets({ groupId: 'g', generationId: -1, memberId: '', topics, transaction }),
+    );
+    fixture.promote({ idleMs: 0 });
+    await fixture.rounds(3);
+    expect(waitingFor(fixture)).toEqual(['group-offsets']);
+    const end = { ...transaction, outcome: 'commit', coordinatorEpoch: 0, endsEpoch: false } as const;
+    await fixture.time.resolve(groups.endTransaction(groups.partitionFor('g'), end, 1_000));
+    expect(await promoted(fixture)).toBe(true);
+    expect(await fixture.committed('g')).toBe('2');
   });
 
   it('waits while the list of all source topics lacks its topic, whose offsets would be left out', async () => {

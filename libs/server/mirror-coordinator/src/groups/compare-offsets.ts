@@ -38,7 +38,7 @@ export async function compareOffsets(
     source: source.value,
     topics,
     isSelected: (groupId) => (afterGroupId === '' || groupId > afterGroupId) && isInLink(groupId),
-    knownGroupIds: [],
+    knownGroupIds: new Set(),
     pick: (groupIds) => {
       const page = [...groupIds].sort().slice(0, GROUPS_PER_PAGE);
       if (page.length < groupIds.length) nextAfter = page.at(-1) ?? '';

@@ -54,7 +54,7 @@ export class OffsetCommitter {
     // a group that has had members here is taken to be ahead on purpose.
     const hasMoved = (group?.consumer ?? group?.streams ?? group?.metadata) !== undefined;
     const retentionMs = config.server.number('offsets.retention.minutes') * 60_000;
-    const times = { ...request, refreshBeforeMs: platform.clock.wallMs() - retentionMs * REFRESH_SHARE };
+    const refreshBeforeMs = platform.clock.wallMs() - retentionMs * REFRESH_SHARE;
     const commits: { topic: string; partition: number; offset: number; metadata: string }[] = [];
     const differences: GroupOutcome['differences'][number][] = [];
     let aheadCount = 0;
@@ -69,6 +69,9 @@ export class OffsetCommitter {
         continue;
       }
       const hasChanged = source.hasChanged || (source.isFirstSync && !hasMoved);
+      // An offset that is right again after a truncation needs a later timestamp, or `OffsetRewinder` would move it back.
+      const lossMs = this.context.image().mirrorPartition(source.topicId, source.partition)?.lastLossAtMs ?? -1;
+      const times = { endsReadAtMs: request.endsReadAtMs, refreshBeforeMs: Math.max(refreshBeforeMs, lossMs + 1) };
       const wanted = offsetToCommit({ ...source, hasChanged }, local, times);
       if (wanted !== undefined) commits.push({ topic, partition: source.partition, ...wanted });
       else if (local !== undefined && local.offset > source.sourceOffset) aheadCount += 1;

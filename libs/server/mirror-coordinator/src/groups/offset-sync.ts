@@ -1,7 +1,7 @@
 import type { Plain } from '@milena/cluster-protocol';
 import { isReadOnlyMirror } from '@milena/metadata';
 import { compileSelector, type LinkTopic } from '@milena/mirror';
-import { errorInfo, success, type ErrorName, type Failure, type Result, type Uuid } from '@milena/model';
+import { errorInfo, NO_OFFSET, success, type ErrorName, type Failure, type Result, type Uuid } from '@milena/model';
 import { SerialQueue, TimeSlicer } from '@milena/platform';
 import type * as Rpc from '@milena/proto/broker/broker_mirror_coordinator';
 import { readMirrorStatuses } from '../read-mirror-statuses';
@@ -69,7 +69,7 @@ export class OffsetSync {
     await this.#forget(round, isSelected);
     if (topics.size === 0 || round.link.settings.groups.include.length === 0) return undefined;
     const header = this.beginRead(round);
-    const knownGroupIds = this.#synced.keys();
+    const knownGroupIds = new Set(this.#synced.keys());
     const query = { source, topics, isSelected, knownGroupIds, pick: (all: readonly string[]) => all, requireStable };
     const read = await readGroupOffsets(round, query);
     const endsReadAtMs = round.platform.clock.wallMs();
@@ -108,6 +108,10 @@ export class OffsetSync {
   }
 
   async #commit(round: Round, header: Parameters<typeof sendOffsets>[1], groups: readonly GroupOffsets<Offset>[]) {
+    // If the response is lost and the source returns to the former offset, that must count as a change too.
+    for (const { groupId, offsets } of groups)
+      for (const offset of offsets.filter(({ hasChanged }) => hasChanged))
+        this.#synced.get(groupId)?.offsets.set(offsetKey(offset), { ...offset, sourceOffset: NO_OFFSET });
     const sent = await sendOffsets(round, header, groups);
     let failed: Failure | undefined = sent.error;
     for (const { groupId, offsets, error, aheadCount } of sent.outcomes) {

@@ -5,6 +5,9 @@ import type { Round } from '../round/round';
 import { describeSource, sourceTopicOf, type SourceCluster } from '../source/describe-source';
 import { fetchSourceOffsets, listSourceGroups, type SourceOffset } from '../source/source-groups';
 
+/** Limit on groups times partitions in a read of stable offsets. 10,000 of each would be gigabytes. */
+const NAMED_PARTITIONS_MAX = 250_000;
+
 /** Which offsets to read. */
 interface GroupQuery {
   readonly source: SourceCluster;
@@ -12,7 +15,7 @@ interface GroupQuery {
   readonly topics: ReadonlyMap<string, LinkTopic>;
   readonly isSelected: (groupId: string) => boolean;
   /** Groups that had offsets before. They are read even if no broker lists them. */
-  readonly knownGroupIds: Iterable<string>;
+  readonly knownGroupIds: ReadonlySet<string>;
   /** Picks the groups to read from the listed ones. */
   readonly pick: (groupIds: readonly string[]) => readonly string[];
   readonly requireStable: boolean;
@@ -45,7 +48,8 @@ export async function readGroupOffsets(round: Round, query: GroupQuery): Promise
   for (const groupId of listed.error === undefined ? query.knownGroupIds : [])
     if (isSelected(groupId) && !listed.groups.has(groupId))
       for (const broker of source.brokers.values()) candidates.push([groupId, broker]);
-  const fetched = await fetchSourceOffsets(client, candidates, { isWanted: (name) => topics.has(name), requireStable });
+  const namingGroupIds = new Set(requireStable ? likeliestToCommit(listed.groups, query) : []);
+  const fetched = await fetchSourceOffsets(client, candidates, { topics, requireStable, namingGroupIds });
 
   // Offsets name their topic, so they may be those of a topic that has been re-created since `source` was read.
   const after = await describeSource(client, [
@@ -72,6 +76,17 @@ export async function readGroupOffsets(round: Round, query: GroupQuery): Promise
     else round.warn({ kind: 'group-skipped', groupId, message: `${message} ${ADVICE}`, blocksPromotion: true });
   }
   return { groups, error };
+}
+
+/** Returns as many groups as `NAMED_PARTITIONS_MAX` allows: first those with members, then those without known offsets. */
+function likeliestToCommit(
+  groups: ReadonlyMap<string, { readonly hasMembers: boolean }>,
+  { topics, knownGroupIds }: GroupQuery,
+): readonly string[] {
+  const partitionCount = [...topics.values()].reduce((sum, each) => sum + each.partitionCount, 0);
+  const rank = (groupId: string) => (groups.get(groupId)?.hasMembers === true ? 0 : knownGroupIds.has(groupId) ? 2 : 1);
+  const ranked = [...groups.keys()].sort((left, right) => rank(left) - rank(right));
+  return ranked.slice(0, Math.ceil(NAMED_PARTITIONS_MAX / partitionCount));
 }
 
 const ADVICE = "Grant the link's user DESCRIBE on the group, or exclude the group from the link.";

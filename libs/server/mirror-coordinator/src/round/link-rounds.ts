@@ -10,6 +10,7 @@ import { ConfigSync } from './config-sync';
 import { KnownSourceEnds } from './known-source-ends';
 import { LostTopics } from './lost-topics';
 import { OPTIONAL_STEPS } from './optional-steps';
+import { reportLateTopics } from './report-late-topics';
 import type { LocalRound, Round, Warning } from './round';
 import { syncTopics } from './sync-topics';
 
@@ -47,7 +48,7 @@ export class LinkRounds {
     const { link } = round;
     const beganMs = Math.floor(round.platform.clock.wallMs());
     const optional = OPTIONAL_STEPS.filter(({ isEnabled }) => isEnabled(link)).map(({ name }) => name);
-    this.report.retain(isSyncing(link) ? [...SYNC_STEPS, ...optional] : ['end-offsets', 'tombstones']);
+    this.report.retain(isSyncing(link) ? [...SYNC_STEPS, ...optional] : ['end-offsets', 'tombstones', 'late-topics']);
     const [reached] = await Promise.all([
       link.state === 'paused'
         ? success(undefined)
@@ -71,7 +72,9 @@ export class LinkRounds {
       this.#step(round, 'end-offsets', (step) =>
         this.sourceEnds.update(step, source.value, linkTopics(image(), link.id)),
       ),
-      isSyncing(link) && this.#sync(round, source.value),
+      isSyncing(link)
+        ? this.#sync(round, source.value)
+        : this.#step(round, 'late-topics', (step) => reportLateTopics(step, source.value)),
     ]);
     // The old metadata of one broker may be the cause.
     const { errors, warnings } = this.report;

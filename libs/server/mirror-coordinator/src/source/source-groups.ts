@@ -4,6 +4,8 @@ import { failure, inBatches, success, type Endpoint, type Failure, type Result }
 import type { SourceCluster } from './describe-source';
 
 const GROUPS_PER_REQUEST = 200;
+/** In the size of a request, this many named partitions count as one group. */
+const PARTITIONS_PER_GROUP = 100;
 /** The first version of OffsetFetch that takes several groups (KIP-709), and the last one that names topics. */
 const OFFSET_FETCH_VERSIONS = { batched: 8, last: 9 };
 
@@ -24,15 +26,27 @@ export interface SourceOffset {
 
 /** What to read of the groups of a source cluster. */
 interface OffsetQuery {
-  readonly isWanted: (topic: string) => boolean;
+  /** The wanted topics, by name. */
+  readonly topics: ReadonlyMap<string, { readonly partitionCount: number }>;
   /** Whether a group fails with UNSTABLE_OFFSET_COMMIT while a transaction commits one of its offsets (KIP-447). */
   readonly requireStable: boolean;
+  /**
+   * The groups for which all partitions of `topics` are named. Otherwise the source reports only partitions that have a
+   * committed offset, and so hides a transaction that commits the first one.
+   */
+  readonly namingGroupIds: ReadonlySet<string>;
 }
 
 /** Results by group id. `error` is set if groups may be missing. */
 interface ByGroup<Value> {
   readonly groups: Map<string, Value>;
   readonly error: Failure | undefined;
+}
+
+interface GroupRequest {
+  readonly groupId: string;
+  /** Null for the partitions that have a committed offset. */
+  readonly topics: readonly { readonly name: string; readonly partitionIndexes: readonly number[] }[] | null;
 }
 
 type FetchedGroup = Pick<ResponseOf<typeof offsetFetch>['groups'][number], 'groupId' | 'errorCode'> & {
@@ -85,15 +99,22 @@ export async function fetchSourceOffsets(
   }
   const groups = new Map<string, Result<readonly SourceOffset[]>>();
   let error: Failure | undefined;
+  const named = [...(query.namingGroupIds.size > 0 ? query.topics : [])].map(([name, { partitionCount }]) => ({
+    name,
+    partitionIndexes: Array.from({ length: partitionCount }, (_, index) => index),
+  }));
+  const namedWeight = named.reduce((sum, each) => sum + each.partitionIndexes.length, 0) / PARTITIONS_PER_GROUP;
+  const requestOf = (groupId: string) => ({ groupId, topics: query.namingGroupIds.has(groupId) ? named : null });
+  const weightOf = ({ topics }: GroupRequest) => (topics === null ? 1 : Math.max(1, namedWeight));
   const fetchFrom = async ([broker, groupIds]: readonly [Endpoint, readonly string[]]): Promise<void> => {
-    for (const batch of inBatches(groupIds, GROUPS_PER_REQUEST, () => 1)) {
+    for (const batch of inBatches(groupIds.map(requestOf), GROUPS_PER_REQUEST, weightOf)) {
       const fetched = await client.withBroker(broker, 'group', (each) => fetchBatch(each, batch, query));
       if (!fetched.ok) {
         error ??= prefixed('Cannot fetch group offsets from the source', fetched.error);
         return;
       }
       const byId = new Map(fetched.value.map((group) => [group.groupId, group]));
-      for (const groupId of batch) {
+      for (const { groupId } of batch) {
         const offsets = offsetsOf(byId.get(groupId), query);
         if (!groups.has(groupId) || offsets.ok || offsets.error.code !== 'NOT_COORDINATOR')
           groups.set(groupId, offsets);
@@ -106,32 +127,32 @@ export async function fetchSourceOffsets(
 
 async function fetchBatch(
   connection: BrokerConnection,
-  groupIds: readonly string[],
+  requests: readonly GroupRequest[],
   { requireStable }: OffsetQuery,
 ): Promise<Result<readonly FetchedGroup[]>> {
   const opened = await connection.opened;
   if (!opened.ok) return opened;
   if (connection.supports(offsetFetch, OFFSET_FETCH_VERSIONS.batched)) {
-    const body = { groups: groupIds.map((groupId) => ({ groupId, topics: null })), requireStable };
+    const body = { groups: requests, requireStable };
     const response = await connection.request(offsetFetch, body, { versionMax: OFFSET_FETCH_VERSIONS.last });
     return response.ok ? success(response.value.groups) : response;
   }
   const groups: FetchedGroup[] = [];
-  for (const groupId of groupIds) {
-    const response = await connection.request(offsetFetch, { groupId, topics: null, requireStable });
+  for (const { groupId, topics } of requests) {
+    const response = await connection.request(offsetFetch, { groupId, topics, requireStable });
     if (!response.ok) return response;
     groups.push({ ...response.value, groupId });
   }
   return success(groups);
 }
 
-function offsetsOf(group: FetchedGroup | undefined, { isWanted }: OffsetQuery): Result<readonly SourceOffset[]> {
+function offsetsOf(group: FetchedGroup | undefined, { topics }: OffsetQuery): Result<readonly SourceOffset[]> {
   if (group === undefined) return failure('NOT_COORDINATOR', 'the response lacks the group');
   const checked = responseResult(group);
   if (!checked.ok) return checked.error.code === 'GROUP_ID_NOT_FOUND' ? success([]) : checked;
   const offsets: SourceOffset[] = [];
   for (const { name: topic, partitions } of group.topics) {
-    for (const entry of isWanted(topic) ? partitions : []) {
+    for (const entry of topics.has(topic) ? partitions : []) {
       const committed = responseResult(entry);
       if (!committed.ok) return committed;
       // A client may commit any number. One beyond the safe integers is beyond every log, too.

@@ -1,11 +1,12 @@
 import type { Plain } from '@milena/cluster-protocol';
 import { compileTopicSelector } from '@milena/mirror';
-import { failure, isClusterId, success, ZERO_UUID, type Failure, type Result } from '@milena/model';
+import { failure, isClusterId, success, ZERO_UUID, type Result } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
 import type * as Rpc from '@milena/proto/broker/broker_mirror_coordinator';
 import type { CoordinatorContext } from '../coordinator-context';
 import { clipMessage } from '../link-report';
 import { withoutIdMessage } from '../round/sync-topics';
+import { connectionProblem } from './connection-problem';
 import { describeSource } from './describe-source';
 
 /** Each bootstrap server that hangs takes a connection timeout, and the gateway waits for 30 s. */
@@ -57,21 +58,4 @@ async function selectTopics(
     topics.push({ name, partitionCount: topic.value.partitions.length });
   }
   return success({ clusterId, topics: topics.sort((left, right) => (left.name < right.name ? -1 : 1)) });
-}
-
-/** Explains a failed connection, with the client property to check. The runtime's own messages do not name it. */
-function connectionProblem(
-  { code, message }: Failure,
-  { tls, sasl }: Plain<Rpc.TestMirrorSourceRequest>['connection'],
-): string {
-  if (code === 'UNSUPPORTED_SASL_MECHANISM')
-    return `The source's listener does not support ${sasl?.mechanism}. Check sasl.mechanism.`;
-  if (code === 'SASL_AUTHENTICATION_FAILED')
-    return `The source has rejected the ${sasl?.mechanism} credentials of user '${sasl?.username}': ${message}`;
-  if (tls !== undefined && /self.signed|issuer|first certificate/.test(message))
-    return `Cannot trust the source: ${message.replace(/; if the root CA.*/, '')}. Set ssl.truststore.location to its CA certificate.`;
-  const isMismatch = code === 'ILLEGAL_SASL_STATE' || /closed the connection|packet length|TLS|SSL/.test(message);
-  const protocol = sasl === undefined ? (tls ? 'SSL' : 'PLAINTEXT') : `SASL_${tls ? 'SSL' : 'PLAINTEXT'}`;
-  const advice = isMismatch ? `. The link uses security.protocol=${protocol}; check that the listener does too.` : '';
-  return `Cannot reach the source cluster: ${message}${advice}`;
 }

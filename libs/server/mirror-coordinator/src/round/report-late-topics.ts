@@ -1,0 +1,22 @@
+import { compileTopicSelector } from '@milena/mirror';
+import { success, type Result } from '@milena/model';
+import { TimeSlicer } from '@milena/platform';
+import type { SourceCluster } from '../source/describe-source';
+import type { Round } from './round';
+
+/** Reports the selected source topics that a promoted or failed-over link will never mirror. */
+export async function reportLateTopics(round: Round, source: SourceCluster): Promise<Result<void>> {
+  const { link, config, platform } = round;
+  const image = round.image();
+  const isSelected = compileTopicSelector(link.settings, config.server.string('schema.registry.topic'));
+  const slicer = new TimeSlicer(platform);
+  for (const [name, found] of source.topics) {
+    if (slicer.isDue()) await slicer.pause();
+    if (!found.ok || found.value.isInternal) continue;
+    const mirror = image.mirrorTopic(image.topicByName(name)?.id ?? '');
+    if (mirror?.sourceTopicId === found.value.id || !isSelected(name)) continue;
+    const message = `Topic '${name}' of the source is not mirrored, because the link is ${link.state}. Move the clients that still use it there.`;
+    round.warn({ kind: 'topic-skipped', topic: name, message });
+  }
+  return success(undefined);
+}
