@@ -1,3 +1,4 @@
+import type { Uuid } from '@milena/model';
 import { sleep } from '@milena/platform';
 import { findUnhealthy } from '../checkers/find-unhealthy';
 import { MirrorCheckers } from '../checkers/mirror/mirror-checkers';
@@ -134,7 +135,8 @@ class MirroredClusters {
     await this.#until(run, 'MR9: not every local write was acknowledged', mirrorTraffic.stop());
     await this.#untilNone(run, () => findUnhealthy(mirror.brokers, mirror.image()));
     await this.#until(run, 'MR8: not every partition could be read to its end', mirrorTraffic.conclude());
-    await this.#until(run, 'a group had no coordinator', Promise.all(this.#groups.map((group) => group.conclude())));
+    const concluded = Promise.all(this.#groups.map((group) => group.conclude()));
+    await this.#until(run, 'MR6: a group had no coordinator, or stayed beyond the cutover', concluded);
     await this.#untilNone(run, () => findUnequalReplicas(mirror));
     this.#checkState();
   }
@@ -240,11 +242,11 @@ class MirroredClusters {
   #checkState(): void {
     const { world, mirror, checkers } = this;
     const { brokers, truth } = mirror;
+    const isDeleted = (id: Uuid | undefined) => id !== undefined && truth.image.topicById(id) === undefined;
     for (const partition of mirrorPartitionsOf(truth.image)) {
       const history = checkers.mirrorOf(partition);
-      const topicId = truth.image.topicByName(partition.topic)?.id;
       // A broker that has missed the re-creation of a topic still has the directory of the former one.
-      const current = brokers.filter((node) => node.replica(partition)?.topicId === topicId);
+      const current = brokers.filter((node) => !isDeleted(node.replica(partition)?.topicId));
       if (history?.options.source.isCompacted !== false) checkCompactedReplicasMatch(world, current, [partition]);
       else checkReplicasMatch(world, current, [partition], (_, { baseOffset }) => baseOffset < history.logStartMax);
     }

@@ -37,14 +37,14 @@ export class SourceCommits {
   }
 
   /**
-   * Returns a function that gives the lowest offset which the source may have had at any time since this call; -1 for
-   * none. A request without a response may take effect late.
+   * Returns a function that gives the offsets which the source may have had at any time since this call; -1 for none. A
+   * request without a response may take effect late.
    */
-  watchLowest(): () => number {
+  watchPossible(): () => readonly number[] {
     const safeFrom = this.#safeFrom;
     const last = this.#commits.findLastIndex(({ isAcknowledged }) => isAcknowledged);
-    if (last < safeFrom) return () => -1;
+    if (last < safeFrom) return () => [-1, ...this.#commits.map(({ offset }) => offset)];
     const isPossible = ({ isAcknowledged }: Commit, at: number) => at >= last || (at >= safeFrom && !isAcknowledged);
-    return () => Math.min(...this.#commits.filter(isPossible).map(({ offset }) => offset));
+    return () => this.#commits.filter(isPossible).map(({ offset }) => offset);
   }
 }

@@ -1,5 +1,5 @@
 import { offsetCommit } from '@milena/kafka-protocol';
-import type { TopicPartition } from '@milena/model';
+import { NO_OFFSET, type TopicPartition } from '@milena/model';
 import { MIRROR } from '../../checkers/mirror/invariants';
 import type { MirrorCheckers } from '../../checkers/mirror/mirror-checkers';
 import { SourceCommits } from '../../checkers/mirror/source-commits';
@@ -28,8 +28,8 @@ export class MirroredGroup {
   readonly #stream: ChoiceStream<GroupAction>;
   readonly #atSource: readonly [KafkaClient, CoordinatorLookup];
   readonly #atMirror: readonly [KafkaClient, CoordinatorLookup];
-  /** Returns the lowest offset that the source has had since the last request for a promotion. */
-  #lowestSinceRequest = (): number => -1;
+  /** Returns the offsets that the source may have had since the last request for a promotion. */
+  #sinceRequest = (): readonly number[] => [];
   /** The last commit, if the link was sure to see it as a change. */
   #final: number | undefined;
 
@@ -49,7 +49,7 @@ export class MirroredGroup {
     let promotionId: string | undefined;
     mirror.truth.watch(() => {
       const id = this.#topic?.promotion?.id;
-      if (id !== promotionId) this.#lowestSinceRequest = this.#commits.watchLowest();
+      if (id !== promotionId) this.#sinceRequest = this.#commits.watchPossible();
       promotionId = id;
     });
   }
@@ -94,18 +94,28 @@ export class MirroredGroup {
     if (isReadOnly && this.#commits.latest !== before) this.#final = this.#commits.latest;
   }
 
-  /** Checks the offset that a promotion has left, once the mirror is healthy. */
+  /** Resolves when the offset is not beyond the cutover, and checks the one that a promotion has left. */
   async conclude(): Promise<void> {
-    const { checkers, partition, mirror, group } = this.options;
-    const offset = await this.#fetch();
-    const topic = this.#topic;
-    if (topic?.state !== 'promoted') return;
-    const end = mirror.image().mirrorPartition(topic.topicId, partition.partition)?.cutover?.mirrorEndOffset ?? 0;
-    const expected = this.#final ?? Math.min(end, this.#lowestSinceRequest());
-    if (this.#final === undefined ? offset >= expected : offset === expected) return;
-    checkers
-      .mirrorOf(partition)
-      ?.report(MIRROR.promotion, `${group} is at ${offset}, but at the source at ${expected}`);
+    const { checkers, partition, group } = this.options;
+    let offset = await this.#fetch();
+    while (this.#cutoverEnd === undefined || offset > this.#cutoverEnd) {
+      await this.#atMirror[0].pause(100);
+      offset = await this.#fetch();
+    }
+    if (this.#topic?.state !== 'promoted') return;
+    const end = this.#cutoverEnd;
+    const expected =
+      this.#final === undefined ? this.#sinceRequest().map((each) => Math.min(end, each)) : [this.#final];
+    if (expected.includes(offset)) return;
+    const message = `${group} is at ${offset}, but at the source at ${[...new Set(expected)].join(' or ')}`;
+    checkers.mirrorOf(partition)?.report(MIRROR.promotion, message);
+  }
+
+  /** The end of the mirrored records; undefined until the leader has reported it, and Infinity without a mirror. */
+  get #cutoverEnd(): number | undefined {
+    const { mirror, partition } = this.options;
+    const cutover = mirror.image().mirrorPartition(this.#topic?.topicId ?? '', partition.partition)?.cutover;
+    return cutover?.mirrorStableOffset === NO_OFFSET ? undefined : (cutover?.mirrorEndOffset ?? Infinity);
   }
 
   get #topic() {
