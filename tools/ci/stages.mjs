@@ -42,6 +42,7 @@ const quick = {
   failFast: true,
   steps: [
     { command: 'npm run -s check' },
+    { command: 'npm run -s docs -- --build' },
     { command: 'npm run -s audit -- --if-served' },
     { command: `npm test -- --json --outputFile=${REPORTS}/jest.json`, report: `${REPORTS}/jest.json` },
   ],

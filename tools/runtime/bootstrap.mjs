@@ -85,7 +85,7 @@ function takes(lock, mine) {
   return false;
 }
 
-function installOnce(directory, node, fingerprint, { prepare = () => {}, omitsDev = false }) {
+function installOnce(directory, node, fingerprint, { what, prepare = () => {}, omitsDev = false }) {
   const stamp = join(directory, 'node_modules', '.install-stamp');
   const wanted = omitsDev ? `${fingerprint} without dev` : fingerprint;
   // A complete installation serves every command.
@@ -93,7 +93,7 @@ function installOnce(directory, node, fingerprint, { prepare = () => {}, omitsDe
   if (isInstalled()) return;
   alone(() => {
     if (isInstalled()) return;
-    console.error(`milena: installing ${directory === root ? 'dependencies' : `Node ${pinnedVersion}`}`);
+    console.error(`milena: installing ${what}`);
     rmSync(stamp, { force: true });
     prepare();
     npmCi(node, directory, omitsDev);
@@ -108,8 +108,20 @@ const hashOf = (file) => createHash('sha256').update(readFileSync(file)).digest(
  * `omitsDev` it leaves out the development tools, which are more than half of the files.
  */
 export function bootstrap({ omitsDev }) {
+  exitIfNpmFails(() => installAll(omitsDev));
+}
+
+/** Installs the locked dependencies of a tool outside the npm workspaces, if they are missing or stale. */
+export function installTool(directory) {
+  const lock = hashOf(join(root, directory, 'package-lock.json'));
+  exitIfNpmFails(() =>
+    installOnce(join(root, directory), runtimeNode(), lock, { what: `the dependencies of ${directory}` }),
+  );
+}
+
+function exitIfNpmFails(install) {
   try {
-    installAll(omitsDev);
+    install();
   } catch (error) {
     if (!(error instanceof InstallFailed)) throw error;
     process.exit(error.exitCode); // npm has printed the reason
@@ -123,8 +135,11 @@ function installAll(omitsDev) {
       for (const name of ['package.json', 'package-lock.json'])
         cpSync(join(manifest, name), join(runtimeDirectory, name));
     };
-    installOnce(runtimeDirectory, process.execPath, hashOf(join(manifest, 'package-lock.json')), { prepare });
+    installOnce(runtimeDirectory, process.execPath, hashOf(join(manifest, 'package-lock.json')), {
+      what: `Node ${pinnedVersion}`,
+      prepare,
+    });
   }
   const lock = hashOf(join(root, 'package-lock.json'));
-  installOnce(root, runtimeNode(), `${lock} ${pinnedVersion ?? 'own'}`, { omitsDev });
+  installOnce(root, runtimeNode(), `${lock} ${pinnedVersion ?? 'own'}`, { what: 'dependencies', omitsDev });
 }

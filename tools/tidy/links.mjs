@@ -3,15 +3,18 @@ import { dirname, join } from 'node:path';
 
 const withoutCodeBlocks = (markdown) => markdown.replace(/^ *```[^]*?^ *```/gm, '');
 
+/** The anchor that GitHub generates for the text of a heading. */
+export const slugOf = (heading) =>
+  heading
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}_ -]/gu, '')
+    .replaceAll(' ', '-');
+
 /** The anchors that GitHub generates for the headings of a page. A repeated heading gets the suffix -1, -2 and so on. */
-function anchorsOf(markdown) {
+export function anchorsOf(markdown) {
   const anchors = new Set();
   for (const [, heading] of withoutCodeBlocks(markdown).matchAll(/^#{1,6} +(.+)$/gm)) {
-    const slug = heading
-      .replace(/\]\([^)]*\)/g, '')
-      .toLowerCase()
-      .replace(/[^\p{L}\p{N}_ -]/gu, '')
-      .replaceAll(' ', '-');
+    const slug = slugOf(heading.replace(/\]\([^)]*\)/g, ''));
     let anchor = slug;
     for (let repeats = 1; anchors.has(anchor); repeats++) anchor = `${slug}-${repeats}`;
     anchors.add(anchor);

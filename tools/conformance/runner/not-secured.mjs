@@ -20,7 +20,12 @@ export const NOT_SECURED = {
     'security/expensive-requests',
     'security/long-lived-connections',
   ],
-  'starts no cluster': ['deployment/helm-template', 'security/dependency-audit', 'tiered-storage/s3-contract'],
+  'starts no cluster': [
+    'deployment/helm-template',
+    'docs/site',
+    'security/dependency-audit',
+    'tiered-storage/s3-contract',
+  ],
   'compares with, or starts from, an Apache Kafka or ZooKeeper that the case configures': [
     'adoption/',
     'differential/',
