@@ -1,8 +1,9 @@
 import { lazy, type ComponentType } from 'react';
+import type { HELP_BY_SECTION } from '../help/manual-pages';
 
 /** An entry of the navigation. Its page handles `path` and every path below it. */
 interface Section {
-  readonly path: string;
+  readonly path: keyof typeof HELP_BY_SECTION;
   readonly label: string;
   /** An SVG path in a box of 24 by 24. */
   readonly icon: string;

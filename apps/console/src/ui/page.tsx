@@ -1,5 +1,7 @@
 import { useEffect, type ReactNode } from 'react';
 import { Link, useLocation } from 'wouter';
+import { HelpLink } from '../help/help-link';
+import { helpFor } from '../help/manual-pages';
 import { Empty } from './notices';
 
 interface PageProps {
@@ -14,6 +16,7 @@ interface PageProps {
 
 /** The heading and the content of a view. It also sets the title of the browser tab. */
 export function Page({ title, parent, description, actions, children }: PageProps): ReactNode {
+  const [location] = useLocation();
   useEffect(() => {
     document.title = `${title} · Milena`;
     scrollTo(0, 0);
@@ -26,7 +29,10 @@ export function Page({ title, parent, description, actions, children }: PageProp
           <h1>{title}</h1>
           {description && <p className="muted">{description}</p>}
         </div>
-        <div className="row">{actions}</div>
+        <div className="row">
+          {actions}
+          <HelpLink page={helpFor(location)} label="Help" />
+        </div>
       </div>
       {children}
     </>

@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import { startCluster } from '../cluster.mjs';
 
 const SETTINGS = [
+  'admin.docs.url=http://docs.example/milena',
   'admin.trace.url.template=http://jaeger.example/trace/{trace_id}',
   'group.initial.rebalance.delay.ms=0',
   'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',

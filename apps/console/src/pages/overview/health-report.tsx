@@ -1,6 +1,8 @@
 import { ClusterHealth_Status as Status, type ClusterHealth, type HealthFinding } from '@milena/proto/admin/cluster';
 import type { ReactNode } from 'react';
 import { ResourceLink } from '../../cluster/links';
+import { HelpLink } from '../../help/help-link';
+import { helpForFinding } from '../../help/manual-pages';
 import { Prose } from '../../ui/prose';
 import { DiscardCorruptButton } from './discard-corrupt';
 
@@ -70,7 +72,7 @@ function Finding({
         <Prose text={problem} />
       </p>
       <p className="muted">
-        <Prose text={action} />
+        <Prose text={action} /> <HelpLink page={helpForFinding(code)} label="Read more" />
       </p>
       {resources.length > 0 && (
         <p className="row">

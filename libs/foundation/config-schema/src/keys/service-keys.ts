@@ -154,6 +154,18 @@ export const SERVICE_KEYS = {
     doc: 'Time in milliseconds after which a user of the web console must sign in again. A positive connections.max.reauth.ms applies instead if it is shorter.',
     differs: 'Not a Kafka config.',
   },
+  'admin.docs.url': {
+    type: 'string',
+    default: '',
+    form: {
+      pattern: /^(https?:\/\/[^\s/\\?#@]+(\/[^\s?#]*)?)?$/,
+      text: 'an http or https URL without credentials, query or fragment',
+    },
+    scope: 'gateway',
+    update: 'read-only',
+    doc: 'URL of the documentation site, to which the help links of the web console lead. Every authenticated caller can read it. If it is empty, a help link explains how to serve the manual from a clone.',
+    differs: 'Not a Kafka config.',
+  },
   'admin.trace.url.template': {
     type: 'string',
     default: '',

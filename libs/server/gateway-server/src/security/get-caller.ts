@@ -23,6 +23,7 @@ export function getCaller(
     permissions: items.map(({ key: _key, ...permission }) => permission),
     nextPageToken,
     readOnly: server.boolean('admin.read.only'),
+    docsUrl: server.string('admin.docs.url'),
     traceUrlTemplate: server.string('admin.trace.url.template'),
     grpcPort: grpcListener.port,
     grpcTls: grpcListener.hasTls,

@@ -34,16 +34,18 @@ it('rejects no method by default', async () => {
   expect((await rejectedMethods({})).rejected).toEqual([]);
 });
 
-it('reports read-only mode and the trace URL to a caller without ACLs, also after the quorum is lost', async () => {
+it('reports read-only mode and the URLs of traces and of the manual to a caller without ACLs, also after the quorum is lost', async () => {
   const traceUrlTemplate = 'https://jaeger.example/trace/{trace_id}';
+  const docsUrl = 'https://docs.example/milena/';
   const fixture = new GatewayFixture({
     'authorizer.class.name': 'any',
     'admin.read.only': 'true',
+    'admin.docs.url': docsUrl,
     'admin.trace.url.template': traceUrlTemplate,
   });
   await fixture.pollReadiness(2);
   fixture.isControllerUp = false;
-  expect(await fixture.call('UserService/GetCaller')).toMatchObject({ readOnly: true, traceUrlTemplate });
+  expect(await fixture.call('UserService/GetCaller')).toMatchObject({ readOnly: true, traceUrlTemplate, docsUrl });
 });
 
 it.each([
@@ -55,3 +57,10 @@ it.each([
 ])('rejects the trace URL template %s', (template) => {
   expect(() => new GatewayFixture({ 'admin.trace.url.template': template })).toThrow();
 });
+
+it.each(['javascript:alert(1)', '//docs.example', 'http://user:secret@docs.example/', 'http://docs.example/?page='])(
+  'rejects the documentation URL %s',
+  (url) => {
+    expect(() => new GatewayFixture({ 'admin.docs.url': url })).toThrow();
+  },
+);

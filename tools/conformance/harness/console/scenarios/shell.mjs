@@ -15,6 +15,8 @@ export async function run({ page, visit, check }) {
     await link.press('Enter');
     await link.and(page.locator('[aria-current=page]')).waitFor();
     await check();
+    const help = (await page.getByRole('link', { name: 'Help' }).getAttribute('href')) ?? '';
+    expect(help.startsWith('http://docs.example/milena/operate/web-console.html#'), `Help leads to ${help}`);
   }
 
   await visit('/brokers/default');
