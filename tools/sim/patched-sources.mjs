@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { applyPatches, locate } from './apply-patches.mjs';
 import { BALANCING_BUGS } from './patches/balancing.mjs';
 import { BROKER_BUGS } from './patches/broker.mjs';
+import { KAFKA_CLIENT_BUGS } from './patches/kafka-client.mjs';
 import { MACHINE_BUGS } from './patches/machines.mjs';
 import { MIGRATION_BUGS } from './patches/migration.mjs';
 import { MIRROR_BUGS } from './patches/mirror.mjs';
@@ -20,6 +21,7 @@ export const PATCHED_BUGS = [
   ...BALANCING_BUGS,
   ...MACHINE_BUGS,
   ...MIGRATION_BUGS,
+  ...KAFKA_CLIENT_BUGS,
   ...SCHEMA_REGISTRY_BUGS,
   ...TIERED_STORAGE_BUGS,
   ...MIRROR_BUGS,
