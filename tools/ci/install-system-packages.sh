@@ -15,6 +15,7 @@ command -v mvn >/dev/null || packages+=(maven)
 command -v mkfs.xfs >/dev/null || packages+=(xfsprogs)
 command -v go >/dev/null || packages+=(golang)
 { command -v cc && [ -e /usr/include/dlfcn.h ]; } >/dev/null || packages+=(gcc libc6-dev)
+{ command -v c++ && command -v make; } >/dev/null || packages+=(g++ make)
 { command -v ip && command -v iptables; } >/dev/null || packages+=(iproute2 iptables)
 command -v nft >/dev/null || packages+=(nftables)
 if [ "${1:-}" = --containers ]; then

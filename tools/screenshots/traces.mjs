@@ -1,5 +1,6 @@
 // `npm run screenshots:traces [DIRECTORY]`: takes the manual's screenshots of Jaeger from a real cluster (default:
-// into docs/images). Needs Chromium, Go, and micromamba or conda.
+// into docs/images). Needs Chromium, Go, and micromamba or conda. docs/concepts/kraft.md quotes the node ids and the
+// duration in the picture of the election, so update that page with it.
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { buildIfChanged } from '../build/if-changed.mjs';

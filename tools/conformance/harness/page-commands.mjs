@@ -4,10 +4,19 @@ import { join } from 'node:path';
 import { milena, root } from './cluster.mjs';
 import { expect, run } from './process.mjs';
 
+/** Returns the text of a page of `docs`. */
+export const readPage = (page) => readFileSync(join(root, 'docs', page), 'utf8');
+
 /** Returns the contents of the code blocks in `language` on a page of `docs`. */
 export function codeBlocks(page, language) {
-  const text = readFileSync(join(root, 'docs', page), 'utf8');
+  const text = readPage(page);
   return [...text.matchAll(new RegExp(`\`\`\`${language}\\n([^\`]*)\`\`\``, 'g'))].map(([, block]) => block.trim());
+}
+
+/** Returns the `sh` blocks of a page. `expected` is the `text` block that directly follows one, if any. */
+export function readSteps(page) {
+  const blocks = readPage(page).matchAll(/^```sh\n(.*?)^```\n(?:\n```text\n(.*?)^```$)?/gms);
+  return [...blocks].map(([, commands, expected]) => ({ commands, expected }));
 }
 
 /** Returns the lines of the code blocks in `language` on a page, block by block, with example values replaced. */

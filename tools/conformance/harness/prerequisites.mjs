@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { chromiumPath } from './browser.mjs';
 import { root } from './cluster.mjs';
 import { installCondaPackages } from './conda.mjs';
+import { buildConfluentBinding, confluentBindingPackages } from './confluent-binding.mjs';
 import { checkFirewall } from './firewall.mjs';
 import { checkMachines } from './hosts/machines.mjs';
 import { checkMachine, hasCgroupsV1, installKubernetes, kubernetesPackages } from './kubernetes/install.mjs';
@@ -113,6 +114,8 @@ const goSerializerSources = join('serializers', 'franz-go');
 export const serializersPython = () => join(serializersVenv, 'bin', 'python');
 /** Directory whose node_modules has the serializers for Node. */
 export const nodeSerializersDirectory = () => cached('serializers-node', ...nodeSerializers);
+/** Directory whose node_modules has @confluentinc/kafka-javascript with its native library. */
+export const confluentBindingDirectory = () => cached('confluent-binding', ...Object.values(confluentBindingPackages));
 /** Program around franz-go's `sr`. It also depends on the Go files of client-matrix/. */
 export const goSerializer = () =>
   join(cached('serializers-go', goClients(), ...fingerprint(goSerializerSources)), 'franz-go');
@@ -242,6 +245,8 @@ const providers = {
   script: () => run('script', ['-qec', 'true', '/dev/null']),
   python: () => installPythonPackages(venv, pythonClients),
   nodeSerializers: () => installNodePackages(nodeSerializersDirectory(), nodeSerializers),
+  confluentBinding: () =>
+    once(confluentBindingDirectory(), (into) => buildConfluentBinding(into, confluentBindingDirectory())),
   async serializers() {
     await installPythonPackages(serializersVenv, pythonSerializers);
     await providers.nodeSerializers();

@@ -51,6 +51,7 @@ export const NOT_SECURED = {
   'runs two Milena clusters; mirror/secrets runs the same commands on a secured one': ['mirror/commands'],
   'runs commands of the manual, which are written for plaintext': [
     'admin/manual-grpcurl-lines',
+    'clients/concepts-as-documented',
     'quorum/recover-as-documented',
   ],
   'needs nodes with several roles, which `milena dev --secure` does not start': [

@@ -1,3 +1,5 @@
+import { readPage } from '../harness/page-commands.mjs';
+import { expect } from '../harness/process.mjs';
 import { hasRaftFetch } from '../harness/tracing/raft-fetch.mjs';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
 
@@ -6,7 +8,7 @@ export const needs = ['jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/server/raft-driver/src/tracing/'];
+export const covers = ['libs/server/raft-driver/src/tracing/', 'docs/concepts/kraft.md'];
 
 const search = { role: 'controller', operation: 'controller election' };
 
@@ -45,12 +47,21 @@ function wonElection(cluster, spans, former) {
   };
 }
 
+/** The expectations of the manual's page on KRaft, which names spans as bold code. */
+function documentedSpans(spans) {
+  const names = [...readPage('concepts/kraft.md').matchAll(/\*\*`([^`]+)`\*\*/g)].map(([, name]) => name);
+  expect(names.length > 0, 'concepts/kraft.md names no span');
+  const has = (name) => spans.some(({ operation }) => operation === name);
+  return Object.fromEntries(names.map((name) => [`the span ${name} of concepts/kraft.md`, has(name)]));
+}
+
 export async function run(note, { startCluster }) {
   await withTracedCluster({ startCluster, brokers: 2 }, async ({ cluster, jaeger }) => {
     const killed = await cluster.activeController();
     await cluster.kill9('controller', killed);
     const failover = await expectTrace(jaeger, search, (spans) => ({
       ...wonElection(cluster, spans, killed),
+      ...documentedSpans(spans),
       'the cause': spans.some(({ tags }) => /^connection to leader/.test(tags['milena.election.cause'])),
       'a pre-vote': hasCall(spans, 'PreVote'),
     }));
