@@ -312,7 +312,9 @@ async function promotionWithPendingFirstOffset(clusters, topic) {
 async function expiredTombstone(clusters, topic) {
   const { source } = clusters;
   const config = { 'delete.retention.ms': '100', 'segment.ms': '100', 'min.cleanable.dirty.ratio': '0' };
-  await clusters.createSourceTopics({ [topic]: { 'cleanup.policy': 'compact', ...config } });
+  await clusters.createSourceTopics({
+    [topic]: { 'cleanup.policy': 'compact', 'segment.bytes': '1048576', ...config },
+  });
   const kcat = (args, input) =>
     run('kcat', ['-b', source.nodes[0].address, '-t', topic, ...args], { input, env: { KCAT_CONFIG: undefined } });
   const write = (line) => kcat(['-P', '-K:', '-Z'], line);
@@ -321,10 +323,11 @@ async function expiredTombstone(clusters, topic) {
   await clusters.untilMirrored(topic);
   await whilePaused(clusters, topic, async () => {
     await write('deleted:\n');
-    // Kafka cleans a log only after a segment has rolled.
+    // Kafka 2.8 removes a tombstone only from a segment that it cannot merge with the later ones.
+    const fill = () => write(`${crypto.randomUUID()}:${'x'.repeat(600_000)}\n`);
     await untilStatus(
       topic,
-      () => write('other:b\n').then(sourceKeys),
+      () => fill().then(sourceKeys),
       (keys) => !keys.includes('deleted'),
     );
   });
