@@ -1,6 +1,7 @@
 import { listGroups, offsetFetch } from '@milena/kafka-protocol';
 import { linkCoordinator } from '@milena/mirror';
 import { errorCode, offset } from '@milena/model';
+import { statusOf, type Channel } from '@milena/platform';
 import { CoordinatedLink } from '../testing/coordinated-link';
 import { LINK } from '../testing/mirror-fixture';
 
@@ -111,6 +112,33 @@ describe('the group offsets of a link', () => {
     await fixture.start(brokerId);
     await fixture.rounds(3);
     expect([await fixture.committed('reset'), await fixture.committed('moved')]).toEqual(['1', '2']);
+  });
+
+  it('follow a return to the former offset after a commit whose response was lost', async () => {
+    let losesResponses = false;
+    const lost = { ok: false, error: statusOf({ code: 'NETWORK_EXCEPTION', message: 'lost' }) } as const;
+    const lossy = (channel: Channel): Channel => ({
+      async unary(method, request, options) {
+        const outcome = await channel.unary(method, request, options);
+        return losesResponses && method.endsWith('/CommitMirrorOffsets') ? lost : outcome;
+      },
+      openStream: (method, handlers) => channel.openStream(method, handlers),
+      get isConnected() {
+        return channel.isConnected;
+      },
+      close: () => channel.close(),
+    });
+    const fixture = await CoordinatedLink.start({
+      wrapConnector: (connector) => ({ connect: (endpoint, purpose) => lossy(connector.connect(endpoint, purpose)) }),
+    });
+    await fixture.commit(fixture.source, 'g', 1);
+    await fixture.link();
+    losesResponses = true;
+    for (const at of [2, 1]) {
+      await fixture.commit(fixture.source, 'g', at);
+      await fixture.rounds(2);
+      expect(await fixture.committed('g')).toBe(`${at}`);
+    }
   });
 
   it('are synced although one source broker cannot list its groups', async () => {

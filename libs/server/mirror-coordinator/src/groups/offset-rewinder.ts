@@ -15,8 +15,9 @@ const RETRY_MS = 100;
 export class OffsetRewinder {
   /** By topic id; only the topics that have some. */
   readonly #truncated = new Map<Uuid, readonly TruncatedOffsets[]>();
+  /** The partitions of `__consumer_offsets` whose groups must be checked, if this broker leads them. */
+  readonly #due = new Set<number>();
   #hasImage = false;
-  #isDue = false;
   #isRunning = false;
   #isClosed = false;
 
@@ -34,9 +35,11 @@ export class OffsetRewinder {
       hasChanged = true;
     }
     if (this.#truncated.size === 0) return;
+    const { id = '', partitionCount = 0 } = image.topicByName(OFFSETS_TOPIC) ?? {};
+    if (hasChanged) for (let index = 0; index < partitionCount; index++) this.#due.add(index);
     // The previous coordinator of a group may have failed before it was done.
-    this.#isDue ||= hasChanged || delta.changedTopics.has(image.topicByName(OFFSETS_TOPIC)?.id ?? '');
-    if (this.#isDue && !this.#isRunning) void this.#run();
+    for (const index of delta.changedTopics.get(id) ?? []) this.#due.add(index);
+    if (this.#due.size > 0 && !this.#isRunning) void this.#run();
   }
 
   close(): void {
@@ -46,12 +49,13 @@ export class OffsetRewinder {
   async #run(): Promise<void> {
     this.#isRunning = true;
     // The broker is still applying the metadata.
-    for (let delayMs = 0; this.#isDue && !this.#isClosed; delayMs = RETRY_MS) {
+    for (let delayMs = 0; this.#due.size > 0 && !this.#isClosed; delayMs = RETRY_MS) {
       await sleep(this.context.platform.timers, delayMs);
-      this.#isDue = false;
-      const partitions = this.context.image().topicByName(OFFSETS_TOPIC)?.partitions() ?? [];
-      for (const [index, { leader }] of [...partitions].entries())
-        if (leader === this.context.config.nodeId && !(await this.#rewindPartition(index))) this.#isDue = true;
+      for (const index of [...this.#due]) {
+        this.#due.delete(index);
+        const leader = this.context.image().topicByName(OFFSETS_TOPIC)?.partition(index)?.leader;
+        if (leader === this.context.config.nodeId && !(await this.#rewindPartition(index))) this.#due.add(index);
+      }
     }
     this.#isRunning = false;
   }
