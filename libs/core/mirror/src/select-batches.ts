@@ -1,4 +1,4 @@
-import { offset, type Offset } from '@milena/model';
+import { NO_PRODUCER_ID, offset, type Offset } from '@milena/model';
 import {
   BATCH_HEADER_BYTES,
   LOG_OVERHEAD_BYTES,
@@ -83,6 +83,10 @@ function readNext(
   const { baseOffset, nextOffset, partitionLeaderEpoch: epoch } = header;
   // Replicas compare their logs by leader epoch. Without one, a follower could not detect that it has diverged.
   if (epoch < 0) return invalid('has no leader epoch', baseOffset);
+  // The log reads a control batch in place, and indexes transactions by producer id.
+  if (header.isControl && header.compression !== 'none') return invalid('is a compressed control batch', baseOffset);
+  if ((header.isTransactional || header.isControl) && header.producerId < NO_PRODUCER_ID)
+    return invalid(`has the producer id ${header.producerId}`, baseOffset);
   const spansEnd = logStartOffset !== undefined && baseOffset < at && nextOffset > at;
   // An empty log may begin inside a batch. Otherwise the source's log start offset has hidden the divergence from its epochs.
   if (spansEnd && logStartOffset < at)
