@@ -5,8 +5,6 @@ import { sitePathOf } from './pages.mjs';
 
 /** The pages whose tables define names. Each such name gets an anchor, and its row is a search result of its own. */
 const PAGES_OF_NAMES = ['reference/configuration.md', 'reference/metrics.md', 'operate/cluster-health.md'];
-/** About how many characters fit the width of a page. */
-const PAGE_CHARACTERS = { phone: 40, desktop: 100 };
 
 /** Makes Vue treat a page as text, including `{{ }}`, and drops the comments that have lines of their own. */
 export function plainText(md) {
@@ -61,15 +59,13 @@ function replaceByPath(tokens, path) {
   Object.assign(tokens[end], { type: 'html_inline', content: isNamed ? '' : ` (<code>${path}</code>)` });
 }
 
-/** Marks the tables that are too wide, and are shown as cards, with the column's name in each cell, and gives names their anchors. */
+/** Gives the styles what they need to show a wide table as cards, and gives the names in `PAGES_OF_NAMES` their anchors. */
 export function tables(md) {
   md.core.ruler.push('tables', ({ tokens, env }) => {
     const taken = new Set();
     for (const { table, rows } of tablesIn(tokens)) {
       const [head, ...body] = rows;
-      const width = narrowestWidthOf(rows);
-      if (width > PAGE_CHARACTERS.phone)
-        table.attrJoin('class', width > PAGE_CHARACTERS.desktop ? 'cards' : 'cards-on-phone');
+      table.attrSet('style', `--characters: ${Math.round(narrowestWidthOf(rows))}`);
       for (const row of body) {
         row.forEach(({ cell }, column) => cell.attrSet('data-label', head[column].text));
         if (!PAGES_OF_NAMES.includes(env.relativePath)) continue;
