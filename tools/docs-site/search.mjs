@@ -44,7 +44,11 @@ export const MINI_SEARCH = {
   },
   searchOptions: {
     // A name in a query matches only that name, and not every text with one of its words.
-    tokenize: (query) => query.match(/[\p{L}\p{N}]+(?:[._]+[\p{L}\p{N}]+)*/gu) ?? [],
+    // Java's NotEnoughReplicasException is the error NOT_ENOUGH_REPLICAS.
+    tokenize: (query) =>
+      query
+        .replace(/(\w+)Exception\b/g, (_, name) => name.replace(/(?<=[a-z])(?=[A-Z])/g, '_'))
+        .match(/[\p{L}\p{N}]+(?:[._]+[\p{L}\p{N}]+)*/gu) ?? [],
     prefix: (_term, index, terms) => index === terms.length - 1,
     fuzzy: (term) => (term.length > 4 ? 1 : false),
     weights: { prefix: 0.25, fuzzy: 0.1 },

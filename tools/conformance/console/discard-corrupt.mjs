@@ -13,7 +13,7 @@ export const needs = ['chromium', 'kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['apps/console/src/pages/overview/'];
+export const covers = ['apps/console/src/pages/overview/', 'apps/console/src/help/'];
 
 export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1 });
@@ -30,6 +30,11 @@ export async function run(note, { startCluster }) {
     await withBrowser(async (browser) => {
       const { page, visit, check, openDialog } = await openConsole(browser, consoleUrl(cluster));
       await visit('/');
+      // This gateway has no `admin.docs.url`, so the finding's help explains how to serve the manual.
+      const help = await openDialog('Read more');
+      await help.getByRole('link', { name: '/operate/cluster-health.html#REPLICA_UNREPAIRABLE' }).waitFor();
+      await check();
+      await help.getByRole('button', { name: 'Close' }).click();
       const dialog = await openDialog('Discard corrupt records');
       const submit = dialog.locator('button[type=submit]');
       await dialog.getByLabel('to confirm').fill('orders-0');

@@ -1,4 +1,4 @@
-import { readFileSync, globSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { serveSite } from '../../docs-site/serve-site.mjs';
 import { withBrowser } from '../harness/browser.mjs';
@@ -31,6 +31,7 @@ const SEARCHES = {
   SCRAM: 'security/authentication.html#scram',
   'milena group reset-offsets': 'reference/cli.html#milena-group-reset-offsets',
   kafka_server_replicamanager_partitioncount: 'reference/metrics.html#kafka_server_replicamanager_partitioncount',
+  TopicAuthorizationException: 'operate/troubleshooting.html#kafka-client-errors',
   BROKER_FENCED: 'operate/cluster-health.html#BROKER_FENCED',
 };
 
@@ -92,13 +93,16 @@ async function search(page, query) {
   return links.slice(0, 3).map((href) => href.slice(BASE.length));
 }
 
-/** The labels of diagrams that are not light in the dark theme, or not dark in the light one. */
-const UNREADABLE_LABELS = `[...document.querySelectorAll('.diagram text')].filter((text) => {
+/** The parts of diagrams that ignore the theme. In the dark theme, text must be light and boxes dark. */
+const WRONG_COLOURS = `[...document.querySelectorAll('.diagram :is(text, rect)')].filter((part) => {
+  const { fill } = getComputedStyle(part);
   const pixel = new OffscreenCanvas(1, 1).getContext('2d');
-  pixel.fillStyle = getComputedStyle(text).fill;
+  pixel.fillStyle = fill === 'none' ? 'transparent' : fill;
   pixel.fillRect(0, 0, 1, 1);
-  return pixel.getImageData(0, 0, 1, 1).data[1] > 128 !== document.documentElement.classList.contains('dark');
-}).map((text) => text.textContent)`;
+  const [, green, , alpha] = pixel.getImageData(0, 0, 1, 1).data;
+  const mustBeLight = (part.tagName === 'text') === document.documentElement.classList.contains('dark');
+  return alpha > 128 && green > 128 !== mustBeLight;
+}).map((part) => part.outerHTML)`;
 
 async function saveScreenshot(page, name) {
   const directory = process.env.DOCS_SCREENSHOTS;
@@ -112,8 +116,8 @@ async function checkThemes(open, withDiagrams, problems) {
       for (const path of new Set([...SAMPLES, ...withDiagrams])) {
         await visit(path);
         if (withDiagrams.includes(path)) await page.locator('.diagram svg').first().scrollIntoViewIfNeeded();
-        for (const label of await page.evaluate(UNREADABLE_LABELS))
-          problems.push(`${path}: the label "${label}" is unreadable in the ${colorScheme} theme`);
+        for (const part of await page.evaluate(WRONG_COLOURS))
+          problems.push(`${path}: unreadable in the ${colorScheme} theme: ${part}`);
         await saveScreenshot(page, `${screen}-${colorScheme}-${path}`);
       }
       await page.close();

@@ -6,6 +6,9 @@ import { diagrams, plainText, repositoryLinks, tables } from '../markdown-plugin
 import { sitePathOf } from '../pages.mjs';
 import { MINI_SEARCH } from '../search.mjs';
 
+// Every colour of this theme is a CSS variable. The default theme gives some boxes fixed, light colours.
+mermaid.initialize({ theme: 'redux' });
+
 // Set by run.mjs.
 const { pages, sections, base, outDir, repositoryUrl } = JSON.parse(process.env.MILENA_DOCS_SITE);
 
