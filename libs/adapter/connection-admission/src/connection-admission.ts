@@ -20,6 +20,7 @@ const RATE_WAIT_MS_MAX = 10_000;
 
 const REASONS = ['max_connections', 'max_connections_per_ip', 'creation_rate', 'ip_quota', 'evicted'] as const;
 type Reason = (typeof REASONS)[number];
+type CountLimit = Extract<Reason, 'max_connections' | 'max_connections_per_ip'>;
 
 export interface ConnectionAdmissionOptions {
   /** Name of the listener, for the metric and the log. */
@@ -83,16 +84,22 @@ export class ConnectionAdmission {
     return this.#counts.unauthenticated + this.#counts.client + this.#counts.service;
   }
 
-  /** Applies the limits to a new socket, then the handshake if there is one. Calls `serve`, or closes the socket. */
+  /**
+   * Applies the limits to a new socket, then the handshake if there is one. Calls `serve`, or closes the socket.
+   * Returns the limit on open connections that has rejected the socket at once, if any.
+   */
   admit(
     socket: Socket,
     handshake: Handshake | undefined,
     serve: (admitted: AdmittedConnection, secured: TlsConnection | undefined) => void,
-  ): void {
+  ): CountLimit | undefined {
     const ip = socket.on('error', () => undefined).remoteAddress?.replace(/^::ffff:/, '');
     if (ip === undefined) return void socket.destroy();
     const exceeded = this.#evictIfFull(ip);
-    if (exceeded !== undefined) return this.#reject({ ip, socket }, exceeded);
+    if (exceeded !== undefined) {
+      this.#reject({ ip, socket }, exceeded);
+      return exceeded;
+    }
     const connection: Connection = { ip, socket, kind: 'unauthenticated', isOpen: true };
     const admitted = this.#track(connection);
     const finish = (secured?: TlsConnection): void => {
@@ -104,6 +111,7 @@ export class ConnectionAdmission {
       if (handshake === undefined) finish();
       else void handshake(socket).then((secured) => secured && finish(secured));
     });
+    return undefined;
   }
 
   /** Closes the connections that `admit` has not passed to `serve` yet. A listener calls it when it stops. */
@@ -115,7 +123,7 @@ export class ConnectionAdmission {
    * Evicts a connection if that is needed to admit a new one from `ip`. Returns the limit that rejects the new one, if
    * any.
    */
-  #evictIfFull(ip: string): Reason | undefined {
+  #evictIfFull(ip: string): CountLimit | undefined {
     const reserve = this.options.isShared === true ? SHARED_PORT_RESERVE : 0;
     const perIpMax = this.limits.connectionsPerIpMax(ip);
     if (perIpMax === 0) return 'max_connections_per_ip';

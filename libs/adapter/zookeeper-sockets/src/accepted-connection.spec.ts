@@ -38,6 +38,7 @@ class ConnectionFixture {
       handler: {
         parseFourLetterWord: () => undefined,
         runFourLetterWord: () => '',
+        limitExceeded() {},
         accept: (client) => ({ receive: (packet) => this.#receive(client, packet.toString()), closed() {} }),
       },
       limits: { ...DEFAULT_LISTENER_LIMITS, backlogBytesMax },

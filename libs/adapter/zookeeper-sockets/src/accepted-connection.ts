@@ -39,6 +39,7 @@ export class AcceptedConnection implements ClientSocket {
   #client: PacketHandler | undefined;
   /** Bytes read from the socket but not yet split into packets. */
   #leftover: Buffer | undefined;
+  #hasPackets = false;
   #isBusy = false;
   #endedAtMs: number | undefined;
   #stalledSinceMs: number | undefined;
@@ -131,7 +132,7 @@ export class AcceptedConnection implements ClientSocket {
   }
 
   #respondToWord(word: string): void {
-    const text = this.options.handler.runFourLetterWord(word);
+    const text = this.options.handler.runFourLetterWord(word, this.remoteAddress);
     this.options.onTraffic(0, Buffer.byteLength(text));
     this.#endedAtMs = this.options.now();
     this.socket.end(text);
@@ -148,6 +149,9 @@ export class AcceptedConnection implements ClientSocket {
       this.#leftover = consumed < chunk.length && this.#endedAtMs === undefined ? chunk.subarray(consumed) : undefined;
     } catch (error) {
       if (!(error instanceof BadPacketLength)) throw error;
+      // A bad length before the handshake means another protocol, such as HTTP or TLS, which no limit would admit.
+      if (this.#hasPackets && error.declaredBytes > 0)
+        this.options.handler.limitExceeded('packetSize', this.remoteAddress);
       return this.#disconnect(error.message);
     }
     this.#notePacketBegun();
@@ -156,6 +160,7 @@ export class AcceptedConnection implements ClientSocket {
   }
 
   #handle(packet: Buffer): void {
+    this.#hasPackets = true;
     if (!this.options.requiresSasl) this.authenticate();
     if (this.#endedAtMs !== undefined) return;
     const responding = this.#client?.receive(packet);

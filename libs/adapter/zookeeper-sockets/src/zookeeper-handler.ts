@@ -29,7 +29,9 @@ export interface ZookeeperHandler {
   /** Accepts a connection whose first bytes are not a four-letter word. */
   accept(socket: ClientSocket): PacketHandler;
   /** Returns the response to a four-letter word. The listener sends it and closes the connection. */
-  runFourLetterWord(word: string): string;
+  runFourLetterWord(word: string, remoteAddress: string): string;
+  /** Reports a connection that the listener has closed because it exceeds a configurable limit. */
+  limitExceeded(limit: 'packetSize' | 'connections' | 'connectionsPerIp', remoteAddress: string): void;
   /** Parses the first four bytes of a connection as a four-letter word. Returns undefined if they are not one. */
   parseFourLetterWord(firstBytes: Buffer): string | undefined;
 }

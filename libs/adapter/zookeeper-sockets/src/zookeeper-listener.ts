@@ -38,11 +38,7 @@ export class ZookeeperListener {
   constructor(private readonly options: ZookeeperListenerOptions) {
     this.#limits = { ...DEFAULT_LISTENER_LIMITS, ...options.limits };
     this.#server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true });
-    this.#server.on('connection', (socket) =>
-      options.admission.admit(socket, options.handshake, (admitted, secured) =>
-        this.#serve(secured?.socket ?? socket, admitted, secured?.principal),
-      ),
-    );
+    this.#server.on('connection', (socket) => this.#admit(socket));
     const { meter } = options;
     this.#received = meter.counter('zookeeper_server_received_bytes_total', 'Bytes read from ZooKeeper clients.');
     this.#sent = meter.counter('zookeeper_server_sent_bytes_total', 'Bytes written to ZooKeeper clients.');
@@ -71,6 +67,16 @@ export class ZookeeperListener {
     await closed;
     clearTimeout(cutOff);
     clearInterval(this.#sweep);
+  }
+
+  #admit(socket: Socket): void {
+    const { admission, handshake, handler } = this.options;
+    const ip = socket.remoteAddress ?? '';
+    const exceeded = admission.admit(socket, handshake, (admitted, secured) =>
+      this.#serve(secured?.socket ?? socket, admitted, secured?.principal),
+    );
+    if (exceeded !== undefined)
+      handler.limitExceeded(exceeded === 'max_connections' ? 'connections' : 'connectionsPerIp', ip);
   }
 
   #serve(socket: Socket, admitted: AdmittedConnection, principal: string | undefined): void {

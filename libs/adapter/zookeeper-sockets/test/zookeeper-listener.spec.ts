@@ -11,6 +11,7 @@ const HOST = '127.0.0.1';
 class EchoHandler {
   readonly sockets: ClientSocket[] = [];
   readonly releases: (() => void)[] = [];
+  readonly exceeded: string[] = [];
   closed = 0;
 
   accept(socket: ClientSocket): PacketHandler {
@@ -30,6 +31,7 @@ class EchoHandler {
     };
   }
 
+  limitExceeded = (limit: string): void => void this.exceeded.push(limit);
   runFourLetterWord = (word: string): string => `response to ${word}`;
   parseFourLetterWord = (first: Buffer): string | undefined =>
     ['ruok', 'stat'].find((word) => first.toString('latin1', 0, 4) === word);
@@ -145,7 +147,14 @@ describe('a zookeeper listener', () => {
     const client = (await open({ packetBytesMax: 1_000 }))();
     client.write(Buffer.from('00000401', 'hex'));
     await until(() => client.isEnded);
-    expect(client.received).toHaveLength(0);
+    expect([client.received.length, handler.exceeded]).toEqual([0, []]);
+  });
+
+  it('reports an oversized packet that follows a valid one', async () => {
+    const client = (await open({ packetBytesMax: 1_000 }))();
+    client.write(Buffer.concat([framed('hello'), Buffer.from('00000401', 'hex')]));
+    await until(() => client.isEnded);
+    expect(handler.exceeded).toEqual(['packetSize']);
   });
 
   it('stops reading from a client that reads no responses, and eventually disconnects it', async () => {
@@ -179,6 +188,7 @@ describe('a zookeeper listener', () => {
     await until(() => handler.sockets.length === 2);
     const third = dial();
     await until(() => third.isEnded);
+    expect(handler.exceeded).toEqual(['connectionsPerIp']);
     first.end();
     await until(() => handler.closed === 1);
     const fourth = dial();

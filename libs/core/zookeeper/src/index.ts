@@ -37,6 +37,7 @@ export {
   fourLetterWord,
   NOT_SERVING,
   notWhitelisted,
+  SUPPORTED_WORDS,
   whitelistedWords,
   type SupportedWord,
 } from './protocol/four-letter-word';

@@ -182,7 +182,8 @@ export class ZookeeperProcess {
       handshake: security.handshake(name),
       handler: {
         accept: (socket) => this.#server.accept(socket, loginsOf(socket)),
-        runFourLetterWord: (word) => this.#server.runFourLetterWord(word, logins),
+        runFourLetterWord: (word, client) => this.#server.runFourLetterWord(word, logins, client),
+        limitExceeded: (limit, client) => this.#server.rejections.log(limit, { client }),
         parseFourLetterWord: fourLetterWord,
       },
       limits: { packetBytesMax: config.server.number('zookeeper.jute.maxbuffer') },

@@ -5,7 +5,6 @@ import {
   dumpText,
   mntrText,
   NOT_SERVING,
-  notWhitelisted,
   settingsText,
   srvrText,
   sessionIdText,
@@ -35,12 +34,7 @@ export interface FourLetterFacts {
 }
 
 /** Returns the complete response to a four-letter word. */
-export function fourLetterResponse(word: string, facts: FourLetterFacts): string {
-  const enabled = facts.settings.enabledWords.find((each) => each === word);
-  return enabled === undefined ? notWhitelisted(word) : respond(enabled, facts);
-}
-
-function respond(word: SupportedWord, { settings, serving }: FourLetterFacts): string {
+export function fourLetterResponse(word: SupportedWord, { settings, serving }: FourLetterFacts): string {
   switch (word) {
     case 'ruok':
       return 'imok';

@@ -14,9 +14,10 @@ import {
 import { handleRead } from './handle-read';
 import type { AttachedClient } from './attached-client';
 import { authenticatedIdentities, shownIdentities, withIdentity } from './client-identities';
+import type { RejectionLog } from './rejection-log';
 import { needsAuthentication, type SaslExchange } from './sasl-authentication';
 import type { ServerParts } from './server-parts';
-import { setWatches } from './set-watches';
+import { setWatches, tryWatch } from './set-watches';
 
 /** Maximum time that a sync waits for the active controller and the metadata log. */
 const SYNC_WAIT_MAX_MS = 5_000;
@@ -50,8 +51,10 @@ export function handleRequest(
   packet: Buffer,
   context: HandlerContext,
 ): RequestOutcome | Promise<RequestOutcome> {
-  if (needsAuthentication(context.parts.logins, context.session) && operation !== 'sasl' && operation !== 'auth')
+  if (needsAuthentication(context.parts.logins, context.session) && operation !== 'sasl' && operation !== 'auth') {
+    logRejection('saslRequired', context);
     return { ...rejected('SessionClosedRequireSaslAuth'), zxid: 0, closing: 'SASL authentication required' };
+  }
   if (operation === undefined) return rejected('Unimplemented');
   const request = tryReadRequest(operation, packet);
   return request === undefined ? rejected('MarshallingError') : dispatch(request, context);
@@ -71,7 +74,9 @@ function dispatch(request: ZookeeperRequest, context: HandlerContext): RequestOu
       return { reply: NOTHING, zxid: 0, identities };
     }
     case 'sasl':
-      return context.login === undefined ? rejected('Unimplemented') : authenticate(context.login, request, context);
+      if (context.login !== undefined) return authenticate(context.login, request, context);
+      logRejection('saslDisabled', context);
+      return rejected('Unimplemented');
     case 'whoAmI':
       return { reply: { kind: 'identities', identities: shownIdentities(session.identities) } };
     case 'getEphemerals':
@@ -79,9 +84,7 @@ function dispatch(request: ZookeeperRequest, context: HandlerContext): RequestOu
     case 'addWatch': {
       if (!isZnodePath(request.path)) return rejected('BadArguments');
       const kind = request.mode === 'persistent' ? 'persistent' : 'recursive';
-      return watches.tryAdd(client, kind, request.path)
-        ? { reply: { kind: 'number', value: 0 } }
-        : rejected('ThrottledOp');
+      return tryWatch(kind, request.path, context) ? { reply: { kind: 'number', value: 0 } } : rejected('ThrottledOp');
     }
     case 'checkWatches':
       return watches.has(client, request.path, request.selection) ? { reply: NOTHING } : rejected('NoWatcher');
@@ -99,7 +102,7 @@ function dispatch(request: ZookeeperRequest, context: HandlerContext): RequestOu
     case 'getAcl':
     case 'getAllChildrenNumber':
     case 'multiRead': {
-      const arm = (kind: 'data' | 'child', path: string) => watches.tryAdd(client, kind, path);
+      const arm = (kind: 'data' | 'child', path: string) => tryWatch(kind, path, context);
       return { reply: handleRead(parts.tree(), request, { isAllowed: createAccessCheck(session.identities), arm }) };
     }
     case 'reconfig':
@@ -111,8 +114,13 @@ function dispatch(request: ZookeeperRequest, context: HandlerContext): RequestOu
       return { reply: NOTHING, closing: 'session closed by client' };
     default:
       // Only local read-only sessions get here: the writes of all others go to the active controller.
+      if (!parts.takesZnodes()) logRejection('znodesDisabled', context);
       return rejected('NotReadOnly');
   }
+}
+
+function logRejection(kind: Parameters<RejectionLog['log']>[0], { client, parts }: HandlerContext): void {
+  parts.rejections.log(kind, { client: client.channel.remoteAddress });
 }
 
 function rejected(error: (Reply & { readonly kind: 'error' })['error']): RequestOutcome & { readonly reply: Reply } {

@@ -14,6 +14,7 @@ import type { AttachedClient } from './attached-client';
 import { needsAuthentication, type SaslExchange } from './sasl-authentication';
 import type { ServerParts } from './server-parts';
 import { endWriteSpan, startWriteSpan } from './tracing/write-span';
+import { logRejectedWrite } from './writes/log-rejected-write';
 
 /** Limits of one client's request queue. Once either is reached, the server stops reading from the client. */
 const WAITING_MAX = { requests: 256, bytes: 1024 * 1024 };
@@ -167,7 +168,13 @@ export class RequestQueue {
   }
 
   #finishWrites(writes: readonly WaitingRequest[], replies: readonly Buffer[]): void {
-    for (const reply of replies) this.client.send(reply);
+    const client = this.client.channel.remoteAddress;
+    for (const [index, reply] of replies.entries()) {
+      const { operation, packet } = writes[index] ?? {};
+      if (operation !== undefined && packet !== undefined)
+        logRejectedWrite({ client, operation, packet, reply }, this.parts);
+      this.client.send(reply);
+    }
     this.#endSpans(writes, replies);
     for (const request of writes) this.#recordCompleted(request);
     if (writes.at(-1)?.operation === 'closeSession') this.client.sessionClosed();

@@ -3,6 +3,7 @@ import type { ClientTree, WatchRegistry } from '@milena/zookeeper';
 import type { AttachedClient } from './attached-client';
 import type { CallController } from './call-controller';
 import type { FetchReadIndex } from './fetch-read-index';
+import type { RejectionLog } from './rejection-log';
 import type { RequestStatistics } from './request-statistics';
 import type { SaslAuthentication } from './sasl-authentication';
 import type { ServedClients } from './served-clients';
@@ -21,6 +22,7 @@ export interface ServerParts {
   readonly clients: ServedClients;
   readonly renewal: SessionRenewal;
   readonly statistics: RequestStatistics;
+  readonly rejections: RejectionLog;
   readonly callController: CallController;
   readonly writer: ZnodeWriter;
   readonly fetchReadIndex: FetchReadIndex;

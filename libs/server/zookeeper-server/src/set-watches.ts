@@ -1,5 +1,5 @@
 import { sleep } from '@milena/platform';
-import { catchUpWatches, type RequestOf } from '@milena/zookeeper';
+import { catchUpWatches, type RequestOf, type WatchKind } from '@milena/zookeeper';
 import type { AttachedClient } from './attached-client';
 import { createEventSender } from './event-sender';
 import type { ServerParts } from './server-parts';
@@ -39,10 +39,18 @@ async function restoreInSlices(request: SetWatches, context: WatchContext): Prom
   return true;
 }
 
-function restore(request: SetWatches, { client, parts }: WatchContext): boolean {
+/** Sets one watch. Returns false, and logs the rejection, if it exceeds a limit. */
+export function tryWatch(kind: WatchKind, path: string, { client, parts }: WatchContext): boolean {
+  const isSet = parts.watches.tryAdd(client, kind, path);
+  if (!isSet) parts.rejections.log('watches', { client: client.channel.remoteAddress });
+  return isSet;
+}
+
+function restore(request: SetWatches, context: WatchContext): boolean {
+  const { client, parts } = context;
   const tree = parts.tree();
   const { missed, armed } = catchUpWatches(tree, request);
-  if (!armed.every(({ kind, path }) => parts.watches.tryAdd(client, kind, path))) return false;
+  if (!armed.every(({ kind, path }) => tryWatch(kind, path, context))) return false;
   const send = createEventSender({ tree, before: tree.znodes });
   for (const event of missed) send(client, event);
   return true;

@@ -7,6 +7,7 @@ import type { ListShimWatchesRequest, ListShimWatchesResponse } from '@milena/pr
 import type { MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
 import {
   notWhitelisted,
+  SUPPORTED_WORDS,
   WatchRegistry,
   type AttachedSession,
   type ClientTree,
@@ -23,6 +24,7 @@ import { createFetchReadIndex } from './fetch-read-index';
 import { FollowedTree } from './followed-tree';
 import { fourLetterResponse } from './four-letter-response';
 import { listWatches } from './list-watches';
+import { RejectionLog } from './rejection-log';
 import { RequestStatistics } from './request-statistics';
 import { needsAuthentication, UNAUTHENTICATED_WORDS, type SaslAuthentication } from './sasl-authentication';
 import { ServedClient } from './served-client';
@@ -60,6 +62,8 @@ export interface ZookeeperServerOptions {
 
 /** A ZooKeeper shim without its sockets. Clients that connect before `start` are disconnected. */
 export class ZookeeperServer {
+  /** The log of rejected clients, to which the listeners add those that exceed their limits. */
+  readonly rejections: RejectionLog;
   readonly #availability: Availability;
   readonly #watches: WatchRegistry<AttachedClient>;
   readonly #clients = new ServedClients();
@@ -73,6 +77,7 @@ export class ZookeeperServer {
 
   constructor(private readonly options: ZookeeperServerOptions) {
     const { platform, settings, metadataLog, controllerChannel, sha1 } = options;
+    this.rejections = new RejectionLog(platform);
     this.#availability = new Availability(metadataLog, settings);
     this.#watches = new WatchRegistry(settings.watchLimits);
     this.#statistics = new RequestStatistics(platform.meter);
@@ -86,6 +91,7 @@ export class ZookeeperServer {
       clients: this.#clients,
       renewal: this.#renewal,
       statistics: this.#statistics,
+      rejections: this.rejections,
       callController,
       writer: new ZnodeWriter(
         createCallController(controllerChannel.series(), platform),
@@ -137,14 +143,20 @@ export class ZookeeperServer {
     return client;
   }
 
-  /** Returns the response to a four-letter word. `logins` is set if its port has SASL. */
-  runFourLetterWord(word: string, logins?: SaslAuthentication): string {
+  /** Returns the response to a four-letter word. `logins` is set if its port has SASL. `client` is an address, for the log. */
+  runFourLetterWord(word: string, logins?: SaslAuthentication, client = ''): string {
     const { settings } = this.options;
-    if (logins?.isRequired === true && !UNAUTHENTICATED_WORDS.includes(word)) return notWhitelisted(word);
+    const supported = SUPPORTED_WORDS.find((each) => each === word);
+    if (supported === undefined) return notWhitelisted(word);
+    const needsSasl = logins?.isRequired === true && !UNAUTHENTICATED_WORDS.includes(word);
+    if (needsSasl || !settings.enabledWords.includes(supported)) {
+      this.rejections.log(needsSasl ? 'saslRequired' : 'word', { client, word });
+      return notWhitelisted(word);
+    }
     const status = this.#status();
     const tree = this.#followed?.tree;
     const isServing = status !== undefined && tree !== undefined;
-    return fourLetterResponse(word, {
+    return fourLetterResponse(supported, {
       settings,
       serving: isServing ? { status, tree, watches: this.#watches } : undefined,
     });

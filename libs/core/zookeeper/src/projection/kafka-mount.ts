@@ -63,6 +63,11 @@ export class KafkaMount {
     }
   }
 
+  /** Whether a path is reserved only because Kafka's metadata is mounted there. */
+  isKafkaPath(path: string): boolean {
+    return this.isReserved(path) && !isWithin(path, ENSEMBLE_CONFIG);
+  }
+
   isSharedParent(path: string): boolean {
     return this.#children.has(path);
   }

@@ -58,6 +58,11 @@ export class ClientTree implements ZnodeTree {
     return this.#znodes.ephemeralCount + (this.#mount.prefix === undefined ? 0 : this.#projected.ephemeralCount);
   }
 
+  /** Whether a path is read-only because `zookeeper.kafka.chroot` mounts Kafka's metadata there. */
+  isKafkaPath(path: string): boolean {
+    return this.#mount.isKafkaPath(path);
+  }
+
   find(path: string): Znode | undefined {
     if (this.#mount.isReserved(path)) return this.#findProjected(path);
     if (!this.#mount.isSharedParent(path)) return this.#findStored(path);

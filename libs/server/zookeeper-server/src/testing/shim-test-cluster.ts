@@ -29,6 +29,8 @@ export class ShimTestCluster {
   /** The tracer of the shims that start from now on, which it names by `shimCount`. */
   tracer: RecordingTracer | undefined;
   shimCount = 0;
+  /** The controller's `zookeeper.tree.bytes.max`. */
+  sizeInBytesMax = 100_000_000;
   /** Number of packets in each WriteZnodes call. */
   readonly writes: number[] = [];
   readonly #log = new LogWriter();
@@ -149,7 +151,7 @@ export class ShimTestCluster {
       case writeZnodesRpc.method: {
         const request = writeZnodesRpc.decodeRequest(bytes);
         this.writes.push(request.clients.reduce((sum, { packets }) => sum + packets.length, 0));
-        const settings = { nowMs: this.time.clock.wallMs(), sizeInBytesMax: 100_000_000, lastZxid: this.zxid };
+        const settings = { nowMs: this.time.clock.wallMs(), sizeInBytesMax: this.sizeInBytesMax, lastZxid: this.zxid };
         const { records, respond } = runAtOnce(decideWrites(image.znodes, request, settings));
         return this.#carryOut(
           writeZnodesRpc,
