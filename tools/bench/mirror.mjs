@@ -9,7 +9,7 @@ import { createClient } from './cpu/clusters.mjs';
 import { touchPageCache } from './cpu/measure.mjs';
 import { processSeconds } from './cpu/thread-times.mjs';
 import { createCopiedTopic } from './mirror/copied-topic.mjs';
-import { startMirrorMaker } from './mirror/mirror-maker.mjs';
+import { startCopying } from './mirror/mirror-maker.mjs';
 
 export const title = 'CPU per GB, rate and lag of a mirror topic and of MirrorMaker 2';
 
@@ -97,7 +97,7 @@ export async function run(print) {
     const copied = await createCopiedTopic(clients, 'copied', WORKLOAD);
     const mirror = (command, ...options) => administer(cluster, ['mirror', command, 'bench', ...options]);
     await mirror('create', '--source', kafka.bootstrap, '--topics', 'linked');
-    const mirrorMaker = startMirrorMaker({
+    const mirrorMaker = startCopying({
       source: kafka.bootstrap,
       target: cluster.bootstrap,
       topic: 'copied',

@@ -1,20 +1,16 @@
-// MirrorMaker 2 as a dedicated process, with the JVM options of Kafka's start script.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+// MirrorMaker 2 as the benchmark configures it, with the JVM options of Kafka's start script.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { mirrorMakerClassPath } from '../../conformance/harness/prerequisites.mjs';
-import { writeProperties } from '../../conformance/harness/properties.mjs';
+import { startMirrorMaker } from '../../conformance/harness/clients/mirror-maker.mjs';
 
 const JAVA_OPTIONS = ['-Xms256M', '-Xmx2G', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20'];
 const INTERNAL_TOPICS = ['config.storage', 'offset.storage', 'status.storage', 'offset-syncs.topic'];
 
 /** Starts to copy a topic under its own name. `source` and `target` are bootstrap servers. */
-export function startMirrorMaker({ source, target, topic, compression }) {
+export function startCopying({ source, target, topic, compression }) {
   const directory = mkdtempSync(join(tmpdir(), 'mirror-maker-'));
-  const file = join(directory, 'mm2.properties');
-  writeProperties(file, {
+  const properties = {
     clusters: 'source,target',
     'source.bootstrap.servers': source,
     'target.bootstrap.servers': target,
@@ -33,17 +29,18 @@ export function startMirrorMaker({ source, target, topic, compression }) {
     'target.producer.linger.ms': '20',
     // The benchmark suspends the process while it writes a backlog.
     'target.session.timeout.ms': '60000',
+  };
+  const { pid, kill } = startMirrorMaker({
+    file: join(directory, 'mm2.properties'),
+    properties,
+    javaOptions: JAVA_OPTIONS,
   });
-  const args = [...JAVA_OPTIONS, '-cp', mirrorMakerClassPath(), 'org.apache.kafka.connect.mirror.MirrorMaker', file];
-  const child = spawn('java', args, { stdio: 'ignore' });
-  const exited = once(child, 'exit');
   return {
-    pid: /** @type {number} */ (child.pid),
-    pause: () => child.kill('SIGSTOP'),
-    resume: () => child.kill('SIGCONT'),
+    pid,
+    pause: () => process.kill(pid, 'SIGSTOP'),
+    resume: () => process.kill(pid, 'SIGCONT'),
     async stop() {
-      child.kill('SIGKILL');
-      await exited;
+      await kill();
       rmSync(directory, { recursive: true, force: true });
     },
   };

@@ -28,16 +28,6 @@ const connector = (kind, more) => ({
 
 const linesOf = (file) => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []);
 
-/** Waits until every task of a connector is running on some worker. */
-function runs(worker, name) {
-  return until(`${name} to run`, copiedWithinMs, async () => {
-    const status = await worker.request(`/connectors/${name}/status`).catch(() => undefined);
-    const states = status?.tasks.map(({ state }) => state) ?? [];
-    expect(!states.includes('FAILED'), JSON.stringify(status));
-    return states.length > 0 && states.every((state) => state === 'RUNNING');
-  });
-}
-
 async function copyLines(cluster, workers, { input, output }) {
   const written = [];
   const append = () => {
@@ -57,7 +47,7 @@ async function copyLines(cluster, workers, { input, output }) {
   append();
   await isCopied();
   cluster.restart('broker', victim);
-  workers[0].kill();
+  await workers[0].kill();
   append();
   await isCopied();
   return written;
@@ -76,18 +66,18 @@ export async function run(note, { startCluster }) {
     await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
     const [, worker] = workers;
     await worker.request('/connectors/source/config', 'PUT', connector('Source', { file: input, topic }));
-    await runs(worker, 'source');
+    await worker.isRunning('source');
     await worker.request('/connectors/sink/config', 'PUT', connector('Sink', { file: output, topics: topic }));
-    await runs(worker, 'sink');
+    await worker.isRunning('sink');
     const written = await copyLines(cluster, workers, { input, output });
     const found = (await readAll(bootstrap, topic)).map(([, , value]) => value);
     expect(`${found.sort()}` === `${[...written].sort()}`, `${found.length} records for ${written.length} lines`);
     for (const name of ['source', 'sink']) await worker.request(`/connectors/${name}`, 'DELETE');
     note(`${written.length} lines stand once in the topic, and all in the other file`);
   } catch (error) {
-    throw withDetails(error, workers.map((worker) => worker.output()).join('\n---\n'));
+    throw withDetails(error, workers.map((worker) => worker.output()).join('\n'));
   } finally {
-    for (const worker of workers) worker.kill();
+    for (const worker of workers) await worker.kill();
     await cluster.stop();
   }
 }

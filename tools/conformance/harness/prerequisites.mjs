@@ -39,6 +39,19 @@ const nodeSerializers = [
   '@kafkajs/confluent-schema-registry@4.1.0',
   '@bufbuild/protobuf@2.17.0',
 ];
+/** Patroni and all that it imports. Its other dependencies are for patronictl, and one of them has no wheel. */
+const patroniPackages = [
+  '--no-deps',
+  'patroni==4.1.6',
+  'kazoo==2.11.0',
+  'psutil==7.2.2',
+  'psycopg2-binary==2.9.13',
+  'python-dateutil==4.0.0',
+  'PyYAML==6.0.5',
+  'tzdata==2026.6',
+  'urllib3==2.8.1',
+];
+const postgresPackage = 'postgresql=18.6';
 const grpcurlVersion = 'v1.9.4';
 const jaegerUiPackage = 'jaeger-query=1.31.0';
 const slowBuildMs = 1_200_000;
@@ -87,6 +100,13 @@ export const flinkClassPath = () => join(jars('flink'), '*');
 export const avroClassPath = () => join(jars('avro-oracle'), '*');
 /** Class path of Kafka Connect. */
 export const connectClassPath = () => join(jars('connect'), '*');
+/** Directory to put in a Connect worker's `plugin.path`. Its subdirectory has Debezium's PostgreSQL connector. */
+export const debeziumPlugin = () => jars('debezium');
+const postgresDirectory = cached('postgres', postgresPackage);
+/** Directory of PostgreSQL's programs. */
+export const postgresPrograms = () => join(postgresDirectory, 'conda', 'bin');
+const patroniVenv = cached('patroni-venv', ...patroniPackages);
+export const patroniProgram = () => join(patroniVenv, 'bin', 'patroni');
 /** Class path of MirrorMaker 2. */
 export const mirrorMakerClassPath = () => join(jars('mirror-maker'), '*');
 /** Class path of Apache ZooKeeper's own command line. */
@@ -181,15 +201,24 @@ async function buildKafkaTestClasses(into) {
   await run('java', [...prepare, jars(kafkaTestJars), into], { timeoutMs: slowBuildMs });
 }
 
-async function installPythonPackages(directory, packages) {
+/** Like `once`, for an installation that stores its own path and therefore cannot be made elsewhere and moved. */
+async function onceInPlace(directory, make) {
   const stamp = join(directory, 'complete');
   if (existsSync(stamp)) return;
   rmSync(directory, { recursive: true, force: true });
-  await run('python3', ['-m', 'venv', directory]); // a venv knows its own path: it cannot be made elsewhere and moved
-  const install = ['-m', 'pip', 'install', '--quiet', '--only-binary', ':all:', ...packages];
-  await run(join(directory, 'bin', 'python'), install, { timeoutMs: 300_000 });
+  await make();
   writeFileSync(stamp, '');
 }
+
+const installPythonPackages = (directory, packages) =>
+  onceInPlace(directory, async () => {
+    await run('python3', ['-m', 'venv', directory]);
+    const install = ['-m', 'pip', 'install', '--quiet', '--only-binary', ':all:', ...packages];
+    await run(join(directory, 'bin', 'python'), install, { timeoutMs: 300_000 });
+  });
+
+const installPostgres = () =>
+  onceInPlace(postgresDirectory, () => installCondaPackages(join(postgresDirectory, 'conda'), [postgresPackage]));
 
 const installNodePackages = (directory, packages) =>
   once(directory, (into) =>
@@ -266,6 +295,12 @@ const providers = {
   flink: () => copyJars('flink'),
   connect: () => copyJars('connect'),
   mirrorMaker: () => copyJars('mirror-maker'),
+  async debezium() {
+    await installPostgres();
+    await copyJars('connect');
+    await once(debeziumPlugin(), (into) => copyDependencies(ours('debezium', 'pom.xml'), join(into, 'postgres')));
+  },
+  patroni: () => installPostgres().then(() => installPythonPackages(patroniVenv, patroniPackages)),
   zookeeperTools: () => copyJars('zookeeper-tools'),
   grpcurl: () =>
     once(join(grpcurl(), '..'), async (into) => {

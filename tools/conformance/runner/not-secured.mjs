@@ -29,6 +29,7 @@ export const NOT_SECURED = {
   'compares with, or starts from, an Apache Kafka or ZooKeeper that the case configures': [
     'adoption/',
     'differential/',
+    'ecosystem/kafka-on-shim',
     'migration/',
   ],
   "runs Apache Kafka's tests, which configure their own clusters": ['kafka-tests/'],

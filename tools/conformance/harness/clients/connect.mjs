@@ -1,8 +1,8 @@
 // Workers of Kafka Connect in distributed mode, from Apache's published jars, and their REST API.
-import { spawn } from 'node:child_process';
 import { join } from 'node:path';
+import { JAVA_WARNINGS_ONLY, startProgram } from '../background-program.mjs';
 import { connectClassPath } from '../prerequisites.mjs';
-import { expect, until } from '../process.mjs';
+import { expect } from '../process.mjs';
 import { readProperties, reservePort, writeProperties } from '../properties.mjs';
 import { javaSecurityFile } from '../secured/client-security.mjs';
 
@@ -11,8 +11,11 @@ const host = '127.0.0.1';
 const readyWithinMs = 90_000;
 const topics = ['config', 'offset', 'status'];
 
-/** Starts one worker of the group `connect`; every source task writes its records and their offsets in one transaction. */
-export async function startWorker({ bootstrap, directory, name }) {
+/**
+ * Starts one worker of the group `connect`; every source task writes its records and their offsets in one transaction.
+ * `set` adds to its configuration.
+ */
+export async function startWorker({ bootstrap, directory, name, set = {} }) {
   const config = join(directory, `${name}.properties`);
   const address = `http://${host}:${await reservePort()}`;
   const storage = topics.flatMap((topic) => [
@@ -39,12 +42,10 @@ export async function startWorker({ bootstrap, directory, name }) {
     listeners: address,
     ...Object.fromEntries(security),
     ...Object.fromEntries(storage),
+    ...set,
   });
-  const java = ['-Xmx512m', '-XX:TieredStopAtLevel=1', '-cp', connectClassPath(), mainClass, config];
-  const child = spawn('java', java, { stdio: ['ignore', 'pipe', 'pipe'] });
-  let output = '';
-  for (const stream of [child.stdout, child.stderr])
-    stream.on('data', (chunk) => (output = `${output}${chunk}`.slice(-4_000)));
+  const java = ['java', '-Xmx512m', '-XX:TieredStopAtLevel=1', JAVA_WARNINGS_ONLY, '-cp', connectClassPath()];
+  const worker = startProgram(`worker ${name}`, [...java, mainClass, config]);
 
   const request = async (path, method = 'GET', body = undefined) => {
     const response = await fetch(`${address}${path}`, {
@@ -58,16 +59,17 @@ export async function startWorker({ bootstrap, directory, name }) {
     return text === '' ? undefined : JSON.parse(text);
   };
   return {
+    ...worker,
     request,
-    output: () => output,
     isReady: () =>
-      until(`worker ${name} to respond`, readyWithinMs, () => {
-        expect(child.exitCode === null, `worker ${name} has ended: ${output}`);
-        return request('/connectors').then(
-          () => true,
-          () => false,
-        );
+      worker.until(`worker ${name} to respond`, readyWithinMs, () => request('/connectors').catch(() => undefined)),
+    /** Waits until every task of a connector is running on some worker. Fails if one has failed. */
+    isRunning: (connector) =>
+      worker.until(`${connector} to run`, readyWithinMs, async () => {
+        const status = await request(`/connectors/${connector}/status`).catch(() => undefined);
+        const states = status?.tasks.map(({ state }) => state) ?? [];
+        expect(!states.includes('FAILED'), JSON.stringify(status));
+        return states.length > 0 && states.every((state) => state === 'RUNNING');
       }),
-    kill: () => child.kill('SIGKILL'),
   };
 }

@@ -16,5 +16,11 @@
       <artifactId>connect-file</artifactId>
       <version>4.3.1</version>
     </dependency>
+    <!-- The report of a failed case shows the warnings. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>1.7.36</version>
+    </dependency>
   </dependencies>
 </project>

@@ -1,5 +1,5 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
-  <!-- MirrorMaker 2, which a benchmark compares with mirror topics. Never part of the product. -->
+  <!-- MirrorMaker 2, for a conformance case and a benchmark. Never part of the product. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>milena</groupId>
   <artifactId>mirror-maker</artifactId>
@@ -10,6 +10,12 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-mirror</artifactId>
       <version>4.3.1</version>
+    </dependency>
+    <!-- The report of a failed case shows the warnings. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>1.7.36</version>
     </dependency>
   </dependencies>
 </project>
