@@ -6,7 +6,7 @@ import {
   helpForFinding,
   LOCAL_DOCS_URL,
   urlOfPage,
-} from '../../apps/console/src/help/manual-pages';
+} from '../../apps/console/src/help/manual-pages.js';
 import { anchorsOf } from '../tidy/links.mjs';
 import { DEFAULT_PORT } from './serve-site.mjs';
 

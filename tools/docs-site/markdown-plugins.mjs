@@ -29,6 +29,7 @@ export function plainText(md) {
 /**
  * Turns links between files of the repository into links between pages. A link to any other file leads to
  * `repositoryUrl`. If that is empty, the link becomes text, followed by the file's path in a clone.
+ * @param md
  * @param {{ pages: string[], repositoryUrl: string }} site
  */
 export function repositoryLinks(md, { pages, repositoryUrl }) {
