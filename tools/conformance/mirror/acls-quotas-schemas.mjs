@@ -123,7 +123,7 @@ async function checkLocalSchemasStay(clusters) {
   await clusters.mirror('update --no-schemas');
   const ids = cluster.ids('registry');
   for (const id of ids) await cluster.kill9('registry', id);
-  await local(clusters, 'topic delete _schemas');
+  await local(clusters, 'topic delete _schemas --force');
   for (const id of ids) cluster.restart('registry', id);
   await untilStatus(
     'the subjects',

@@ -14,6 +14,7 @@ import { failure, success, unreachable, type Result } from '@milena/model';
 import { isStoredInZookeeper } from '../cluster/feature-levels';
 import { isElrEnabled, MIN_ISR_KEY } from '../partitions/partition-rules';
 import { brokerTieringError, topicTieringError } from '../remote-log/tiering-config-errors';
+import { schemasTopicError } from '../topics/schemas-topic-error';
 import { topicNameError } from '../topics/topic-name';
 
 /** Validation and defaults for the config keys of one resource. */
@@ -64,7 +65,7 @@ function topicRules(image: MetadataImage, name: string, server: ServerConfig): R
     check: (entries) => {
       const checked = validateTopicConfig(entries);
       if (!checked.ok) return checked;
-      const error = topicTieringError(image, { name, entries }, server);
+      const error = topicTieringError(image, { name, entries }, server) ?? schemasTopicError({ name, entries }, server);
       if (error !== undefined) return { ok: false, error };
       if (image.topicByName(name) !== undefined) return checked;
       return failure('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic '${name}'`);

@@ -7,6 +7,7 @@ import {
 import type { MetadataImage } from '@milena/metadata';
 import { topicTieringError } from '../remote-log/tiering-config-errors';
 import type { TopicConfigLine, TopicConfigRules } from './create-topics';
+import { schemasTopicError } from './schemas-topic-error';
 
 /** The topic config rules, from @milena/config-schema, this node's configuration and the cluster-wide defaults. */
 export function topicConfigRules(image: MetadataImage, server: ServerConfig): TopicConfigRules {
@@ -25,7 +26,8 @@ export function topicConfigRules(image: MetadataImage, server: ServerConfig): To
   return {
     rejection(name, entries) {
       const checked = validateTopicConfig(entries);
-      return checked.ok ? topicTieringError(image, { name, entries }, server) : checked.error;
+      if (!checked.ok) return checked.error;
+      return topicTieringError(image, { name, entries }, server) ?? schemasTopicError({ name, entries }, server);
     },
     effective(entries) {
       const key = JSON.stringify([...entries]);
