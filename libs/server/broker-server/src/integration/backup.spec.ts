@@ -1,4 +1,4 @@
-import { TOPIC } from '@milena/replica-manager/testing';
+import { testUuid, TOPIC } from '@milena/replica-manager/testing';
 import { BACKUP_INTERVAL_MS, BackupFixture, userRecord, WITH_KEY } from '../testing/backup-fixture';
 import { STORE_URL } from '../testing/tiered-fixture';
 
@@ -73,10 +73,31 @@ describe('the backup of a cluster', () => {
     cluster.kill(1);
     await cluster.start(1);
     await expect(cluster.backUp(1)).rejects.toThrow('has lost records');
-    expect(cluster.uploads(part)).toEqual(before);
+    const unpinned = () => cluster.uploads(part).filter((key) => !key.endsWith('.pinned'));
+    expect(unpinned()).toEqual(before);
     for (const key of longer) objects.delete(`${STORE_URL}/${key}`);
     await cluster.backUp(1);
-    expect(cluster.uploads(part).at(-1)! > before.at(-1)!).toBe(true);
+    expect(unpinned().at(-1)! > before.at(-1)!).toBe(true);
+  });
+
+  it('retains the last upload before a loss of records when the partition has regained its length', async () => {
+    const cluster = await new BackupFixture().startWithTopic([1]);
+    await cluster.appendSchemas(['a', '1'], ['b', '2']);
+    await cluster.backUp(1);
+    const beforeLoss = cluster.uploads('schemas').at(-1);
+    cluster.log.append([{ type: 'RemoveTopicRecord', topicId: testUuid(60) }]);
+    await cluster.createPlainTopic('_schemas', 61);
+    await expect(cluster.backUp(1)).rejects.toThrow('has lost records');
+    for (const key of 'cdefg') {
+      await cluster.appendSchemas([key, '1'], [key, '2']);
+      await cluster.backUp(1);
+    }
+    await cluster.backUp(1);
+    expect(cluster.uploads('schemas').slice(0, -3)).toEqual([beforeLoss, `${beforeLoss}.pinned`]);
+
+    cluster.objectService.objects.delete(`${STORE_URL}/${beforeLoss}.pinned`);
+    await cluster.backUp(1);
+    expect(cluster.uploads('schemas')).toHaveLength(3);
   });
 
   it('reports a store that fails, and catches up when it is back', async () => {

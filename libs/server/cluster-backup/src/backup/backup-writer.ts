@@ -4,7 +4,14 @@ import { failure, success, type Result } from '@milena/model';
 import { OBJECT_KEYS_MAX, type Timer } from '@milena/platform';
 import type { BackupStatus } from '@milena/proto/broker/broker_backup';
 import { isRestoredInPlace, type BackupContext } from '../backup-context';
-import { backupKey, listBackups, newestFirst, type BackupPart, type BackupVersion } from '../format/backup-keys';
+import {
+  backupKey,
+  listBackups,
+  newestFirst,
+  pinKey,
+  type BackupPart,
+  type BackupVersion,
+} from '../format/backup-keys';
 import { encodeBackupObject } from '../format/backup-object';
 import { storeFailure } from '../store-calls';
 import { BackupMetrics } from './backup-metrics';
@@ -172,14 +179,19 @@ export class BackupWriter {
     return success(undefined);
   }
 
-  /** A partition that has lost records must not replace the backup, which may have their only copy. */
+  /**
+   * A partition that has lost records must not replace the backup, which may have their only copy. Uploads resume when
+   * the partition has regained its length, so that backup is also pinned.
+   */
   async #checkNotShorter({ part, generation, position }: BackupVersion, round: Round): Promise<Result<void>> {
-    const { store } = this.context;
+    const { store, signal } = this.context;
     const listing = await (round.listing ??= listBackups(this.context, store));
     if (!listing.ok) return storeFailure(listing.error);
     const [newest] = listing.value.get(part) ?? [];
     if (newest?.generation !== generation || newest.position <= position) return success(undefined);
-    const message = `The partition of the backup's part ${part} has lost records: it ends at offset ${position}, and its backup at ${newest.position}. The backup is kept. Restore it into a new cluster, or give it up by deleting the objects below ${store.url}/backup/${part}/.`;
+    const pinned = newest.isPinned ? undefined : await store.put(pinKey(newest), new Uint8Array(), { signal });
+    if (pinned?.ok === false) return storeFailure(pinned.error);
+    const message = `The partition of the backup's part ${part} has lost records: it ends at offset ${position}, and its backup at ${newest.position}. The upload ${backupKey(newest)} is pinned. Restore it into a new cluster, or give it up by deleting the objects below ${store.url}/backup/${part}/.`;
     return failure('INVALID_UPDATE_VERSION', message);
   }
 

@@ -31,6 +31,11 @@ export function backupKey({ part, generation, epoch, offset, position, timeMs }:
   return `${BACKUP_PREFIX}${part}/${numbers.join('-')}-${digits(timeMs, 14)}`;
 }
 
+/** Returns the key of an empty object that protects an upload from deletion, until an operator deletes it. */
+export function pinKey(version: BackupVersion): string {
+  return `${backupKey(version)}.pinned`;
+}
+
 /** Splits a key into its parts. Returns undefined for a key that `backupKey` does not produce. */
 export function parseBackupKey(key: string): BackupVersion | undefined {
   const [, part, ...numbers] = KEY.exec(key) ?? [];
@@ -44,19 +49,24 @@ export function newestFirst(left: BackupVersion, right: BackupVersion): number {
   return fields.reduce((order, field) => order || right[field] - left[field], 0);
 }
 
+interface ListedBackup extends BackupVersion {
+  /** Whether the store has the object of `pinKey`. */
+  readonly isPinned: boolean;
+}
+
 /** The uploads in a store by part, the newest first. No list is empty. */
-export type BackupListing = ReadonlyMap<BackupPart, readonly BackupVersion[]>;
+export type BackupListing = ReadonlyMap<BackupPart, readonly ListedBackup[]>;
 
 /** Lists the uploads of all parts. */
 export async function listBackups(caller: StoreCaller, store: ObjectStore): Promise<RemoteResult<BackupListing>> {
   const objects = await listObjects(caller, store, BACKUP_PREFIX);
   if (!objects.ok) return objects;
-  const listing = new Map<BackupPart, BackupVersion[]>();
+  const listing = new Map<BackupPart, ListedBackup[]>();
   for (const key of [...objects.value.keys()].reverse()) {
     const version = parseBackupKey(key);
     if (version === undefined) continue;
     const versions = listing.get(version.part) ?? [];
-    versions.push(version);
+    versions.push({ ...version, isPinned: objects.value.has(pinKey(version)) });
     listing.set(version.part, versions);
   }
   return { ok: true, value: listing };
