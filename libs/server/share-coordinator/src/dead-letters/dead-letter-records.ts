@@ -18,6 +18,8 @@ export interface DeadLetterSource {
   /** Whether to copy the original key and value. The headers always identify the original record. */
   readonly copies: boolean;
   readonly compressor: Compressor;
+  /** Called when keys and values cannot be read. Their dead-letter records then have only the headers. */
+  readonly onUnreadable: (problem: string) => void;
 }
 
 type Contents = Pick<NewRecord, 'key' | 'value'>;
@@ -72,22 +74,27 @@ async function readContents(source: DeadLetterSource, from: number): Promise<Rea
   try {
     return await readBatches(source, from);
   } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
+    if (!(error instanceof MalformedInput)) throw error;
+    source.onUnreadable(error.message);
+    return undefined;
   }
 }
 
 async function readBatches(
-  { partition, compressor }: DeadLetterSource,
+  { partition, compressor, onUnreadable }: DeadLetterSource,
   from: number,
 ): Promise<ReadContents | undefined> {
   const contents = new Map<number, Contents>();
   const range = { from: from as Offset, upTo: partition.log.logEndOffset, maxBytes: READ_BYTES, minOneBatch: true };
   const read = await awaitFetch(partition.log.fetch(range));
+  if (!read.ok) onUnreadable(read.error.message);
   const batches = read.ok ? [...batchesOf(read.value.records)] : [];
   for (const { bytes, header } of batches) {
     const opened = await openStoredRecords({ header, bytes }, compressor);
-    if (!opened.ok) continue;
+    if (!opened.ok) {
+      onUnreadable(opened.error.message);
+      continue;
+    }
     const records = decodeRecords(header.compression === 'none' ? bytes : replaceRecords(bytes, 'none', opened.value));
     for (const { offset, key, value } of records) contents.set(offset, { key, value });
   }

@@ -10,7 +10,7 @@ import { layeredServerConfig } from '@milena/config-schema';
 import type { GroupConfigs } from '@milena/coordinator-runtime';
 import { SHARE_VERSION_FEATURE, type MetadataImage } from '@milena/metadata';
 import { NO_EPOCH, NO_NODE, timestampMs, ZERO_OFFSET, type ErrorName } from '@milena/model';
-import { sleep } from '@milena/platform';
+import { RateLimitedWarning, sleep } from '@milena/platform';
 import { encodeBatch, type NewRecord } from '@milena/record-batch';
 import type { Partition } from '@milena/replica-manager';
 import type { UndeliverableRecords } from '@milena/share-partitions';
@@ -41,7 +41,14 @@ export interface DeadLettersOptions extends ControllerCaller {
  * archived even if the write fails.
  */
 export class DeadLetters {
-  constructor(private readonly options: DeadLettersOptions) {}
+  readonly #unreadable: RateLimitedWarning;
+
+  constructor(private readonly options: DeadLettersOptions) {
+    const { logger, clock } = options.platform;
+    const monotonicMs = (): number => clock.monotonicMs();
+    const message = 'failed to read records; writing their dead-letter records without key and value';
+    this.#unreadable = new RateLimitedWarning({ logger, monotonicMs, message, linesMax: 10, intervalMs: 60_000 });
+  }
 
   async write(groupId: string, partition: Partition, givenUp: readonly UndeliverableRecords[]): Promise<void> {
     const { configs, image, platform } = this.options;
@@ -49,7 +56,9 @@ export class DeadLetters {
     if (givenUp.length === 0 || topic === '' || image().featureLevel(SHARE_VERSION_FEATURE) < DLQ_FEATURE_LEVEL) return;
     const untilMs = platform.clock.monotonicMs() + WRITE_MS;
     const copies = configs.own(groupId, 'errors.deadletterqueue.copy.record.enable') === 'true';
-    const source = { groupId, partition, copies, compressor: platform.compressor };
+    const onUnreadable = (problem: string): void =>
+      this.#unreadable.log(() => ({ groupId, ...partition.topicPartition, problem }));
+    const source = { groupId, partition, copies, compressor: platform.compressor, onUnreadable };
     const place = { topic, index: partition.topicPartition.partition, untilMs };
     const problem = (await this.#problemOf(topic)) ?? (await this.#writeAll(place, source, givenUp));
     if (problem !== undefined)
