@@ -23,6 +23,6 @@ export { readIndex, readManifest, readPage, type RemoteAccess } from './read-obj
 export { corruptObject, isObjectLost, type RemoteError, type RemoteResult } from './remote-result';
 export type { ReaderSettings } from './reader/reader-options';
 export { RemoteLogReader } from './reader/remote-log-reader';
-export { writeManifest } from './write/write-manifest';
+export { putManifest, writeManifest } from './write/write-manifest';
 export { writeSegment, type UploadPacer } from './write/write-segment';
 export { readText, writeText } from './format/envelope';

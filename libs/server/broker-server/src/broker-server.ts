@@ -389,7 +389,7 @@ export class BrokerServer {
   #createRemoteReads() {
     const { platform } = this.options;
     const current = { image: () => this.#follower.image, server: () => this.#effectiveConfig };
-    return this.remoteLogs && createRemoteReads({ platform, store: this.remoteLogs.store, ...current });
+    return this.remoteLogs && createRemoteReads({ platform, remoteLogs: this.remoteLogs, ...current });
   }
 
   #createBackup(): ClusterBackup | undefined {

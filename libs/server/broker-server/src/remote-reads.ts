@@ -1,7 +1,8 @@
 import type { EffectiveServerConfig } from '@milena/config-schema';
 import type { MetadataImage } from '@milena/metadata';
-import type { ObjectStore, Platform } from '@milena/platform';
+import type { Platform } from '@milena/platform';
 import { RemoteLogReader, type ReaderSettings } from '@milena/remote-log';
+import type { RemoteLogManager } from '@milena/remote-log-manager';
 import type { RemoteReads } from '@milena/replica-manager';
 
 /** The longest delay of a timer. */
@@ -9,7 +10,7 @@ const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
 export interface RemoteReadsOptions {
   readonly platform: Platform;
-  readonly store: ObjectStore;
+  readonly remoteLogs: Pick<RemoteLogManager, 'store' | 'objectLost'>;
   readonly image: () => MetadataImage;
   /** Returns the configuration including the dynamic broker configs. */
   readonly server: () => EffectiveServerConfig;
@@ -18,20 +19,21 @@ export interface RemoteReadsOptions {
 /** Creates the reader of a broker's remote logs, with the limits of its configuration. */
 export function createRemoteReads({
   platform,
-  store,
+  remoteLogs,
   image,
   server,
 }: RemoteReadsOptions): RemoteReads & { readonly reader: RemoteLogReader } {
   let current = { server: server(), settings: readerSettings(server()) };
   const reader = new RemoteLogReader({
     ...platform,
-    store,
+    store: remoteLogs.store,
     settings() {
       if (current.server !== server()) current = { server: server(), settings: readerSettings(server()) };
       return current.settings;
     },
     stateOf: (topicId, partition) => image().remoteLog(topicId, partition),
     topicExists: (name) => image().topicByName(name) !== undefined,
+    onObjectLost: (topicId, partition) => remoteLogs.objectLost(topicId, partition),
   });
   return {
     reader,

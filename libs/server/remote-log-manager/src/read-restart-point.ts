@@ -24,5 +24,9 @@ export async function readRestartPoint(
       message: `The manifest ${state.manifest} does not end at offset ${state.endOffset}.`,
     });
   const index = await readIndex(access, last);
-  return index.ok ? success(index.value) : failed(index.error);
+  if (index.ok) return success(index.value);
+  const advice = isObjectLost(index.error)
+    ? " Without this index, a follower waits for the partition's next upload."
+    : '';
+  return failed({ ...index.error, message: index.error.message + advice });
 }

@@ -2,7 +2,7 @@ import { BrokerStartFailure, type BrokerConfig } from '@milena/broker-lifecycle'
 import type { EffectiveServerConfig } from '@milena/config-schema';
 import type { RemoteLogClient } from '@milena/controller-client';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
-import type { RemoteLogState, Result, TopicPartition } from '@milena/model';
+import type { RemoteLogState, Result, TopicPartition, Uuid } from '@milena/model';
 import { RateLimitedWarning, Waiters, type ObjectStore, type Platform, type Timer } from '@milena/platform';
 import type { BrokerReplicas, Partition, PartitionObserver, RemoteLogs, RestartPoint } from '@milena/replica-manager';
 import { DeletedTopics } from './garbage/deleted-topics';
@@ -140,6 +140,12 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
 
   onDue(partition: Partition): void {
     this.#leaders.changed(partition);
+  }
+
+  /** Reports that a read has found an object missing or corrupt. If that is the manifest, its leader writes it again. */
+  objectLost(topicId: Uuid, index: number): void {
+    const partition = this.options.hosted().byId(topicId, index);
+    if (partition !== undefined) this.#leaders.of(partition)?.suspectManifest();
   }
 
   restartPoint({ topicId, topicPartition }: Partition, state: RemoteLogState): Promise<Result<RestartPoint>> {

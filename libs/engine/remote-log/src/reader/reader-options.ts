@@ -22,4 +22,6 @@ export interface RemoteLogReaderOptions extends Pick<Platform, 'clock' | 'timers
   /** Returns the committed state of a remote log from the broker's latest metadata. */
   readonly stateOf: (topicId: Uuid, partition: number) => RemoteLogState | undefined;
   readonly topicExists: (name: string) => boolean;
+  /** Called when a read finds an object of a remote log missing or corrupt. */
+  readonly onObjectLost: (topicId: Uuid, partition: number) => void;
 }

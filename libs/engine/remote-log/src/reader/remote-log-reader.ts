@@ -10,7 +10,7 @@ import {
   type Uuid,
 } from '@milena/model';
 import { RateLimitedWarning, type Timer } from '@milena/platform';
-import type { RemoteError } from '../remote-result';
+import { isObjectLost, type RemoteError } from '../remote-result';
 import { Block } from './block';
 import { BlockCache } from './block-cache';
 import { IndexCache } from './index-cache';
@@ -162,6 +162,8 @@ export class RemoteLogReader implements RemoteReader {
     this.#metrics.count(topic, { bytes, isFailed: error !== undefined });
     if (error !== undefined)
       this.#failed.log(() => ({ topic, partition, offset: from, kind: error.kind, reason: error.message }));
+    if (error !== undefined && isObjectLost(error) && log.topicId !== undefined)
+      this.options.onObjectLost(log.topicId, partition);
     if (!tracer.admits('RemoteRead')) return;
     const attributes = {
       'messaging.destination.name': topic,

@@ -105,6 +105,7 @@ export class ReaderFixture {
       store,
       settings: () => this.settings,
       stateOf: (_topicId, partition) => this.partitions[partition]?.state,
+      onObjectLost() {},
       topicExists: () => true,
     });
   }

@@ -53,8 +53,13 @@ export async function writeManifest(
   if (added !== undefined) segments.push(added);
   const { topicId, partition } = access.partition;
   const manifest = { topicId, partition, name, topicName, startOffset, pages, segments };
-  const written = await putVerified(access, { name, kind: 'manifest', bytes: encodeManifest(manifest) });
+  const written = await putManifest(access, manifest);
   return written.ok ? { ok: true, value: { manifest, replacedKeys } } : written;
+}
+
+/** Writes and verifies the object of a manifest. The same manifest always gives the same bytes. */
+export function putManifest(access: RemoteAccess, manifest: Manifest): Promise<RemoteResult<void>> {
+  return putVerified(access, { name: manifest.name, kind: 'manifest', bytes: encodeManifest(manifest) });
 }
 
 async function dropBelowStart({ previous, startOffset, loadPage }: ManifestChange): Promise<RemoteResult<Retained>> {

@@ -1,5 +1,6 @@
 import type { RemoteLogState } from '@milena/model';
 import {
+  objectKey,
   parseObjectKey,
   partitionPrefix,
   readPage,
@@ -15,6 +16,8 @@ export interface Sweep {
   readonly garbage: readonly string[];
   /** Whether the leader has written objects that only its next commit can turn into garbage. */
   readonly hasUndecided: boolean;
+  /** Whether the manifest was not listed, because it is lost or a later commit has replaced it. */
+  readonly lacksManifest: boolean;
 }
 
 /** A committed state, its manifest unless the remote log is empty, and the epoch of the leader that has seen it. */
@@ -36,11 +39,13 @@ export async function findGarbage(
     manifest === undefined ? undefined : await referencedKeys(manifest, (page) => readPage(access, page));
   if (referenced?.ok === false) return referenced;
   const live = new Set(referenced?.value);
-  const sweep = { garbage: [] as string[], hasUndecided: false };
+  const sweep = { garbage: [] as string[], hasUndecided: false, lacksManifest: manifest !== undefined };
+  const manifestKey = objectKey(access.partition, state.manifest, 'manifest');
   for (let after: string | undefined, hasMore = true; hasMore;) {
     const page = await access.store.list(partitionPrefix(access.partition), after, access.signal);
     if (!page.ok) return page;
     for (const { key } of page.value.objects) {
+      if (key === manifestKey) sweep.lacksManifest = false;
       const parsed = live.has(key) ? undefined : parseObjectKey(key);
       const kind = parsed === undefined ? undefined : classifyObject(parsed, { leaderEpoch, version: state.version });
       if (kind === 'garbage') sweep.garbage.push(key);

@@ -19,7 +19,10 @@ export class GarbageCollector {
   readonly #schedule: SweepSchedule;
   readonly #deletions: FailureStreak;
 
-  constructor(private readonly context: LeaderContext) {
+  constructor(
+    private readonly context: LeaderContext,
+    private readonly onManifestMissing: () => void,
+  ) {
     const { platform, limits, deleteDelayMs, taskIntervalMs } = context;
     const intervalMsMin = Math.max(deleteDelayMs, taskIntervalMs);
     this.#schedule = new SweepSchedule({ platform, intervalMsMin, intervalMsMax: limits.remoteSweepIntervalMsMax });
@@ -71,7 +74,8 @@ export class GarbageCollector {
       this.#schedule.failed();
       return remoteFailure(found.error);
     }
-    const { garbage, hasUndecided } = found.value;
+    const { garbage, hasUndecided, lacksManifest } = found.value;
+    if (lacksManifest) this.onManifestMissing();
     if (hasUndecided) {
       this.undecidedVersion = state.version + 1;
       this.suspectGarbage();

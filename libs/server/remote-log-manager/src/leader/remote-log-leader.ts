@@ -1,5 +1,6 @@
 import { emptyRemoteLog, hasRemoteRecords, maxOffset, type RemoteLogState } from '@milena/model';
 import type { Timer } from '@milena/platform';
+import { isObjectLost, putManifest, readManifest, type Manifest } from '@milena/remote-log';
 import type { Partition } from '@milena/replica-manager';
 import type { RemotePartitionStatus } from '../remote-log-status';
 import type { TaskQueue } from '../task-queue';
@@ -37,6 +38,7 @@ export class RemoteLogLeader {
   readonly #running = { upload: false, cleanup: false, commit: false };
   readonly #backlogAge = new BacklogAge();
   #retry: Timer | undefined;
+  #isManifestSuspect = false;
 
   constructor(
     broker: BrokerContext,
@@ -50,7 +52,7 @@ export class RemoteLogLeader {
     this.#context = context;
     this.#committer = new Committer(context);
     this.#manifests = new ManifestCache(access);
-    this.#garbage = new GarbageCollector(context);
+    this.#garbage = new GarbageCollector(context, () => this.suspectManifest());
     const isBlocking = (): boolean => this.#running.commit || queues.uploads.hasWaiting;
     const parts = { committer: this.#committer, manifests: this.#manifests, garbage: this.#garbage };
     this.#writer = new RemoteLogWriter(context, { ...parts, isBlocking });
@@ -101,6 +103,11 @@ export class RemoteLogLeader {
     this.#running.cleanup = false;
     this.poll();
     return failure;
+  }
+
+  /** Makes the next cleanup check that the store still has the committed manifest. */
+  suspectManifest(): void {
+    this.#isManifestSuspect = true;
   }
 
   /** Ends the leadership: cancels the requests in flight, and makes no further one. */
@@ -169,7 +176,12 @@ export class RemoteLogLeader {
   #isCleanupDue(): boolean {
     const state = this.partition.tiering.committed;
     if (state === undefined || !this.#mayUseStore) return false;
-    return this.#garbage.isSweepDue || this.#manifests.lacksParts(state) || this.#isTrimDue(state);
+    return this.#isSweepDue || this.#isManifestSuspect || this.#manifests.lacksParts(state) || this.#isTrimDue(state);
+  }
+
+  /** If the metadata log has lost one commit, its objects look like garbage, and may have the records of the gap. */
+  get #isSweepDue(): boolean {
+    return this.#garbage.isSweepDue && !this.partition.tiering.hasGap;
   }
 
   /** An upload drops the expired segments too, and a cleanup must not wait for its turn behind one. */
@@ -180,15 +192,34 @@ export class RemoteLogLeader {
   async #cleanUp(state: RemoteLogState): Promise<AttemptFailure | undefined> {
     const manifest = await this.#manifests.load(state);
     if (!manifest.ok) return remoteFailure(manifest.error);
+    if (this.#isManifestSuspect) {
+      const failure = await this.#repairManifest(manifest.value);
+      if (failure !== undefined) return failure;
+      this.#isManifestSuspect = false;
+    }
     const page = await this.#manifests.loadOldestPage(state);
     const trimFailure = this.#isTrimDue(state)
       ? await this.#committer.inTurn(() => this.#writer.trimManifest())
       : undefined;
     // The pages of a replaced manifest may be gone, so the next cleanup sweeps.
     const isCurrent = this.partition.tiering.committed?.manifest === state.manifest;
-    const sweepFailure =
-      isCurrent && this.#garbage.isSweepDue ? await this.#garbage.sweep(state, manifest.value) : undefined;
+    const sweepFailure = isCurrent && this.#isSweepDue ? await this.#garbage.sweep(state, manifest.value) : undefined;
     return page.ok ? (trimFailure ?? sweepFailure) : remoteFailure(page.error);
+  }
+
+  /** Writes the cached manifest again if the store has lost it. No later leader could. */
+  async #repairManifest(manifest: Manifest | undefined): Promise<AttemptFailure | undefined> {
+    const { access, platform, partition } = this.#context;
+    if (manifest === undefined) return undefined;
+    const stored = await readManifest(access, manifest.name);
+    if (stored.ok || manifest.name !== partition.tiering.committed?.manifest) return undefined;
+    if (!isObjectLost(stored.error)) return remoteFailure(stored.error);
+    const facts = { ...partition.topicPartition, reason: stored.error.message };
+    platform.logger.warn('manifest is missing or corrupt; writing it again from memory', facts);
+    const written = await putManifest(access, manifest);
+    // A commit may have replaced the manifest meanwhile.
+    this.#garbage.suspectGarbage();
+    return written.ok ? undefined : remoteFailure(written.error);
   }
 
   /** Returns the state to commit next, if the leader has one that needs no object. */

@@ -66,6 +66,11 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     return maxOffset(this.remoteLog?.endOffset ?? ZERO_OFFSET, this.replica.log.logStartOffset);
   }
 
+  /** Whether the records that follow the remote log are missing, because the local ones begin later. */
+  get hasGap(): boolean {
+    return this.uploadOffset < this.replica.log.localLogStartOffset;
+  }
+
   /** The records that only local disks have. On a replica that disagrees with the remote log, it means nothing. */
   get backlog(): UploadBacklog {
     return this.replica.log.tiering.backlog(this.uploadOffset);
@@ -90,7 +95,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     if (role.kind !== 'leader') return role.kind === 'restarting' ? 'restarting-log' : 'not-leader';
     if (this.#recovery?.lacksEpochs === true) return 'restarting-log';
     if (settings.tiering.isCopyDisabled) return 'copy-disabled';
-    if (this.uploadOffset < log.localLogStartOffset || log.integrity.hasStaleState) return 'local-corruption';
+    if (this.hasGap || log.integrity.hasStaleState) return 'local-corruption';
     const found = onDisk(() => success(log.tiering.firstClosedSegment(this.uploadOffset)));
     if (!found.ok) return 'local-corruption';
     if (found.value === undefined) return 'active-segment';

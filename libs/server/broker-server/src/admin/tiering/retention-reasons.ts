@@ -85,7 +85,10 @@ export const RETENTION_REASONS: Readonly<Record<LocalRetentionReason, RetentionR
     reason: Reason.LOCAL_CORRUPTION,
     kind: 'blocked',
     cause: 'the next segment to upload cannot be read',
-    action: 'Run `milena topic verify TOPIC`, which starts a repair from other replicas.',
+    action:
+      'Run `milena topic verify TOPIC`, which starts a repair from other replicas. ' +
+      "If the leader's records begin later than the remote ones end, make another replica the leader, " +
+      'or give up all earlier records with `milena topic delete-records`.',
   },
   'remote-corruption': {
     reason: Reason.REMOTE_CORRUPTION,
