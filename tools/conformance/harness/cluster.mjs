@@ -35,6 +35,7 @@ export async function milenaJson(...args) {
  * @property {number} [registries] Schema registries (role `registry`, ids from 401); see schema-registry.mjs.
  * @property {boolean} [demo] Whether to create the example topics and traffic of `milena dev --demo`.
  * @property {boolean} [secure] Whether to pass `--secure`. Cases use the cluster kind `secured` instead.
+ * @property {string} [data] The data directory, which `stop` deletes. Default: a new temporary one.
  * @property {string[]} [set] Configuration overrides, as `key=value`.
  * @property {NodeJS.ProcessEnv} [env]
  * @property {(chunk: Buffer) => void} [log]
@@ -54,12 +55,12 @@ export async function startCluster({
   registries = 0,
   demo = false,
   secure = false,
+  data = mkdtempSync(join(tmpdir(), 'milena-conformance-')),
   set = [],
   env = {},
   log,
   readyWithinMs = 60_000,
 } = {}) {
-  const data = mkdtempSync(join(tmpdir(), 'milena-conformance-'));
   const counts = Object.entries({ controllers, brokers, gateways, shims, registries });
   const args = [milena, 'dev', '--json', '--any-port', '--data', data, ...(demo ? ['--demo'] : [])];
   if (secure) args.push('--secure');

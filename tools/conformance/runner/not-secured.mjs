@@ -43,6 +43,7 @@ export const NOT_SECURED = {
     'deployment/release-archives',
     'deployment/rolling-upgrade',
     'deployment/services-start-alone',
+    'deployment/stored-data',
     'deployment/systemd-units',
     'package/',
     'mirror/dev-mirror',
