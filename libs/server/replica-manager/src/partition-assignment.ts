@@ -167,10 +167,10 @@ export class PartitionAssignment {
   /** Opens or creates the logs of new replicas. A replica without a usable log directory stays offline. */
   #add(added: readonly AssignedPartition[], image: MetadataImage): void {
     const opened: Partition[] = [];
-    for (const { topicId, topicPartition, state, settings } of added) {
-      const partition = this.#open(topicId, topicPartition, state, settings());
+    for (const assigned of added) {
+      const partition = this.#open(assigned, image);
       if (partition === undefined) continue;
-      this.#applyState(partition, state, image);
+      this.#applyState(partition, assigned.state, image);
       opened.push(partition);
     }
     this.options.fetchers.update(opened, image);
@@ -229,15 +229,12 @@ export class PartitionAssignment {
     }
   }
 
-  #open(
-    topicId: Uuid,
-    topicPartition: TopicPartition,
-    state: PartitionState,
-    settings: TopicSettings,
-  ): Partition | undefined {
+  #open(assigned: AssignedPartition, image: MetadataImage): Partition | undefined {
+    const { topicId, topicPartition, state } = assigned;
+    const settings = assigned.settings();
     const { hosted, partitionOptions, onDirectoryFailed } = this.options;
     const directory = this.#chooseDirectory(topicId, topicPartition, state);
-    if (directory === undefined) return undefined;
+    if (directory === undefined || !this.#claimName(directory, topicPartition, image)) return undefined;
     const { logs } = directory;
     const found = logs.get(topicPartition);
     if (found !== undefined && found.topicId === undefined && this.#mayBeOfDeletedTopic(found, state)) {
@@ -264,6 +261,24 @@ export class PartitionAssignment {
     });
     hosted.add(partition);
     return partition;
+  }
+
+  /**
+   * Returns false if the replica would share its directory with that of another topic, which would destroy the records
+   * of both. The directory of a topic that was deleted while this broker was down is set aside.
+   */
+  #claimName(directory: BrokerDirectory, topicPartition: TopicPartition, image: MetadataImage): boolean {
+    const other = directory.logs.collidingLog(topicPartition)?.topicPartition;
+    if (other === undefined) return true;
+    if (image.topicByName(other.topic) === undefined) {
+      this.#removeLog(directory, other, 'stray');
+      return true;
+    }
+    this.options.logger.error(
+      'topic names differ only in case, which the file system ignores; the replica stays offline: delete the topic and use another name',
+      { ...topicPartition, collidesWith: other.topic },
+    );
+    return false;
   }
 
   /** Chooses the replica's log directory. Returns undefined if the replica may be in an offline directory. */

@@ -94,6 +94,8 @@ export interface LoadedDirectory {
 export class LogDirectory {
   readonly #logs: Map<string, PartitionLog>;
   readonly #strays: StrayDirectories;
+  /** Whether the file system ignores the case of names, as those of macOS and Windows do by default. */
+  readonly #ignoresCase: boolean;
   readonly #removals = new Map<string, Timer>();
   readonly #timer: { current?: Timer } = {};
   /** The entries of replication-offset-checkpoint, except those of removed partitions. */
@@ -114,6 +116,7 @@ export class LogDirectory {
   ) {
     this.#logs = new Map(loaded.logs);
     this.#strays = new StrayDirectories(options.disk, options.path);
+    this.#ignoresCase = options.disk.exists(`${options.path}/META.PROPERTIES`);
     for (const [name, offset] of loaded.highWatermarks) {
       const topicPartition = parseTopicPartition(name);
       if (topicPartition !== undefined) this.#highWatermarks.set(name, { topicPartition, offset });
@@ -143,6 +146,17 @@ export class LogDirectory {
 
   get(topicPartition: TopicPartition): PartitionLog | undefined {
     return this.#logs.get(topicPartitionName(topicPartition));
+  }
+
+  /**
+   * Returns the log of another topic that has the directory of this partition, because the names differ only in case
+   * and the file system ignores that. The caller must not create the partition's log then.
+   */
+  collidingLog(topicPartition: TopicPartition): PartitionLog | undefined {
+    if (!this.#ignoresCase || this.get(topicPartition) !== undefined) return undefined;
+    const name = topicPartitionName(topicPartition).toLowerCase();
+    for (const [other, log] of this.#logs) if (other.length === name.length && other.toLowerCase() === name) return log;
+    return undefined;
   }
 
   get size(): number {
