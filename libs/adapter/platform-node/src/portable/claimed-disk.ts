@@ -5,11 +5,15 @@ import { createServer } from 'node:net';
 import type { Disk, DiskLock } from '@milena/platform';
 import { systemCode } from '../disk-call';
 import { nodeDisk } from '../node-disk';
+import { windowsDisk } from './windows-disk';
 
-/** The open(2) flag for an exclusive lock on macOS and the BSDs. Node.js has no constant for it. */
-const O_EXLOCK = 0x20;
-/** Prefixes of socket names that are not files and disappear with their process: abstract sockets and named pipes. */
-const SOCKET_NAMES: Partial<Record<NodeJS.Platform, string>> = { linux: '\0', win32: '\\\\.\\pipe\\' };
+/** The flags of open(2) for an exclusive lock, for which Node.js has no constants: libuv's, and that of macOS and BSD. */
+const EXCLUSIVE_FLAGS = process.platform === 'win32' ? 0x1000_0000 : 0x20 | constants.O_NONBLOCK;
+/**
+ * The lengths of the socket names that lock a directory. Node.js 20 pads a name shorter than 108 bytes with zeros, and
+ * Bun accepts only 107 bytes. With both names, every two runtimes exclude each other, except those two.
+ */
+const SOCKET_NAME_BYTES = process.versions['bun'] === undefined ? [107, 108] : [107];
 
 /**
  * Creates a directory and locks it until the lock is released or this thread ends for any reason. Returns undefined if
@@ -17,30 +21,35 @@ const SOCKET_NAMES: Partial<Record<NodeJS.Platform, string>> = { linux: '\0', wi
  */
 export async function claimDirectory(dir: string): Promise<DiskLock | undefined> {
   mkdirSync(dir, { recursive: true });
-  const prefix = SOCKET_NAMES[process.platform];
   try {
-    if (prefix === undefined) {
-      const file = openSync(`${dir}/.lock`, constants.O_CREAT | constants.O_NONBLOCK | O_EXLOCK);
-      return { release: () => closeSync(file) };
-    }
-    const name = createHash('sha256').update(realpathSync(dir)).digest('hex');
-    // Pad the name to the full 108 bytes, because only some Node.js versions pad it with zeros.
-    const server = createServer((socket) => socket.destroy()).listen(`${prefix}milena-${name}`.padEnd(108, '-'));
-    await once(server, 'listening');
-    return { release: () => void server.close() };
+    if (process.platform === 'linux') return await claimSocketNames(dir);
+    const file = openSync(`${dir}/.lock`, constants.O_CREAT | constants.O_RDWR | EXCLUSIVE_FLAGS);
+    return { release: () => closeSync(file) };
   } catch (error) {
-    if (['EADDRINUSE', 'EAGAIN'].includes(systemCode(error))) return undefined;
+    if (['EADDRINUSE', 'EAGAIN', 'EBUSY'].includes(systemCode(error))) return undefined;
     throw error;
   }
 }
 
-/**
- * A `Disk` for use inside a directory locked with `claimDirectory`, so its own locks do nothing. On Windows, which cannot
- * sync a directory, `fsyncDirectory` does nothing either.
- */
+/** Linux has no flag that locks a file, but it has abstract sockets, whose names disappear with their process. */
+async function claimSocketNames(dir: string): Promise<DiskLock> {
+  const name = `\0milena-${createHash('sha256').update(realpathSync(dir)).digest('hex')}`;
+  const servers = SOCKET_NAME_BYTES.map((bytes) =>
+    createServer((socket) => socket.destroy()).listen(name.padEnd(bytes, '-')),
+  );
+  const release = (): void => servers.forEach((server) => server.close());
+  try {
+    await Promise.all(servers.map((server) => once(server, 'listening')));
+    return { release };
+  } catch (error) {
+    release();
+    throw error;
+  }
+}
+
+/** A `Disk` for use inside a directory locked with `claimDirectory`, so its own locks do nothing. */
 export const claimedDisk: Disk = {
-  ...nodeDisk,
+  ...(process.platform === 'win32' ? windowsDisk(nodeDisk) : nodeDisk),
   lock: () => ({ release() {} }),
   lockHolder: () => undefined,
-  ...(process.platform === 'win32' && { fsyncDirectory: () => Promise.resolve() }),
 };
