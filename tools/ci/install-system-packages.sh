@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the Debian packages that conformance and the endurance test need and that are missing. Without root or apt-get it only names them;
-# the cases that need them then fail. --containers adds the packages for images and Kubernetes, which only the full run tests.
+# the cases that need them then fail. --full adds the packages for images, Kubernetes and other platforms, which only the full run tests.
 set -euo pipefail
 
 packages=()
@@ -18,12 +18,15 @@ command -v go >/dev/null || packages+=(golang)
 { command -v c++ && command -v make; } >/dev/null || packages+=(g++ make)
 { command -v ip && command -v iptables; } >/dev/null || packages+=(iproute2 iptables)
 command -v nft >/dev/null || packages+=(nftables)
-if [ "${1:-}" = --containers ]; then
+if [ "${1:-}" = --full ]; then
   command -v buildah >/dev/null || packages+=(buildah)
   command -v mmdebstrap >/dev/null || packages+=(mmdebstrap debian-archive-keyring)
   command -v containerd >/dev/null || packages+=(containerd runc)
   [ -e /usr/lib/cni/bridge ] || packages+=(containernetworking-plugins)
   command -v busybox >/dev/null || packages+=(busybox-static)
+  command -v qemu-aarch64 >/dev/null || packages+=(qemu-user)
+  [ -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6 ] || packages+=(libstdc++6-arm64-cross)
+  [ -e /usr/aarch64-linux-gnu/lib/libatomic.so.1 ] || packages+=(libatomic1-arm64-cross)
 fi
 [ ${#packages[@]} -gt 0 ] || exit 0
 

@@ -19,7 +19,7 @@ const CLUSTER_PARTS = 4;
 
 const sim = (options) => ({ command: `npm run -s sim -- ${options}` });
 const systemPackages = { command: 'bash tools/ci/install-system-packages.sh' };
-const containerPackages = { command: `${systemPackages.command} --containers` };
+const fullRunPackages = { command: `${systemPackages.command} --full` };
 
 /** @param {(elapsedSeconds: number) => string} options */
 function conformance(name, options) {
@@ -134,7 +134,7 @@ export function fullStages() {
     { name: 'mutation', steps: [{ command: 'npm run -s mutate' }] },
     ...Array.from({ length: shards }, (_, index) => ({
       name: `conformance-${index + 1}`,
-      steps: [containerPackages, conformance(index + 1, () => `--shard ${index + 1}/${shards}`)],
+      steps: [fullRunPackages, conformance(index + 1, () => `--shard ${index + 1}/${shards}`)],
     })),
   ];
 }

@@ -46,6 +46,7 @@ export const NOT_SECURED = {
     'deployment/stored-data',
     'deployment/systemd-units',
     'package/',
+    'platforms/',
     'mirror/dev-mirror',
     'tiered-storage/dev-banner',
     'tracing/one-command',
