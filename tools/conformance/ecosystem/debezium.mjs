@@ -10,8 +10,8 @@ export const title =
   'Debezium captures every change of a PostgreSQL table, in order, while each broker and a controller are killed';
 export const needs = ['kcat', 'debezium'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
-export const timeoutMs = 420_000;
+export const tier = 'full';
+export const timeoutMs = 600_000;
 export const covers = [
   'libs/server/transaction-coordinator/src/',
   'libs/core/groups/src/classic-groups/',

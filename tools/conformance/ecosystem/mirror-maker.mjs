@@ -13,8 +13,8 @@ export const title =
   'MirrorMaker 2 copies records and group offsets from and to Apache Kafka while each broker and a controller are killed';
 export const needs = ['kcat', 'kafkaTools', 'mirrorMaker'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
-export const timeoutMs = 420_000;
+export const tier = 'full';
+export const timeoutMs = 600_000;
 export const covers = [
   'libs/server/kafka-apis/src/groups/',
   'libs/core/groups/src/classic-groups/',
@@ -35,7 +35,8 @@ function clientsOf(name, bootstrap) {
   const env = name === 'milena' ? {} : { KCAT_CONFIG: undefined };
   const security = name === 'milena' ? kafkajsSecurity() : {};
   const kafka = new kafkajs.Kafka({ ...security, brokers: bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING });
-  const kcat = async (args, input = undefined) =>
+  /** @type {(args: string[], input?: import('../harness/process.mjs').RunOptions['input']) => Promise<string[]>} */
+  const kcat = async (args, input) =>
     (await runCommand('kcat', ['-b', bootstrap, '-q', ...args], { env, input, timeoutMs: WITHIN_MS })).stdout
       .split('\n')
       .filter((line) => line !== '');

@@ -143,7 +143,7 @@ export class ZookeeperServer {
     return client;
   }
 
-  /** Returns the response to a four-letter word. `logins` is set if its port has SASL. `client` is an address, for the log. */
+  /** Returns the response to a four-letter word from the address `client`. `logins` is set if its port has SASL. */
   runFourLetterWord(word: string, logins?: SaslAuthentication, client = ''): string {
     const { settings } = this.options;
     const supported = SUPPORTED_WORDS.find((each) => each === word);
