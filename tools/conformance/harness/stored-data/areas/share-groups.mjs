@@ -5,7 +5,9 @@ import { WITHIN_MS } from '../stored-cluster.mjs';
 
 const TOPIC = 'jobs';
 const MEMBER = { GroupID: 'workers', MemberID: 'AAAAAAAAAAAAAAAAAAAAAQ' };
-const [ACCEPT, RELEASE, REJECT] = [1, 2, 3];
+const ACCEPT = 1;
+const RELEASE = 2;
+const REJECT = 3;
 
 /** Acquires records in a new share session, and returns each range with its delivery count. */
 function acquire(stored, TopicID) {

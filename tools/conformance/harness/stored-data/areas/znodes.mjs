@@ -3,7 +3,8 @@ import { deepStrictEqual, equal } from 'node:assert/strict';
 import { ZookeeperSession } from '../../clients/zookeeper/session.mjs';
 import { DAY_MS } from '../stored-cluster.mjs';
 
-const [EPHEMERAL, SEQUENTIAL] = [1, 2];
+const EPHEMERAL = 1;
+const SEQUENTIAL = 2;
 const NO_AUTH = -102;
 
 async function connect({ cluster }, resumed = {}) {
