@@ -25,7 +25,8 @@ const CONTENT_TYPES = {
 export async function serveSite(directory, { base, port }) {
   async function respond(request, response) {
     // The parser removes `..` segments, and the path is never decoded, so it stays inside the directory.
-    const path = URL.parse(request.url, 'http://localhost')?.pathname.replace(/\/$/, '/index.html') ?? '';
+    const requested = URL.parse(request.url, 'http://localhost')?.pathname.replace(/\/$/, '/index') ?? '';
+    const path = extname(requested) === '' ? `${requested}.html` : requested;
     const read = (file) => readFile(join(directory, file)).catch(() => undefined);
     const body = path.startsWith(base) ? await read(path.slice(base.length)) : undefined;
     const type = body === undefined ? CONTENT_TYPES['.html'] : CONTENT_TYPES[extname(path)];

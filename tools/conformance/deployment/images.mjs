@@ -7,7 +7,7 @@ import { buildImages } from '../harness/images.mjs';
 import { expect, run as runCommand, until, withDetails } from '../harness/process.mjs';
 import { reservePort } from '../harness/properties.mjs';
 
-export const title = 'the five images form a cluster as user 10001 on read-only root file systems';
+export const title = 'the six images form a cluster as user 10001 on read-only root file systems';
 export const needs = ['kcat', 'baseImage'];
 export const tier = 'full';
 export const timeoutMs = 1_800_000;
