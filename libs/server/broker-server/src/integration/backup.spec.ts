@@ -80,7 +80,7 @@ describe('the backup of a cluster', () => {
     expect(unpinned().at(-1)! > before.at(-1)!).toBe(true);
   });
 
-  it('retains the last upload before a loss of records when the partition has regained its length', async () => {
+  it('retains and reports the last upload before a loss of records until its pin is deleted', async () => {
     const cluster = await new BackupFixture().startWithTopic([1]);
     await cluster.appendSchemas(['a', '1'], ['b', '2']);
     await cluster.backUp(1);
@@ -94,10 +94,31 @@ describe('the backup of a cluster', () => {
     }
     await cluster.backUp(1);
     expect(cluster.uploads('schemas').slice(0, -3)).toEqual([beforeLoss, `${beforeLoss}.pinned`]);
+    expect(cluster.backup(1).status.pins).toEqual([`${beforeLoss}.pinned`]);
+    cluster.kill(1);
+    await cluster.start(1);
+    await cluster.backUp(1);
+    expect(cluster.backup(1).status.pins).toEqual([`${beforeLoss}.pinned`]);
 
     cluster.objectService.objects.delete(`${STORE_URL}/${beforeLoss}.pinned`);
+    await cluster.time.advance(5_000);
+    expect(cluster.backup(1).status.pins).toEqual([]);
     await cluster.backUp(1);
     expect(cluster.uploads('schemas')).toHaveLength(3);
+  });
+
+  it('does not pin the longer upload of a later leader', async () => {
+    const cluster = await new BackupFixture().startWithTopic([1]);
+    await cluster.appendSchemas(['a', '1']);
+    await cluster.backUp(1);
+    const later = cluster
+      .uploads('schemas')[0]!
+      .replace(/\d{15}-\d{15}(-\d{14})$/, '000000000009999-000000000000099$1');
+    cluster.objectService.objects.set(`${STORE_URL}/${later}`, Buffer.alloc(1));
+    cluster.kill(1);
+    await cluster.start(1);
+    await expect(cluster.backUp(1)).rejects.toThrow(later);
+    expect(cluster.backup(1).status.pins).toEqual([]);
   });
 
   it('reports a store that fails, and catches up when it is back', async () => {

@@ -51,6 +51,8 @@ export class BackupWriter {
   #metadataChanges = 0;
   #loadingChecks = 0;
   #error = '';
+  /** The keys of the pins of all parts, as of this broker's last listing. */
+  #pins = new Set<string>();
   #timer: Timer | undefined;
   /** The round that began last. Rounds run one after another. */
   #round: Promise<void> = Promise.resolve();
@@ -76,6 +78,7 @@ export class BackupWriter {
       encrypted: this.context.cipher !== undefined,
       intervalMs: this.#intervalMs,
       url: this.context.store.url,
+      pins: [...this.#pins],
     };
   }
 
@@ -130,6 +133,9 @@ export class BackupWriter {
     const parts = this.#suspendedReason() === undefined ? this.#ownParts() : [];
     for (const part of this.#uploads.keys()) if (!parts.includes(part)) this.#uploads.delete(part);
     const round: Round = { isForced };
+    if (parts.length === 0) this.#pins.clear();
+    // The report of a pin ends when an operator deletes it.
+    if (this.#pins.size > 0) await (round.listing = this.#list());
     let loading: string | undefined;
     let error: string | undefined;
     for (const part of parts) {
@@ -183,16 +189,31 @@ export class BackupWriter {
    * A partition that has lost records must not replace the backup, which may have their only copy. Uploads resume when
    * the partition has regained its length, so that backup is also pinned.
    */
-  async #checkNotShorter({ part, generation, position }: BackupVersion, round: Round): Promise<Result<void>> {
+  async #checkNotShorter(version: BackupVersion, round: Round): Promise<Result<void>> {
+    const { part, generation, position } = version;
     const { store, signal } = this.context;
-    const listing = await (round.listing ??= listBackups(this.context, store));
+    const listing = await (round.listing ??= this.#list());
     if (!listing.ok) return storeFailure(listing.error);
     const [newest] = listing.value.get(part) ?? [];
     if (newest?.generation !== generation || newest.position <= position) return success(undefined);
-    const pinned = newest.isPinned ? undefined : await store.put(pinKey(newest), new Uint8Array(), { signal });
-    if (pinned?.ok === false) return storeFailure(pinned.error);
-    const message = `The partition of the backup's part ${part} has lost records: it ends at offset ${position}, and its backup at ${newest.position}. The upload ${backupKey(newest)} is pinned. Restore it into a new cluster, or give it up by deleting the objects below ${store.url}/backup/${part}/.`;
+    // A former leader is also behind its successor's upload, which has a newer image. A pin would report a false loss.
+    const isSuperseded = (newest.epoch - version.epoch || newest.offset - version.offset) > 0;
+    if (!newest.isPinned && !isSuperseded) {
+      const pinned = await store.put(pinKey(newest), new Uint8Array(), { signal });
+      if (!pinned.ok) return storeFailure(pinned.error);
+      this.#pins.add(pinKey(newest));
+    }
+    const message = `The partition of the backup's part ${part} has lost records: it ends at offset ${position}, and its backup at ${newest.position}. The upload ${backupKey(newest)} is retained. Restore it into a new cluster, or give it up by deleting the objects below ${store.url}/backup/${part}/.`;
     return failure('INVALID_UPDATE_VERSION', message);
+  }
+
+  /** Lists the uploads, and notes their pins. */
+  async #list(): ReturnType<typeof listBackups> {
+    const listing = await listBackups(this.context, this.context.store);
+    if (!listing.ok) return listing;
+    const uploads = [...listing.value.values()].flat();
+    this.#pins = new Set(uploads.filter(({ isPinned }) => isPinned).map(pinKey));
+    return listing;
   }
 
   async #upload(version: BackupVersion, content: PartContent): Promise<Result<void>> {
@@ -211,7 +232,7 @@ export class BackupWriter {
   /** Deletes the old uploads of all parts. Only the writer of the newest metadata does. */
   async #deleteObsolete(written: BackupVersion): Promise<Result<void>> {
     const { store, signal, ownership } = this.context;
-    const listing = await listBackups(this.context, store);
+    const listing = await this.#list();
     if (!listing.ok) return storeFailure(listing.error);
     const [newest = written] = listing.value.get('metadata') ?? [];
     if (newestFirst({ ...newest, timeMs: written.timeMs }, written) < 0) {

@@ -17,6 +17,7 @@ const STATUS: Plain<BackupStatus> = {
   intervalMs: 60_000,
   url: 's3://bucket/prefix',
   restoring: false,
+  pins: [],
 };
 
 /** Brokers 1 and 2 each lead one partition of the offsets topic. Broker 2 is down if it has no status. */
@@ -52,6 +53,13 @@ describe('BackupService', () => {
   it('fails to create a backup if one broker fails', async () => {
     const fixture = await cluster({ error: 'Access denied.' });
     expect((await fixture.call('BackupService/CreateBackup')).failure?.message).toContain('broker 2: Access denied.');
+  });
+
+  it.each(['GetBackup', 'CreateBackup'] as const)('%s reports a pinned upload, and succeeds', async (method) => {
+    const fixture = await cluster({ pins: ['backup/offsets/1/a.pinned'] });
+    expect((await fixture.call(`BackupService/${method}`)).backup).toHaveProperty('problems', [
+      expect.stringMatching(/^Committed offsets were lost.* s3:\/\/bucket\/prefix\/backup\/offsets\/1\/a\.pinned\.$/),
+    ]);
   });
 
   it('fails without tiered storage', async () => {

@@ -15,6 +15,7 @@ import { BackupService, RestoreClusterResponseSchema, type BackupSchema } from '
 import type { BackupStatus } from '@milena/proto/broker/broker_backup';
 import type { GatewayContext } from '../gateway-context';
 import { timestampMessage } from '../timestamp';
+import { describeLoss } from './describe-loss';
 
 const BACK_UP_TIMEOUT_MS = 300_000;
 const REPORT_POLL_MS = 200;
@@ -31,13 +32,15 @@ export function backupService(context: GatewayContext): readonly AdminMethod[] {
   return adminMethods(BackupService, {
     async getBackup(_request, call) {
       const statuses = await callBrokers(context, brokerBackupRpcs.getBackupStatus, call);
-      return statuses.ok ? success({ backup: backupMessage(context, statuses.value) }) : statuses;
+      return statuses.ok
+        ? success({ backup: withLoss(backupMessage(context, statuses.value), statuses.value) })
+        : statuses;
     },
     async createBackup(_request, call) {
       const statuses = await callBrokers(context, brokerBackupRpcs.backUp, call, BACK_UP_TIMEOUT_MS);
       if (!statuses.ok) return statuses;
       const backup = backupMessage(context, statuses.value);
-      if (backup.problems.length === 0) return success({ backup });
+      if (backup.problems.length === 0) return success({ backup: withLoss(backup, statuses.value) });
       return failure('KAFKA_STORAGE_ERROR', `The backup is not complete. ${backup.problems.join(' ')}`);
     },
     restoreCluster: (request, call) => restoreCluster(context, request, call),
@@ -63,8 +66,18 @@ async function callBrokers(
   return success(await Promise.all(statuses));
 }
 
+function statusesOf(brokers: readonly BrokerStatus[]): readonly Plain<BackupStatus>[] {
+  return brokers.flatMap(({ response }) => (response.ok ? [response.value.status] : []));
+}
+
+/** Adds a loss of offsets or schemas to the problems. Unlike the other problems, it does not fail CreateBackup. */
+function withLoss(backup: ReturnType<typeof backupMessage>, brokers: readonly BrokerStatus[]) {
+  const loss = describeLoss(statusesOf(brokers));
+  return loss === undefined ? backup : { ...backup, problems: [`${loss.problem} ${loss.action}`, ...backup.problems] };
+}
+
 function backupMessage(context: GatewayContext, brokers: readonly BrokerStatus[]) {
-  const statuses = brokers.flatMap(({ response }) => (response.ok ? [response.value.status] : []));
+  const statuses = statusesOf(brokers);
   const writers = statuses.filter(
     (each) => each.uploadsMetadata || each.uploadsSchemas || each.offsetsPartitionCount > 0,
   );

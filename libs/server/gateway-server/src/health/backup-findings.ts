@@ -2,6 +2,7 @@ import { brokerName } from '@milena/admin-api';
 import type { Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import type { BackupStatus } from '@milena/proto/broker/broker_backup';
+import { describeLoss } from '../backup/describe-loss';
 import type { StorageReport } from '../tiering/tiered-storage';
 import { named, type Finding } from './finding';
 import { storeCause } from './tiering-findings';
@@ -15,7 +16,10 @@ export interface BackupReport {
   readonly status: Plain<BackupStatus>;
 }
 
-/** Describes a backup that fails, is overdue or suspended, or that omits the users. A disabled backup is no finding. */
+/**
+ * Describes a backup that has a pinned upload, fails, is overdue or suspended, or omits the users. A disabled backup is no
+ * finding.
+ */
 export function backupFindings(
   image: MetadataImage,
   { backups, storage }: { readonly backups: readonly BackupReport[]; readonly storage: readonly StorageReport[] },
@@ -31,7 +35,9 @@ export function backupFindings(
     ({ status }) => status.error !== '' || status.suspendedReason !== '' || isOverdue(status),
   );
   const isKeyMissing = onDuty.some(({ status }) => status.uploadsMetadata && !status.encrypted);
+  const loss = describeLoss(onDuty.map(({ status }) => status));
   return [
+    ...(loss === undefined ? [] : [{ code: 'BACKUP_FAILING' as const, ...loss, resources: [] }]),
     ...(failing.length === 0 ? [] : [failingBackup(failing, storage)]),
     ...(isKeyMissing && hasUsers(image) ? [WITHOUT_USERS] : []),
   ];

@@ -92,6 +92,17 @@ describe('the backup', () => {
     expect(codes(await tiered({}, { backups: { 1: status } }))).toEqual(expected);
   });
 
+  it('reports lost schemas while an upload is pinned', async () => {
+    const { findings } = await tiered({}, { backups: { 1: { pins: ['backup/schemas/a.pinned'] } } });
+    expect(findings).toMatchObject([
+      {
+        code: 'BACKUP_FAILING',
+        problem: expect.stringMatching(/^Schemas were lost.* ids again/),
+        action: expect.stringContaining('backup/schemas/a.pinned'),
+      },
+    ]);
+  });
+
   it('needs a key only if the cluster has users', async () => {
     const backups = { 1: { encrypted: false } };
     expect(codes(await tiered({}, { backups }))).toEqual([]);

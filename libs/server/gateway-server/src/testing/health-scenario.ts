@@ -150,6 +150,7 @@ function tieringRpcs(fixture: GatewayFixture, { storage, backups }: Scenario, id
     uploadsMetadata: true,
     encrypted: true,
     intervalMs: 300_000,
+    pins: [],
     lastSuccessMs: fixture.time.clock.wallMs(),
   };
   const status = { ...current, offsetsPartitionCount: 0, error: '', suspendedReason: '', ...backups?.[id] };

@@ -30,8 +30,9 @@ export type Backup = Message<"milena.admin.v1.Backup"> & {
   url: string;
 
   /**
-   * The backup has the metadata, the group offsets and the schemas as of this time or later. Unset if that is unknown,
-   * because a part has no running broker, or its broker has not uploaded it since it started.
+   * Time of the oldest part: the backup has the metadata, the group offsets and the schemas as of this time or later.
+   * It is normally up to `interval` ago, even if later changes are uploaded. Unset if it is unknown, because a part has
+   * no running broker, or its broker has not uploaded it since it started.
    *
    * @generated from field: google.protobuf.Timestamp time = 2;
    */
@@ -52,7 +53,8 @@ export type Backup = Message<"milena.admin.v1.Backup"> & {
   encrypted: boolean;
 
   /**
-   * What keeps the backup from being complete and current, in English; empty if nothing does.
+   * What keeps the backup from being complete and current, and any loss of offsets or schemas whose last upload is
+   * pinned, in English.
    *
    * @generated from field: repeated string problems = 5;
    */
