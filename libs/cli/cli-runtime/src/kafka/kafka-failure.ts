@@ -21,7 +21,6 @@ const HINTS: Partial<Record<ErrorName, string>> = {
   TOPIC_ALREADY_EXISTS: 'inspect it with milena topic describe, or pass --if-not-exists',
   GROUP_ID_NOT_FOUND: 'list groups with milena group list',
   NON_EMPTY_GROUP: 'stop its members first; milena group describe lists them',
-  INVALID_CONFIG: 'docs/reference/configuration.md lists the keys and what they accept',
   NOT_CONTROLLER: 'check with milena quorum describe that a majority of controllers is running',
   REQUEST_TIMED_OUT: 'check with milena quorum describe that a majority of controllers is running',
 };
