@@ -10,7 +10,10 @@ import {
 import { offset } from '@milena/model';
 import { planAcls } from './plan-acls';
 
-const settings = { groups: { include: ['app'], exclude: [] } } as unknown as MirrorLinkSettings;
+const settings = {
+  connection: { sasl: { username: 'mirror' } },
+  groups: { include: ['app'], exclude: [] },
+} as unknown as MirrorLinkSettings;
 const link: MirrorLink = { name: 'prod', id: 'prod', version: 1, sourceClusterId: 's', state: 'active', settings };
 
 function acl(resourceType: Acl['resourceType'], name: string): Acl {
@@ -37,6 +40,11 @@ describe('planAcls', () => {
     [acl('TRANSACTIONAL_ID', 'tx'), 'created'],
     [acl('CLUSTER', 'kafka-cluster'), 'withheld'],
     [acl('USER', '*'), 'withheld'],
+    [{ ...acl('CLUSTER', 'kafka-cluster'), operation: 'DESCRIBE' }, 'withheld'],
+    [{ ...acl('CLUSTER', 'kafka-cluster'), principal: 'User:mirror', operation: 'DESCRIBE' }, 'ignored'],
+    [{ ...acl('CLUSTER', 'kafka-cluster'), principal: 'User:mirror', operation: 'DESCRIBE_CONFIGS' }, 'ignored'],
+    [{ ...acl('CLUSTER', 'kafka-cluster'), principal: 'User:mirror', operation: 'ALTER' }, 'withheld'],
+    [{ ...acl('TOPIC', '*'), principal: 'User:mirror' }, 'created'],
   ];
   it.each(cases.map(([each, verdict]) => [aclText(each), verdict, each] as const))('%s is %s', (_, verdict, each) => {
     expect(plan([each], [{ type: 'TopicRecord', name: 'orders.local', topicId: 'local' }])).toEqual({

@@ -6,7 +6,10 @@ export interface AclPlan {
   readonly created: readonly Acl[];
   /** The ACLs that the link has created, and that the source no longer has or the link no longer selects. */
   readonly revoked: readonly Acl[];
-  /** The ACLs of the source that would apply to this cluster itself, or to a local topic with a selected name. */
+  /**
+   * The ACLs of the source that would apply to this cluster itself, or to a local topic with a selected name, except
+   * those that the link's own SASL user needs on the source cluster.
+   */
   readonly withheld: readonly Acl[];
 }
 
@@ -37,7 +40,7 @@ export function planAcls(
   for (const acl of source) {
     const verdict = verdictOf(acl);
     if (verdict === 'mirrored') wanted.set(aclKey(acl), acl);
-    else if (verdict === 'withheld') withheld.push(acl);
+    else if (verdict === 'withheld' && !isNeededByLink(link, acl)) withheld.push(acl);
   }
   return {
     created: [...wanted].flatMap(([key, acl]) => (image.acls.has(key) ? [] : [acl])),
@@ -46,4 +49,10 @@ export function planAcls(
     ),
     withheld,
   };
+}
+
+function isNeededByLink({ settings }: MirrorLink, acl: Acl): boolean {
+  const { sasl } = settings.connection;
+  if (sasl === undefined || acl.principal !== `User:${sasl.username}` || acl.resourceType !== 'CLUSTER') return false;
+  return acl.permissionType === 'ALLOW' && (acl.operation === 'DESCRIBE' || acl.operation === 'DESCRIBE_CONFIGS');
 }
