@@ -333,9 +333,12 @@ async function expiredTombstone(clusters, topic) {
   });
   const { stop } = await clusters.untilPartition(topic, (partition) => partition.stop !== undefined);
   deepStrictEqual(stop, { reason: 'REASON_TOMBSTONES_EXPIRED', offset: '1', endOffset: '1' });
-  match((await clusters.mirror('resume')).stderr, /stays stopped/);
+  match((await clusters.mirror(`resume --topic ${topic}`)).stderr, /stays stopped/);
   deepStrictEqual(await clusters.read(topic), ['0 a']);
-  match((await clusters.mirror(`resume --topic ${topic}`)).stderr, /may retain deleted keys/);
+  match(
+    (await clusters.mirror(`resume --topic ${topic} --accept-missed-tombstones`)).stderr,
+    /may retain deleted keys/,
+  );
   await clusters.untilMirrored(topic);
 }
 

@@ -83,7 +83,11 @@ export function MirrorActions({
         <ActionForm
           // All four methods take a link and its topics.
           method={method as typeof resumeMirror}
-          request={() => ({ ...requestOf(target), ...(action === 'truncate' && { truncate: true }) })}
+          request={() => ({
+            ...requestOf(target),
+            ...(action === 'truncate' && { truncate: true }),
+            ...(action === 'accept' && { acceptMissedTombstones: true }),
+          })}
           submitLabel={label}
           {...(isDestructive && { confirmName: topic ?? link })}
         >

@@ -58,11 +58,12 @@ function actionsOf(topic: MirrorTopic, partitions: readonly MirrorPartition[]): 
   if (stoppedPartitionCount === 0 || state === State.FAILED) return actions;
   // A stopped partition may be on another page, so its reason may be unknown.
   const truncated = partitions.filter(({ stop }) => stop?.reason === Reason.SOURCE_TRUNCATED);
-  const needsResume = truncated.length < stoppedPartitionCount && !actions.includes('resume');
   const expired = partitions.filter(({ stop }) => stop?.reason === Reason.TOMBSTONES_EXPIRED);
-  const offered: MirrorAction[] = [...(needsResume ? (['resume'] as const) : []), ...actions];
-  if (expired.length < stoppedPartitionCount) offered.unshift('truncate');
-  return offered.map((action) => (action === 'resume' && expired.length > 0 ? 'accept' : action));
+  const offered: MirrorAction[] = [];
+  if (expired.length < stoppedPartitionCount) offered.push('truncate');
+  if (expired.length > 0) offered.push('accept');
+  if (truncated.length + expired.length < stoppedPartitionCount && !actions.includes('resume')) offered.push('resume');
+  return [...offered, ...actions];
 }
 
 /** One mirror topic and its partitions. */

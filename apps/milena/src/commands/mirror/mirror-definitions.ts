@@ -84,6 +84,11 @@ function addStateChanges(mirror: MilenaCommand): void {
     .example('Resume a link', 'milena mirror resume prod')
     .example('Follow a truncation of the source', 'milena mirror resume prod --topic orders --truncate')
     .option('--truncate', 'Delete the mirrored records that the source no longer has; this cannot be undone', false)
+    .option(
+      '--accept-missed-tombstones',
+      'Continue although deleted keys and aborted records may remain; this cannot be undone',
+      false,
+    )
     .option('--dry-run', 'Show what would be resumed and deleted', false)
     .action(async (link: string, options) => (await states()).resume(link, options));
 }

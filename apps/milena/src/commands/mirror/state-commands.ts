@@ -21,6 +21,11 @@ interface StateOptions extends ScopeOptions {
   readonly dryRun: boolean;
 }
 
+interface ResumeOptions extends StateOptions {
+  readonly truncate: boolean;
+  readonly acceptMissedTombstones: boolean;
+}
+
 /** `milena mirror pause`. */
 export async function pause(link: string, options: StateOptions): Promise<void> {
   const { output, dryRun } = options;
@@ -34,22 +39,32 @@ export async function pause(link: string, options: StateOptions): Promise<void> 
 }
 
 /** `milena mirror resume`. */
-export async function resume(link: string, options: StateOptions & { readonly truncate: boolean }): Promise<void> {
-  const { output, dryRun, truncate } = options;
-  const { response, stopped, isNamed } = await withScope(link, options, async (scope) => {
+export async function resume(link: string, options: ResumeOptions): Promise<void> {
+  const { output, dryRun, truncate, acceptMissedTombstones } = options;
+  const { response, stopped } = await withScope(link, options, async (scope) => {
     const { client, name, topics } = scope;
     const stopped = await stoppedPartitions(scope);
-    const response = await client.resumeMirror({ name, topics, truncate, validateOnly: dryRun });
-    return { stopped, response, isNamed: topics.length > 0 };
+    const response = await client.resumeMirror({
+      name,
+      topics,
+      truncate,
+      acceptMissedTombstones,
+      validateOnly: dryRun,
+    });
+    return { stopped, response };
   });
   const diverged = stopped.filter(({ stop }) => stop?.reason === Reason.SOURCE_TRUNCATED);
   const expired = stopped.filter(({ stop }) => stop?.reason === Reason.TOMBSTONES_EXPIRED);
-  const outcome = isNamed
+  const outcome = acceptMissedTombstones
     ? 'may retain deleted keys and aborted records'
-    : 'stays stopped; only resume --topic accepts that it may miss tombstones';
+    : 'stays stopped, because it may have missed tombstones; only resume --accept-missed-tombstones continues';
   printWarnings(expired.map(({ topic, partitionIndex }) => `${idIn('topics', topic)}-${partitionIndex} ${outcome}`));
   if (!truncate)
-    printWarnings(diverged.map((each) => `only resume --truncate continues, and deletes ${rangeText(each)}`));
+    printWarnings(
+      diverged.map(
+        (each) => `a partition stays stopped; only resume --truncate continues, and deletes ${rangeText(each)}`,
+      ),
+    );
   if (output !== 'table') return await printMessage(output, ResumeMirrorResponseSchema, response);
   const deleted = truncate ? diverged.map((each) => `${dryRun ? 'Would delete' : 'Deleting'} ${rangeText(each)}.`) : [];
   const resumed = `${dryRun ? 'Would resume' : 'Resumed'} ${counted(response.topicCount, 'topic')} of link ${link}.`;

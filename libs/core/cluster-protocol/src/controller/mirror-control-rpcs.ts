@@ -123,6 +123,7 @@ export const changeMirrorStateRpc = defineRpc(
       topicIds: [...request.topicIds],
       action: change.action,
       truncates: change.action === 'resume' && change.truncates,
+      acceptsMissedTombstones: change.action === 'resume' && change.acceptsMissedTombstones,
       ...(change.action === 'promote' && { promotion: mirrorPromotionOnWire.toWire(change.promotion) }),
       cutovers: change.action === 'failover' ? change.cutovers.map(cutoverToWire) : [],
     }),
@@ -316,9 +317,9 @@ function cutoverFromWire({ topicId, partitions }: WireCutover): MirrorTopicCutov
   return { topicId: uuidFromWire(topicId), partitions: partitions.map(mirrorCutoverOnWire.fromWire) };
 }
 
-function changeFromWire({ action, truncates, promotion, cutovers }: WireChange): MirrorChange {
+function changeFromWire({ action, truncates, acceptsMissedTombstones, promotion, cutovers }: WireChange): MirrorChange {
   if (action === 'pause') return { action };
-  if (action === 'resume') return { action, truncates };
+  if (action === 'resume') return { action, truncates, acceptsMissedTombstones };
   if (action === 'failover') return { action, cutovers: cutovers.map(cutoverFromWire) };
   if (action !== 'promote') throw new MalformedInput('unknown action on mirror topics');
   const read = mirrorPromotionOnWire.fromWire(promotion);

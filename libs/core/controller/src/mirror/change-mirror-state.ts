@@ -39,7 +39,7 @@ function decidePart(
     const overtaken = failure('INVALID_UPDATE_VERSION', 'a later request has changed the state of the mirror link');
     return { ...singleDecision(overtaken, validateOnly), next: undefined };
   }
-  const recordsOf = topicChangeRecords(image, change, { changedAtMs: wallMs, isNamed: request.topicIds.length > 0 });
+  const recordsOf = topicChangeRecords(image, change, wallMs);
   const { records, isComplete } = batchOfTopics(topics, recordsOf);
   return {
     ...singleDecision(success(linkRecord === undefined ? records : [linkRecord, ...records]), validateOnly),

@@ -64,8 +64,11 @@ export interface MirrorTopicCutover {
 /** An action on mirror topics, with its arguments. */
 export type MirrorChange =
   | { readonly action: 'pause' }
-  /** With `truncates`, the partitions that a truncation of the source has stopped are truncated too. */
-  | { readonly action: 'resume'; readonly truncates: boolean }
+  /**
+   * With `truncates`, the partitions that a truncation of the source has stopped are truncated too. With
+   * `acceptsMissedTombstones`, the partitions that may have missed tombstones continue too.
+   */
+  | { readonly action: 'resume'; readonly truncates: boolean; readonly acceptsMissedTombstones: boolean }
   /** The caller chooses the promotion's id, so that a retry of the request names the same promotion. */
   | { readonly action: 'promote'; readonly promotion: MirrorPromotion }
   /** `cutovers` are the last known end offsets. Topics and partitions may be missing. */

@@ -6,12 +6,12 @@ import type { MirrorChange } from './mirror-requests';
 
 /**
  * Returns a function that gives the records of an action for one topic. It gives none if the action has been applied to
- * the topic, or if the topic's state does not allow it. `isNamed` is false for an action on a whole link.
+ * the topic, or if the topic's state does not allow it.
  */
 export function topicChangeRecords(
   image: MetadataImage,
   change: MirrorChange,
-  { changedAtMs, isNamed }: { readonly changedAtMs: number; readonly isNamed: boolean },
+  changedAtMs: number,
 ): (topic: MirrorTopic) => readonly MetadataRecord[] {
   const cutovers = new Map(change.action === 'failover' ? change.cutovers.map((each) => [each.topicId, each]) : []);
   return (topic) => {
@@ -22,7 +22,7 @@ export function topicChangeRecords(
       case 'pause':
         return entered();
       case 'resume':
-        return [...entered(), ...resumedPartitionRecords(image, topic, { ...change, isNamed }, changedAtMs)];
+        return [...entered(), ...resumedPartitionRecords(image, topic, change, changedAtMs)];
       case 'promote': {
         const { promotion } = change;
         return topic.promotion?.id === promotion.id ? [] : [topicRecord(topic, { state, changedAtMs, promotion })];
@@ -38,12 +38,11 @@ export function topicChangeRecords(
 /**
  * A partition whose source was truncated resumes only by being truncated: once the source has grown again, a fetch may
  * no longer show the divergence. It needs a leader, because the next election would void the order to truncate.
- * Missed tombstones are accepted only for a named topic, so that the end of a link's pause accepts none.
  */
 function resumedPartitionRecords(
   image: MetadataImage,
   { topicId, linkId }: MirrorTopic,
-  { truncates, isNamed }: { readonly truncates: boolean; readonly isNamed: boolean },
+  { truncates, acceptsMissedTombstones }: Extract<MirrorChange, { action: 'resume' }>,
   wallMs: number,
 ): readonly MetadataRecord[] {
   const mayTruncate = truncates || image.mirrorLink(linkId)?.settings.followsTruncation === true;
@@ -53,7 +52,7 @@ function resumedPartitionRecords(
     if (stop.reason === 'invalid-batch') return [partitionRecord(image, key, { stop: undefined })];
     if (stop.reason === 'tombstones-expired') {
       const checkpoint = { atMs: wallMs, offset: ZERO_OFFSET, isAccepted: true };
-      return isNamed ? [partitionRecord(image, key, { stop: undefined, checkpoint })] : [];
+      return acceptsMissedTombstones ? [partitionRecord(image, key, { stop: undefined, checkpoint })] : [];
     }
     const hasLeader = image.partition(topicId, partitionId)?.leader !== NO_NODE;
     return mayTruncate && hasLeader ? truncationRecords(image, key, stop, wallMs) : [];

@@ -11,7 +11,7 @@ export function unfinishedLinkRecords(image: MetadataImage, wallMs: number): rea
   for (const link of image.mirrorLinks.values()) {
     const change = changeOf(link);
     if (change === undefined) continue;
-    const recordsOf = topicChangeRecords(image, change, { changedAtMs: wallMs, isNamed: false });
+    const recordsOf = topicChangeRecords(image, change, wallMs);
     const { records } = batchOfTopics(image.mirrorTopicsOf(link.id), recordsOf);
     if (records.length > 0) return records;
   }

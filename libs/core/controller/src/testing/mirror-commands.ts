@@ -73,7 +73,11 @@ export const MIRROR_COMMANDS: Readonly<Record<string, Command>> = {
     return scenario.commit(replaceSchemasTopic(scenario.image, request, context)).result;
   },
   pause: changeCommand(() => ({ action: 'pause' })),
-  resume: changeCommand((words) => ({ action: 'resume', truncates: words.includes('truncate=yes') })),
+  resume: changeCommand((words) => ({
+    action: 'resume',
+    truncates: words.includes('truncate=yes'),
+    acceptsMissedTombstones: false,
+  })),
   promote: changeCommand((words) => ({
     action: 'promote',
     promotion: { id: promotionIdOf(words), requestedAtMs: WALL_MS, idleMs: 0, traceparent: '' },

@@ -32,14 +32,14 @@ async function stoppedAtTruncation() {
 describe('a group offset beyond a truncation', () => {
   it('moves back without the source', async () => {
     const fixture = await stoppedAtTruncation();
-    fixture.change({ action: 'resume', truncates: true });
+    fixture.change({ action: 'resume', truncates: true, acceptsMissedTombstones: false });
     await fixture.time.advance(200);
     expect([await fixture.committed('g'), await fixture.committed('behind')]).toEqual(['3', '1']);
   });
 
   it('moves back at a failover if it arrived late, and a later commit stays', async () => {
     const fixture = await stoppedAtTruncation();
-    fixture.change({ action: 'resume', truncates: true });
+    fixture.change({ action: 'resume', truncates: true, acceptsMissedTombstones: false });
     await fixture.time.advance(200);
     await fixture.commit(fixture, 'g', 5);
     await fixture.time.advance(10);
@@ -53,7 +53,7 @@ describe('a group offset beyond a truncation', () => {
   it('moves back after a restart of the brokers', async () => {
     const fixture = await stoppedAtTruncation();
     for (const id of [1, 2]) fixture.kill(id);
-    fixture.change({ action: 'resume', truncates: true });
+    fixture.change({ action: 'resume', truncates: true, acceptsMissedTombstones: false });
     await fixture.start(1, 2);
     await fixture.rounds(3);
     expect(await fixture.committed('g')).toBe('3');

@@ -157,7 +157,7 @@ describe('a promotion', () => {
     await fixture.link({ replicationFactor: 2 });
     fixture.promote();
     await fixture.rounds();
-    fixture.change({ action: 'resume', truncates: false });
+    fixture.change({ action: 'resume', truncates: false, acceptsMissedTombstones: false });
     await fixture.rounds(3);
     expect([fixture.mirror()?.state, waitingFor(fixture)]).toEqual(['mirroring', []]);
     fixture.promote();

@@ -4,7 +4,7 @@ import { batchesOf, encodeBatch } from '@milena/record-batch';
 import { replicaOn, TOPIC } from '@milena/replica-manager/testing';
 import { CoordinatedLink } from '../testing/coordinated-link';
 
-const RESUME = { action: 'resume', truncates: false } as const;
+const RESUME = { action: 'resume', truncates: false, acceptsMissedTombstones: false } as const;
 
 function keyedBatch(value: string): Buffer {
   const records = [{ key: Buffer.from('k'), value: Buffer.from(value) }];
@@ -52,7 +52,7 @@ async function start(deleteRetentionMs: number) {
 }
 
 describe('a compacted mirror', () => {
-  it('stops if it was behind for delete.retention.ms, also after a restart, until the topic is resumed by name', async () => {
+  it('stops if it was behind for delete.retention.ms, also after a restart, until a resume accepts that', async () => {
     const { fixture, stop, pause } = await start(10_000);
     await pause(1_000);
     expect(stop()).toBeUndefined();
@@ -62,10 +62,17 @@ describe('a compacted mirror', () => {
     });
     await fixture.time.advance(2_000);
     expect(stop()).toMatchObject({ reason: 'tombstones-expired', offset: 5, endOffset: 5 });
+    // The end of the link's pause starts a round, which reports the stop.
+    fixture.change({ action: 'pause' });
+    await fixture.time.advance(100);
     fixture.change(RESUME);
+    fixture.change(RESUME, TOPIC.name);
     await fixture.time.advance(2_000);
     expect(await fixture.readable(fixture.partition.leader)).toEqual(['a', 'b', 'c', 'next']);
-    fixture.change(RESUME, TOPIC.name);
+    expect(fixture.status.warnings.map(({ message }) => message)).toEqual([
+      expect.stringContaining(`--topic ${TOPIC.name} --accept-missed-tombstones`),
+    ]);
+    fixture.change({ ...RESUME, acceptsMissedTombstones: true }, TOPIC.name);
     await fixture.time.advance(7_000);
     expect([stop(), fixture.latest(fixture.partition.leader)?.offset]).toEqual([undefined, 7]);
 

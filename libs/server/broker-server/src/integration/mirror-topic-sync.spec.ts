@@ -122,7 +122,7 @@ describe('the coordinator of a link', () => {
     fixture.createSourceTopic('later', testUuid(51));
     await fixture.rounds(2);
     expect([fixture.mirror('later'), fixture.status.errors]).toEqual([undefined, []]);
-    fixture.change({ action: 'resume', truncates: false });
+    fixture.change({ action: 'resume', truncates: false, acceptsMissedTombstones: false });
     await fixture.time.advance(100);
     expect(fixture.mirror('later')?.state).toBe('mirroring');
   });

@@ -88,7 +88,9 @@ describe('a change of a whole link', () => {
     const { cluster, send, count } = await setUp();
     const metadataOffset = cluster.quorum.committedEnd;
     await cluster.time.resolve(send({ action: 'pause' }, { metadataOffset }));
-    const late = await cluster.time.resolve(send({ action: 'resume', truncates: true }, { metadataOffset }));
+    const late = await cluster.time.resolve(
+      send({ action: 'resume', truncates: true, acceptsMissedTombstones: false }, { metadataOffset }),
+    );
     expect(late).toEqual({ failed: 'INVALID_UPDATE_VERSION' });
     expect(count('paused')).toBe(5);
   });

@@ -154,7 +154,7 @@ function stopped({ link, topics }: LinkState): readonly Finding[] {
       code: 'MIRROR_STOPPED',
       problem: `${expired.subject}, because the source may have removed tombstones and transaction markers that were not mirrored.`,
       action:
-        'If the source still works, run `milena topic delete TOPIC`; the link then copies the topic again. To accept deleted keys and aborted records in the mirror instead, run `milena mirror resume LINK --topic TOPIC`.',
+        'If the source still works, run `milena topic delete TOPIC`; the link then copies the topic again. To accept deleted keys and aborted records in the mirror instead, run `milena mirror resume LINK --topic TOPIC --accept-missed-tombstones`.',
     }),
   ];
 }

@@ -43,21 +43,20 @@ export async function changeState(
   if (!written.ok) return written;
   // The controller resumes a failed topic only if the request names it.
   const reached = topics.filter(({ mirror }) => isNamed || change.action !== 'resume' || mirror.state !== 'failed');
-  const topicCount = reached.filter(({ mirror }) => isAffected(image, mirror, change, isNamed)).length;
+  const topicCount = reached.filter(({ mirror }) => isAffected(image, mirror, change)).length;
   return success({ topicCount, ...written.value });
 }
 
-function isAffected(
-  image: MetadataImage,
-  { topicId, state }: MirrorTopic,
-  change: MirrorChange,
-  isNamed: boolean,
-): boolean {
+function isAffected(image: MetadataImage, { topicId, state }: MirrorTopic, change: MirrorChange): boolean {
   const next = nextTopicState(state, change.action);
   if (next !== state) return next !== undefined;
   if (change.action !== 'resume') return false;
   const stops = [...image.mirrorPartitions(topicId)].flatMap(([, { stop }]) => stop ?? []);
-  const resumes = { 'source-truncated': change.truncates, 'invalid-batch': true, 'tombstones-expired': isNamed };
+  const resumes = {
+    'source-truncated': change.truncates,
+    'invalid-batch': true,
+    'tombstones-expired': change.acceptsMissedTombstones,
+  };
   return stops.some(({ reason }) => resumes[reason]);
 }
 

@@ -230,6 +230,24 @@ describe('mirror topics', () => {
     expect(failure?.message).toBe("link 'prod' has no mirror topic 'local'");
   });
 
+  it('accept missed tombstones only if the request says so, also if it names the topic', async () => {
+    const fixture = await cluster(leader);
+    const requests = accepted(fixture, changeMirrorStateRpc);
+    const losses = { missedOffsetCount: 0, missedEndOffset: 0, truncatedOffsetCount: 0, lastLossAtMs: -1 };
+    const stop = { reason: 'tombstones-expired', offset: 95, endOffset: 95, message: 'expired' };
+    fixture.log.commit([
+      { type: 'MirrorPartitionRecord', topicId: testUuid(1), partitionId: 0, ...losses, stop } as MetadataRecord,
+    ]);
+    const request = { name, topics: ['topics/clicks'] };
+    expect(await fixture.call('MirrorService/ResumeMirror', request)).toEqual({});
+    const accepting = { ...request, acceptMissedTombstones: true };
+    expect(await fixture.call('MirrorService/ResumeMirror', accepting)).toEqual({ topicCount: 1 });
+    expect(requests).toMatchObject([
+      { change: { acceptsMissedTombstones: false } },
+      { change: { acceptsMissedTombstones: true } },
+    ]);
+  });
+
   it('wait for a leader that has not confirmed their cutover', async () => {
     const fixture = await cluster(leads());
     const losses = { missedOffsetCount: 0, missedEndOffset: 0, truncatedOffsetCount: 0, lastLossAtMs: -1 };

@@ -18,7 +18,11 @@ export function mirrorService(context: GatewayContext): readonly AdminMethod[] {
     listMirrorPartitions: (request, call) => listMirrorPartitions(context, request, call),
     pauseMirror: (request, call) => changeState(context, request, call, () => ({ action: 'pause' })),
     resumeMirror: (request, call) =>
-      changeState(context, request, call, () => ({ action: 'resume', truncates: request.truncate })),
+      changeState(context, request, call, () => ({
+        action: 'resume',
+        truncates: request.truncate,
+        acceptsMissedTombstones: request.acceptMissedTombstones,
+      })),
     promoteMirror: (request, call) =>
       changeState(context, request, call, () => promoteChange(context, request.idleDuration, call)),
     failoverMirror: (request, call) =>

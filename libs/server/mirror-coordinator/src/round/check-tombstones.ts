@@ -5,7 +5,7 @@ import { success, type Result } from '@milena/model';
 import { readMirrorStatuses } from '../read-mirror-statuses';
 import type { LocalRound } from './round';
 
-/** Reports the compacted topics whose source may soon delete tombstones that are not mirrored. It needs no source. */
+/** Reports the compacted topics that may soon miss tombstones, or have stopped for that reason. It needs no source. */
 export async function checkTombstones(round: LocalRound, topics: readonly LinkTopic[]): Promise<Result<void>> {
   const configOf = ({ name }: LinkTopic, key: string) => round.image().configValue({ type: 'TOPIC', name }, key) ?? '';
   const compacted = topics.filter(
@@ -14,6 +14,12 @@ export async function checkTombstones(round: LocalRound, topics: readonly LinkTo
   const statusOf = await readMirrorStatuses(round, compacted);
   for (const topic of compacted) {
     const { id, name, partitionCount } = topic;
+    const partitions = [...round.image().mirrorPartitions(id)];
+    if (topic.mirror.state !== 'failed' && partitions.some(([, { stop }]) => stop?.reason === 'tombstones-expired')) {
+      const message = `Topic '${name}' has stopped partitions, which may have missed tombstones. If the source still works, run \`milena topic delete ${name}\`; the link then copies the topic again. To accept deleted keys and aborted records instead, run \`milena mirror resume ${round.link.name} --topic ${name} --accept-missed-tombstones\`.`;
+      round.warn({ kind: 'tombstones-at-risk', topic: name, message });
+      continue;
+    }
     const retentionMs = Number(configOf(topic, 'delete.retention.ms'));
     let lagMs = 0;
     for (let index = 0; index < partitionCount; index++) {

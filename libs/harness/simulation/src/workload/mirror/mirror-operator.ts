@@ -156,7 +156,7 @@ export class MirrorOperator {
     checkers.isTruncationRequested ||= truncates;
     const id = uuidFromBytes(random.fork(`promotion ${(this.#promotions += 1)}`).bytes(16));
     const promotion = { id, idleMs, requestedAtMs: Math.floor(time.clock.wallMs()), traceparent: '' };
-    const change = { action, truncates, promotion, cutovers: [] };
+    const change = { action, truncates, acceptsMissedTombstones: topic !== undefined, promotion, cutovers: [] };
     const topicIds = topicId === undefined ? [] : [topicId];
     await callController(this.#controllers, changeMirrorStateRpc, { ...SHARED, linkId, topicIds, change });
   }

@@ -280,7 +280,7 @@ export type MirrorWarning = Message<"milena.broker.v1.MirrorWarning"> & {
    * - `topic-skipped`: a selected topic cannot be mirrored, or the link's user may no longer describe it.
    * - `config-skipped`: this cluster does not know a config key of the source, or rejects its value.
    * - `group-skipped`: the offsets of a selected group are not synced.
-   * - `tombstones-at-risk`: the lag of a compacted topic is over half of its `delete.retention.ms`.
+   * - `tombstones-at-risk`: the lag of a compacted topic is over half of its `delete.retention.ms`, or has stopped it.
    * - `source-written`: the source has records beyond the cutover of a promoted or failed-over topic.
    * - `acl-skipped`, `quota-skipped`, `schema-skipped`: an ACL, a quota or the schemas cannot be mirrored.
    *
