@@ -195,6 +195,18 @@ describe('a restore', () => {
     expect((await (await second.successor()).restore(TAKE_OVER)).topics[0]?.partitions[0]?.endOffset).toBe(3n);
   });
 
+  it('warns of a pinned upload that a newer one has replaced', async () => {
+    const source = await sourceCluster({}, async (cluster) => {
+      await cluster.appendSchemas(['a', '1']);
+      await cluster.backUp(1);
+      await cluster.appendSchemas(['b', '2']);
+    });
+    const [oldest] = source.uploads('schemas');
+    source.objectService.objects.set(`${STORE_URL}/${oldest}.pinned`, Buffer.alloc(0));
+    const { warnings } = await (await source.successor()).restore({ ...TAKE_OVER, validateOnly: true });
+    expect(warnings).toContain(`from before the loss: ${oldest}.`);
+  });
+
   it('continues the offsets of a partition that retention has emptied', async () => {
     const source = await sourceCluster();
     source.deleteRecords(1, 4);

@@ -34,13 +34,21 @@ export async function loadBackup(pass: RestorePass): Promise<Result<LoadedBackup
   const newest = await readNewest(pass, listing.get('metadata'), () => new MetadataBackup(cipher !== undefined));
   if (!newest.ok) return newest;
   if (newest.value === undefined)
-    return failure('CORRUPT_MESSAGE', `${source.url} has no backup of the metadata that this cluster can read.`);
+    return failure(
+      'CORRUPT_MESSAGE',
+      `${source.url} has no backup of the metadata that this cluster can read. Check that remote.log.backup.encryption.key is the source's key.`,
+    );
   const { content: metadata, version } = newest.value;
   const offsets = await loadOffsets(pass, listing);
   if (!offsets.ok) return offsets;
   const schemas = await readNewest(pass, listing.get('schemas'), () => new SchemasUpload());
   if (!schemas.ok) return schemas;
   report.warnAbout(missingParts(pass, listing, metadata), 'The source had not uploaded these parts of its backup');
+  const superseded = [...listing.values()].flatMap((versions) => versions.slice(1).filter(({ isPinned }) => isPinned));
+  report.warnAbout(
+    superseded.map(backupKey),
+    'The source has lost offsets or schemas, and may have issued schema ids again. The restore uses the newest uploads, not these pinned ones from before the loss',
+  );
   return success({
     metadata,
     timeMs: version.timeMs,
