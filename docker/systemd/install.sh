@@ -90,7 +90,8 @@ format_storage() {
   for directory in $(log_directories); do [ -e "$directory/meta.properties" ] || empty="$empty $directory"; done
   if [ -n "$empty" ] && [ "$mode" != --replace-disk ]; then
     [ ! -e "$etc/formatted" ] ||
-      fail "not formatted any more:$empty. Mount the disk. If it is lost, mount a new one and pass --replace-disk"
+      fail "not formatted any more:$empty. Mount the disk. If it is lost, mount a new one and pass --replace-disk.
+If the whole cluster is lost, and $here is from a cluster with a new id, delete $prefix/etc/milena/*/formatted instead"
     # A controller that lost its disk and returned as the same voter could vote twice, or lose committed metadata.
     [ -z "$INITIAL_CONTROLLERS" ] || [ "$mode" = --new-cluster ] ||
       fail "this is an initial controller: pass --new-cluster if the cluster has never run, otherwise --replace-disk" 2

@@ -64,6 +64,21 @@ describe('the install.sh of milena cluster init', () => {
     expect(initialVoters()).not.toContain(directoryId());
   });
 
+  it('installs a cluster with a new id on a used host once the file `formatted` is deleted', async () => {
+    install('first', '--new-cluster');
+    rmSync(disk('controller'), { recursive: true });
+    mkdirSync(join(prefix, 'next'));
+    writeFileSync(join(prefix, 'next/cluster.yaml'), CLUSTER_FILE);
+    expect(await run('milena', 'cluster', 'init', join(prefix, 'next/cluster.yaml'))).toMatchObject({ code: 0 });
+    const script = join(prefix, 'next/cluster/hosts/first/install.sh');
+    const installNext = () =>
+      spawnSync('sh', [script, '--prefix', prefix, '--new-cluster', '--overwrite'], { encoding: 'utf8' });
+    expect(installNext().stderr).toContain(`delete ${prefix}/etc/milena/*/formatted`);
+    rmSync(join(prefix, 'etc/milena/controller-quorum/formatted'));
+    expect(installNext()).toMatchObject({ status: 0, stderr: '' });
+    expect(isInitialVoter()).toBe(true);
+  });
+
   it('does not guess whether an initial controller on a new machine has run before', () => {
     expect(install('first')).toMatchObject({
       status: 2,
