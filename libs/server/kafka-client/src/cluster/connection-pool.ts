@@ -81,7 +81,7 @@ export class ConnectionPool {
   }
 
   async #tryEach<T>(attempt: (endpoint: Endpoint) => Promise<Result<T>>): Promise<Result<T>> {
-    let result: Result<T> = failure('BROKER_NOT_AVAILABLE', 'no bootstrap server is configured');
+    let result: Result<T> = failure('BROKER_NOT_AVAILABLE', 'no broker is available');
     // A wrong password or cluster id at one address explains more than that the next address is unreachable.
     let rejection: Result<T> | undefined;
     for (const endpoint of this.#candidates()) {
