@@ -35,10 +35,13 @@ export function produceValidated(cluster, history) {
     const value = Buffer.alloc(6);
     value.writeInt32BE(id, 1);
     const request = { parent: `topics/${VALIDATED_TOPIC}`, records: [{ valueBytes: value.toString('base64') }] };
-    const { results } = await cluster.callGateway('RecordService/ProduceRecords', agent, request);
-    const [{ error = '', errorMessage }] = results;
-    expect(['', 'INVALID_RECORD'].includes(error), `${error}: ${errorMessage}`);
-    return error === '';
+    try {
+      await cluster.callGateway('RecordService/ProduceRecords', agent, request);
+      return true;
+    } catch (error) {
+      if (error.message.includes('INVALID_RECORD')) return false;
+      throw error;
+    }
   }
 
   let isStopped = false;
