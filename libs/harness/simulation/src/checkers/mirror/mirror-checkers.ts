@@ -109,7 +109,7 @@ export class MirrorCheckers {
   }
 
   /** Returns the histories of a topic's partitions, and creates those that are new. */
-  #track({ topicId, sourceTopicId }: MirrorTopic): readonly MirrorHistory[] {
+  #track({ topicId, sourceTopicId, linkId }: MirrorTopic): readonly MirrorHistory[] {
     const { world } = this;
     const histories = this.#mirrors.get(topicId) ?? [];
     this.#mirrors.set(topicId, histories);
@@ -120,7 +120,9 @@ export class MirrorCheckers {
       const name = topicPartitionName({ topic, partition });
       const source = partitions[partition];
       if (source === undefined) return world.violated(MIRROR.batches, `the source never had ${name} with that id`);
-      histories.push(new MirrorHistory({ world, name, source, hasRetention }));
+      const isCompactedLocally =
+        source.isCompacted && this.#image.mirrorLink(linkId)?.settings.compactsMirrors === true;
+      histories.push(new MirrorHistory({ world, name, source, hasRetention, isCompactedLocally }));
     }
     return histories;
   }

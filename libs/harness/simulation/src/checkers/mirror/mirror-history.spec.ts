@@ -41,10 +41,10 @@ function leader(epoch: number, batches: readonly BatchView[], logStart = 0): Rep
   return { host: 'broker', logStart, logEnd, epochAt, appended: batches, leader: state };
 }
 
-function setUp({ isCompacted = false } = {}) {
+function setUp({ isCompacted = false, isCompactedLocally = false } = {}) {
   const world = createWorld(1);
   const source = new SourceHistory(isCompacted);
-  const mirror = new MirrorHistory({ world, source, name: 'orders-0', hasRetention: false });
+  const mirror = new MirrorHistory({ world, source, name: 'orders-0', hasRetention: false, isCompactedLocally });
   return { source, mirror, found: () => world.violation?.invariant };
 }
 
@@ -115,6 +115,22 @@ describe('the history of a mirror partition', () => {
       mirror.observe(leader(1, [a, b, batch(2, 1)]));
       expect(found()).toBe(invariant);
     });
+  });
+
+  it.each([
+    ['a superseded batch, if the mirror compacts', { isCompactedLocally: true, key: '1', end: 1 }, undefined],
+    ['a superseded batch, if it does not', { isCompactedLocally: false, key: '1', end: 1 }, MIRROR.deletions],
+    ['the latest value of a key', { isCompactedLocally: true, key: '2', end: 1 }, MIRROR.deletions],
+    ['a superseded batch and the one before it', { isCompactedLocally: true, key: '1', end: 0 }, MIRROR.deletions],
+  ])('checks a truncation that also drops %s', (_, { isCompactedLocally, key, end }, invariant) => {
+    const { source, mirror, found } = setUp({ isCompacted: true, isCompactedLocally });
+    const batches = [a, b, batch(2, 0, { key })];
+    source.observe(leader(0, batches));
+    mirror.observe(leader(0, batches));
+    source.observe(leader(1, [a, b]));
+    mirror.recorded({ ...NO_LOSS, truncation: { leaderEpoch: 1, offset: offset(2) }, truncatedOffsetCount: 1 }, true);
+    mirror.observe(leader(1, batches.slice(0, end)));
+    expect(found()).toBe(invariant);
   });
 
   it('rejects a log start offset above that of the source', () => {

@@ -23,6 +23,8 @@ export interface MirrorHistoryOptions {
   readonly source: SourceHistory;
   /** Whether the source topic has a retention limit, which the mirror applies once it is writable. */
   readonly hasRetention: boolean;
+  /** Whether the mirror's own cleaner compacts the partition. */
+  readonly isCompactedLocally: boolean;
 }
 
 /** Everything that the replicas of one mirror partition have appended, committed and deleted (MR1 to MR4, MR8, MR9). */
@@ -129,8 +131,18 @@ export class MirrorHistory {
     if (countedOffsets < size)
       this.report(MIRROR.deletions, `${size} offsets are truncated, ${countedOffsets} counted`);
     for (const batch of this.#batches.values()) if (batch.header.nextOffset > offset) batch.isReleased = true;
+    if (this.options.isCompactedLocally) this.#releaseCompactedBelow(offset);
     this.deletedEnd = Math.min(this.deletedEnd, offset);
     this.#countedEnd = Math.min(this.#countedEnd, offset);
+  }
+
+  /** A truncation into an offset gap ends the log at the start of the gap, below the batches that compaction has removed. */
+  #releaseCompactedBelow(offset: number): void {
+    for (let batch = this.committed; batch !== undefined; batch = batch.previous) {
+      if (batch.header.nextOffset > offset) continue;
+      if (batch.original === undefined || this.options.source.findMissingRecord(batch.original) !== undefined) return;
+      batch.isReleased = true;
+    }
   }
 
   #appended(host: string, batch: BatchView): void {
