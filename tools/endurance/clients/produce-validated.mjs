@@ -1,15 +1,14 @@
 // Writes through the gateway to a topic whose leaders validate schema ids: an id that was just registered, and a wrong one.
 import { Agent } from 'node:https';
-import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from '../../conformance/harness/process.mjs';
+import { gatewayFlow, repeatGatewayCalls } from './repeat-gateway-calls.mjs';
 import { VALIDATED_TOPIC } from './workload.mjs';
 
 const NAME = 'validated producer';
-const PAUSE_MS = 2_000;
 const UNREGISTERED_ID = 2 ** 31 - 1;
 
 /** The flow of history.mjs in which these writes are progress. */
-export const VALIDATED_FLOW = `${NAME} calls the gateway`;
+export const VALIDATED_FLOW = gatewayFlow(NAME);
 
 /**
  * Writes until the returned function is called.
@@ -44,23 +43,9 @@ export function produceValidated(cluster, history) {
     }
   }
 
-  let isStopped = false;
-  const repeat = async () => {
-    for (let round = 0; !isStopped; round += 1) {
-      const sentAt = Date.now();
-      try {
-        const id = await register(round);
-        if (!(await isAccepted(id))) history.report('violation', NAME, `the registered id ${id} was rejected`);
-        if (await isAccepted(UNREGISTERED_ID)) history.report('violation', NAME, 'an unregistered id was accepted');
-        history.add({ type: 'call', client: NAME, at: Date.now(), sentAt });
-      } catch (error) {
-        history.report('error', NAME, error.message);
-      }
-      await delay(PAUSE_MS);
-    }
-  };
-  void repeat();
-  return () => {
-    isStopped = true;
-  };
+  return repeatGatewayCalls(history, NAME, async (round) => {
+    const id = await register(round);
+    if (!(await isAccepted(id))) history.report('violation', NAME, `the registered id ${id} was rejected`);
+    if (await isAccepted(UNREGISTERED_ID)) history.report('violation', NAME, 'an unregistered id was accepted');
+  });
 }
