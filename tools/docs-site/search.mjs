@@ -30,11 +30,12 @@ function* splitIntoResults(_file, html) {
 export const MINI_SEARCH = {
   _splitIntoSections: splitIntoResults,
   options: {
-    // A name such as `min.insync.replicas` or `NOT_LEADER` is indexed as one term, and by its words.
+    // A name such as `min.insync.replicas` or `__consumer_offsets` is indexed as one term, without its leading
+    // underscores, and by its words.
     tokenize: (text) =>
-      (text.match(/[\p{L}\p{N}]+(?:[._]+[\p{L}\p{N}]+)*/gu) ?? []).flatMap((term) =>
-        /[._]/.test(term) ? [term, ...term.split(/[._]+/)] : [term],
-      ),
+      (text.match(/_*[\p{L}\p{N}]+(?:[._]+[\p{L}\p{N}]+)*/gu) ?? []).flatMap((term) => [
+        ...new Set([term, term.replace(/^_+/, ''), ...(term.match(/[^._]+/g) ?? [])]),
+      ]),
     // Drops filler words, and the endings in which "rotate", "rotating" and "rotation" differ.
     processTerm: (term) => {
       const word = term.toLowerCase();
@@ -48,7 +49,7 @@ export const MINI_SEARCH = {
     tokenize: (query) =>
       query
         .replace(/(\w+)Exception\b/g, (_, name) => name.replace(/(?<=[a-z])(?=[A-Z])/g, '_'))
-        .match(/[\p{L}\p{N}]+(?:[._]+[\p{L}\p{N}]+)*/gu) ?? [],
+        .match(/_*[\p{L}\p{N}]+(?:[._]+[\p{L}\p{N}]+)*/gu) ?? [],
     prefix: (_term, index, terms) => index === terms.length - 1,
     fuzzy: (term) => (term.length > 4 ? 1 : false),
     weights: { prefix: 0.25, fuzzy: 0.1 },

@@ -28,7 +28,7 @@ const SEARCHES = {
   'consumer lag': 'operate/troubleshooting.html#consumer-lag-grows',
   restore: 'operate/backup-and-restore.html',
   'all disks lost': 'operate/disaster-recovery.html',
-  '_schemas deleted': 'operate/troubleshooting.html#the-schema-registry-is-unhealthy',
+  '_schemas deleted': 'operate/schema-registry.html#if-_schemas-was-deleted-or-lost',
   upgrade: 'operate/rolling-upgrade.html',
   SCRAM: 'security/authentication.html#scram',
   'milena group reset-offsets': 'reference/cli.html#milena-group-reset-offsets',
