@@ -43,11 +43,13 @@ export class GuardedStore implements ObjectStore {
     body: Uint8Array | ObjectBody,
     { signal, ifAbsent = false }: Parameters<ObjectStore['put']>[2],
   ): Promise<StoreResult<void>> {
-    return this.#run('put', key, signal, (call) => {
+    return this.#run('put', key, signal, async (call) => {
       checkKey(key);
       const content = objectContent(body, call);
       check(content.sizeBytes <= OBJECT_BYTES_MAX, 'the object is larger than 5 GiB');
-      return this.backend.put(key, content, { ifAbsent }, call);
+      await this.backend.put(key, content, { ifAbsent }, call);
+      // A proxy, or a service other than S3, may respond with 200 to the headers alone.
+      if (content.unreadBytes !== 0) throw new Error('the store confirmed the object before it was sent');
     });
   }
 

@@ -100,6 +100,25 @@ describe('error responses', () => {
 });
 
 describe('responses with the wrong bytes', () => {
+  it('fails an upload that the store confirms before it has read the body, and closes its connection', async () => {
+    const call = outcomeOf(store.put('b', largeBody(), { signal }));
+    const [{ socket }, response] = await nextRequest();
+    const closed = new Promise((resolve) => socket.on('close', resolve));
+    response.end();
+    expect(await call).toMatch(/^unavailable: .*confirmed the object before it was sent/);
+    await closed;
+  });
+
+  it.each([
+    ['get', 500, () => store.get('a', 10, signal)],
+    ['put', 200, () => store.put('a', Buffer.alloc(1), { signal })],
+    ['list', 200, () => store.list('', undefined, signal)],
+    ['delete', 200, () => store.delete(['a'], signal)],
+  ])('does not buffer a huge response to %s with status %i', async (_operation, status, call) => {
+    respond(status, {}, ' '.repeat(9 * 1024 * 1024));
+    expect(await outcomeOf(call())).toMatch(/^unavailable: .*the response is larger than 8388608 bytes/);
+  });
+
   it('fails if the connection ends within the body', async () => {
     server.script.push((_, response) =>
       response.writeHead(200, { 'content-length': 10 }).write('012', () => response.destroy()),

@@ -20,7 +20,21 @@ export interface S3Settings {
  * Idle connections are closed before S3, a load balancer or a NAT gateway drops them.
  */
 const AGENT_OPTIONS = { keepAlive: true, maxSockets: Infinity, maxFreeSockets: 64, timeout: 5_000 };
+/** A page of a listing is smaller, even with 1,000 keys of 1,024 characters that XML must escape. */
+const RESPONSE_BYTES_MAX = 8 * 1024 * 1024;
 const ignore = () => {};
+
+/** Reads the body of a response other than an object's content. The SDK would buffer a body of any size. */
+async function collectResponse(body: AsyncIterable<Buffer>): Promise<Buffer> {
+  const pieces: Buffer[] = [];
+  let sizeBytes = 0;
+  for await (const piece of body) {
+    sizeBytes += piece.length;
+    if (sizeBytes > RESPONSE_BYTES_MAX) throw new Error(`the response is larger than ${RESPONSE_BYTES_MAX} bytes`);
+    pieces.push(piece);
+  }
+  return Buffer.concat(pieces);
+}
 
 /** The client of the AWS SDK. The SDK is loaded at the first request. */
 export class S3Connection {
@@ -74,6 +88,7 @@ export class S3Connection {
       responseChecksumValidation: 'WHEN_REQUIRED',
       expectContinueHeader: false,
       requestHandler: this.#agents,
+      streamCollector: collectResponse,
       // Without a logger, the SDK writes plain text into the broker's JSON log when an upload fails.
       logger: { debug: ignore, info: ignore, warn: ignore, error: ignore },
     });
