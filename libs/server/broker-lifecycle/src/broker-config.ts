@@ -30,6 +30,8 @@ export interface BrokerLimits {
   readonly remoteSegmentsPerPage: number;
   /** Maximum interval at which a leader lists the objects of a tiered partition, to find those that nothing refers to. */
   readonly remoteSweepIntervalMsMax: number;
+  /** Maximum memory for the decompressed records of the schemas topic, which a backup and a restore hold all at once. */
+  readonly backupSchemasBytesMax: number;
 }
 
 /** Default limits, suitable for a broker of typical size. */
@@ -40,4 +42,5 @@ export const DEFAULT_BROKER_LIMITS: BrokerLimits = {
   remoteChunkBytes: 1024 * 1024,
   remoteSegmentsPerPage: 128,
   remoteSweepIntervalMsMax: 24 * 3_600_000,
+  backupSchemasBytesMax: 1024 * 1024 * 1024,
 };

@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { failure, NO_EPOCH, offset, success, type ErrorName, type Result, type TopicPartition } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
-import { batchesOf, decodeRecords, encodeBatch, replaceRecords, type BatchView } from '@milena/record-batch';
+import { batchesOf, encodeBatch, lazyRecords, type BatchView } from '@milena/record-batch';
 import { openStoredRecords, readCommittedBatches, type AppendOutcome } from '@milena/replica-manager';
 import type { BackupContext } from './backup-context';
 import { findOffset } from './find-offset';
@@ -9,6 +9,14 @@ import { decodeSchemaEntry, encodeSchemaEntry } from './format/schema-entries';
 
 const FETCH_BYTES = 256 * 1024;
 const APPEND_TIMEOUT_MS = 15_000;
+/** The memory that an entry takes besides its bytes: a Buffer object, and the spare capacity of its writer. */
+const ENTRY_OVERHEAD_BYTES = 400;
+
+/** The entries that have been read, and an estimate of their memory. */
+interface Entries {
+  readonly list: Buffer[];
+  memoryBytes: number;
+}
 
 /** The partition of the schemas topic, on its leader. Records are in the form of `encodeSchemaEntry`. */
 export class SchemasPartition {
@@ -23,11 +31,11 @@ export class SchemasPartition {
     return findOffset(this.context, this.#topicPartition, 'latest');
   }
 
-  /** Reads all records below `endOffset`. */
+  /** Reads all records below `endOffset`. Fails with RECORD_LIST_TOO_LARGE above `backupSchemasBytesMax`. */
   async read(endOffset: number): Promise<Result<readonly Buffer[]>> {
     const start = await findOffset(this.context, this.#topicPartition, 'earliest');
     if (!start.ok) return start;
-    const entries: Buffer[] = [];
+    const entries: Entries = { list: [], memoryBytes: 0 };
     const slicer = new TimeSlicer(this.context.platform);
     for (let from = start.value; from < endOffset;) {
       const position = { topicPartition: this.#topicPartition, fetchOffset: offset(from), maxBytes: FETCH_BYTES };
@@ -36,13 +44,13 @@ export class SchemasPartition {
       if (fetched.value.length === 0) return this.#failure('OFFSET_NOT_AVAILABLE');
       for (const batch of batchesOf(fetched.value)) {
         if (from >= endOffset) break;
-        const added = await this.#addRecords(batch, entries);
+        const added = await this.#addRecords(batch, entries, slicer);
         if (!added.ok) return added;
         from = batch.header.nextOffset;
       }
       await slicer.pause();
     }
-    return success(entries);
+    return success(entries.list);
   }
 
   /** Appends records as one batch, only if that lands at `expectedOffset` (decision 84), and waits until it is committed. */
@@ -64,13 +72,22 @@ export class SchemasPartition {
     return outcome?.error === 'NONE' ? success(undefined) : this.#failure(outcome?.error);
   }
 
-  async #addRecords(batch: BatchView, entries: Buffer[]): Promise<Result<void>> {
+  async #addRecords(batch: BatchView, entries: Entries, slicer: TimeSlicer): Promise<Result<void>> {
     if (batch.header.isControl || batch.header.recordCount === 0) return success(undefined);
     const opened = await openStoredRecords(batch, this.context.platform.compressor);
     if (!opened.ok) return opened;
+    const bytesMax = this.context.config.limits.backupSchemasBytesMax;
     try {
-      for (const record of decodeRecords(replaceRecords(batch.bytes, 'none', opened.value)))
-        entries.push(encodeSchemaEntry(record));
+      // Any user who may write to the topic can send a small batch that has millions of records or headers.
+      for (const { key, value } of lazyRecords(batch.header, opened.value)) {
+        entries.memoryBytes += (key?.length ?? 0) + (value?.length ?? 0) + ENTRY_OVERHEAD_BYTES;
+        if (entries.memoryBytes > bytesMax) {
+          const message = `The records of topic '${this.#topicPartition.topic}' need more than ${bytesMax} bytes of memory, which is the limit for a backup.`;
+          return failure('RECORD_LIST_TOO_LARGE', message);
+        }
+        entries.list.push(encodeSchemaEntry({ key, value }));
+        if (slicer.isDue()) await slicer.pause();
+      }
       return success(undefined);
     } catch (error) {
       if (error instanceof MalformedInput) return this.#failure('CORRUPT_MESSAGE');

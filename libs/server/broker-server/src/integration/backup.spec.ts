@@ -121,6 +121,22 @@ describe('the backup of a cluster', () => {
     expect(cluster.backup(1).status.pins).toEqual([]);
   });
 
+  it.each([
+    ['large', [['b', 'x'.repeat(10_000)] as const]],
+    ['many', Array.from({ length: 100 }, () => ['b', null] as const)],
+  ])('stops reading schemas whose records are too %s for the memory, and uploads the rest', async (_what, records) => {
+    const cluster = await new BackupFixture({}, { backupSchemasBytesMax: 10_000 }).startWithTopic([1]);
+    await cluster.commit('billing', 1);
+    await cluster.appendSchemas(['a', '1']);
+    await cluster.backUp(1);
+    const before = { schemas: cluster.uploads('schemas'), offsets: cluster.uploads('offsets') };
+    await cluster.appendSchemas(...records);
+    await cluster.commit('billing', 2);
+    await expect(cluster.backUp(1)).rejects.toThrow("The records of topic '_schemas' need more than 10000 bytes");
+    expect(cluster.uploads('schemas')).toEqual(before.schemas);
+    expect(cluster.uploads('offsets')).not.toEqual(before.offsets);
+  });
+
   it('reports a store that fails, and catches up when it is back', async () => {
     const cluster = await new BackupFixture().startWithTopic([1]);
     cluster.objectService.inject({ operation: 'put', keyIncludes: 'backup/', fault: 'denied' });

@@ -5,7 +5,7 @@ import { NO_EPOCH, offset, type Failure } from '@milena/model';
 import { RestoreClusterResponseSchema, type RestoreClusterResponse } from '@milena/proto/admin/backup';
 import { decodeRecords, batchesOf, encodeBatch } from '@milena/record-batch';
 import { loadRecords, type AppendOutcome, type FetchOutcome } from '@milena/replica-manager';
-import { testUuid, TOPIC } from '@milena/replica-manager/testing';
+import { testUuid, TOPIC, type ClusterFixtureOptions } from '@milena/replica-manager/testing';
 import { STORE_URL, TieredFixture } from './tiered-fixture';
 
 export const BACKUP_INTERVAL_MS = 20_000;
@@ -18,9 +18,9 @@ type RestoreOptions = Partial<Parameters<ClusterBackup['restores']['start']>[0]>
 
 /** Test fixture: a cluster with tiered storage that backs itself up, and may restore another. */
 export class BackupFixture extends TieredFixture {
-  constructor(config: Config = {}) {
+  constructor(config: Config = {}, limits: ClusterFixtureOptions['limits'] = {}) {
     const common = { 'remote.log.backup.interval.ms': `${BACKUP_INTERVAL_MS}`, 'offsets.topic.num.partitions': '2' };
-    super({ config: { ...common, ...config } });
+    super({ config: { ...common, ...config }, limits });
     this.log.append([{ type: 'FeatureLevelRecord', name: 'acl.version', featureLevel: 3 }]);
     this.log.append([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 31 }]);
   }
