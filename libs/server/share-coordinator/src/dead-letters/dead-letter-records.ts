@@ -2,7 +2,7 @@ import { MalformedInput } from '@milena/bytes';
 import { awaitFetch } from '@milena/log-store';
 import type { Offset } from '@milena/model';
 import type { Compressor } from '@milena/platform';
-import { batchesOf, decodeRecords, replaceRecords, type NewRecord } from '@milena/record-batch';
+import { batchesOf, lazyRecords, type NewRecord } from '@milena/record-batch';
 import { openStoredRecords, type Partition } from '@milena/replica-manager';
 import type { UndeliverableRecords } from '@milena/share-partitions';
 
@@ -33,7 +33,9 @@ export async function* deadLetterRecords(
 ): AsyncGenerator<readonly NewRecord[]> {
   let next = givenUp.firstOffset;
   while (next <= givenUp.lastOffset) {
-    const { contents, upTo } = (await readContents(source, next)) ?? { upTo: next + LETTERS_MAX };
+    const { contents, upTo } = (await readContents(source, { from: next, last: givenUp.lastOffset })) ?? {
+      upTo: next + LETTERS_MAX,
+    };
     const end = Math.min(upTo, givenUp.lastOffset + 1);
     const letters: NewRecord[] = [];
     for (; next < end; next += 1)
@@ -68,11 +70,17 @@ interface ReadContents {
   readonly upTo: number;
 }
 
+/** The offsets whose keys and values are needed; `last` is inclusive. */
+interface Wanted {
+  readonly from: number;
+  readonly last: number;
+}
+
 /** Reads keys and values from an offset on. Returns undefined if copying is disabled or the log is unreadable there. */
-async function readContents(source: DeadLetterSource, from: number): Promise<ReadContents | undefined> {
+async function readContents(source: DeadLetterSource, wanted: Wanted): Promise<ReadContents | undefined> {
   if (!source.copies) return undefined;
   try {
-    return await readBatches(source, from);
+    return await readBatches(source, wanted);
   } catch (error) {
     if (!(error instanceof MalformedInput)) throw error;
     source.onUnreadable(error.message);
@@ -82,7 +90,7 @@ async function readContents(source: DeadLetterSource, from: number): Promise<Rea
 
 async function readBatches(
   { partition, compressor, onUnreadable }: DeadLetterSource,
-  from: number,
+  { from, last }: Wanted,
 ): Promise<ReadContents | undefined> {
   const contents = new Map<number, Contents>();
   const range = { from: from as Offset, upTo: partition.log.logEndOffset, maxBytes: READ_BYTES, minOneBatch: true };
@@ -95,9 +103,12 @@ async function readBatches(
       onUnreadable(opened.error.message);
       continue;
     }
-    const records = decodeRecords(header.compression === 'none' ? bytes : replaceRecords(bytes, 'none', opened.value));
-    for (const { offset, key, value } of records) contents.set(offset, { key, value });
+    // A small compressed batch can have millions of records or headers, whose objects would exhaust the heap.
+    for (const { offset, key, value } of lazyRecords(header, opened.value)) {
+      if (offset >= from && offset <= last) contents.set(offset, { key, value });
+      if (offset >= last) return { contents, upTo: header.nextOffset };
+    }
   }
-  const last = batches.at(-1);
-  return last && { contents, upTo: last.header.nextOffset };
+  const newest = batches.at(-1);
+  return newest && { contents, upTo: newest.header.nextOffset };
 }
