@@ -24,6 +24,12 @@ describe('grpcurlCommand', () => {
     },
   );
 
+  it('does not put the secret into a value that begins like a hidden one', () => {
+    const request = { name: 'brokers/1', set: { a: ':null,' } };
+    const command = grpcurlCommand(BrokerService.method.updateBrokerConfigs, request, PLAINTEXT);
+    expect(shellArguments(command, 'secret=hunter2')).toContain(JSON.stringify(request));
+  });
+
   it('authenticates as the user, with the password from a shell variable', () => {
     const user = `${'x'.repeat(60)}'$(exit 1)`;
     const command = grpcurlCommand(UserService.method.getCaller, {}, { address: '[::1]:9644', usesTls: true, user });

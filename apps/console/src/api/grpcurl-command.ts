@@ -24,9 +24,9 @@ export function grpcurlCommand(
   { address, usesTls, user }: GrpcTarget,
 ): string {
   const json = toJson(method.input, create(method.input, request), { useProtoFieldName: true });
-  // No other value of a request is JSON's null, and a string has no unescaped quote.
+  // No other value of a request is JSON's null, and only a quote that ends a string can follow a letter.
   const data = JSON.stringify(json, (name, value: unknown) => (isSecretName(name) ? null : value));
-  const quotedData = quote(data).replace(/(?<!\\)":null(?=[,}])/g, () => `":"'"\${secret:?}"'"`);
+  const quotedData = quote(data).replace(/(?<=\w)":null(?=[,}])/g, () => `":"'"\${secret:?}"'"`);
   return [
     `grpcurl ${usesTls ? '-cacert ca.crt' : '-plaintext'}`,
     ...(user === undefined
