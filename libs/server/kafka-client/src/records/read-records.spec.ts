@@ -1,6 +1,6 @@
 import { fetch } from '@milena/kafka-protocol';
 import { offset, producerId, timestampMs } from '@milena/model';
-import { encodeBatch, encodeTransactionMarker, stampBatch } from '@milena/record-batch';
+import { encodeBatch, encodeTransactionMarker, stampBatch, type LogRecordHeader } from '@milena/record-batch';
 import { FakeCluster } from '../testing/fake-cluster';
 import { Fetcher } from './fetcher';
 import { readRecords } from './read-records';
@@ -108,5 +108,14 @@ describe('readRecords', () => {
     const message = 'invalid batch at offset 1 of orders-0: the CRC does not match';
     expect(await cluster.time.resolve(read(0, 2), 200)).toMatchObject({ error: { code: 'INVALID_RECORD', message } });
     expect(values).toEqual(['0:intact']);
+  });
+
+  it('reads a large record, and fails at a batch whose headers would exhaust the heap', async () => {
+    const headers = Array.from<LogRecordHeader>({ length: 2_000_000 }).fill({ key: '', value: null });
+    const log = [batch(0, 'x'.repeat(5_000_000)), batch(1, '', { records: [{ value: null, headers }] })];
+    serve((at) => log[at] ?? Buffer.alloc(0));
+    const message = 'invalid batch at offset 1 of orders-0: it has more than 2000000 records and headers';
+    expect(await cluster.time.resolve(read(0, 2), 200)).toMatchObject({ error: { code: 'INVALID_RECORD', message } });
+    expect(values).toHaveLength(1);
   });
 });

@@ -4,14 +4,19 @@ import type { Compressor } from '@milena/platform';
 import {
   BATCH_HEADER_BYTES,
   decodeRecords,
+  lazyRecords,
   replaceRecords,
   STORED_RECORDS_BYTES_MAX,
+  type BatchHeader,
   type BatchView,
   type LogRecord,
 } from '@milena/record-batch';
 import { CANCELLED } from '../cancellation';
 import { invalidBatch } from './fetched-batches';
 import type { Fetcher } from './fetcher';
+
+/** The most records and headers of one batch. Each takes about 150 bytes of heap, and may take two bytes in the batch. */
+const BATCH_ELEMENTS_MAX = 2_000_000;
 
 /** The offsets of a partition from `from` up to, but not including, `until`, which may be Infinity. */
 export interface OffsetRange extends TopicPartition {
@@ -58,7 +63,7 @@ export async function readRecords(
   return success(undefined);
 }
 
-/** Decompresses and decodes a batch. Fails with INVALID_RECORD if it is corrupt. */
+/** Decompresses and decodes a batch. Fails with INVALID_RECORD if it is corrupt, or has over 2 million records and headers. */
 export async function recordsOf(
   { header, bytes }: BatchView,
   partition: TopicPartition,
@@ -73,9 +78,22 @@ export async function recordsOf(
     batch = replaceRecords(bytes, 'none', records);
   }
   try {
+    if (hasTooManyElements(header, batch.subarray(BATCH_HEADER_BYTES)))
+      return invalidBatch(partition, header.baseOffset, `it has more than ${BATCH_ELEMENTS_MAX} records and headers`);
     return success(decodeRecords(batch));
   } catch (error) {
     if (!(error instanceof MalformedInput)) throw error;
     return invalidBatch(partition, header.baseOffset, error.message);
   }
+}
+
+/** A few compressed kilobytes, which any producer can send, could otherwise exhaust the heap. */
+function hasTooManyElements(header: BatchHeader, records: Buffer): boolean {
+  if (records.length <= 2 * BATCH_ELEMENTS_MAX) return false;
+  let count = 0;
+  for (const { headerCount } of lazyRecords(header, records)) {
+    count += 1 + Math.max(0, headerCount);
+    if (count > BATCH_ELEMENTS_MAX) return true;
+  }
+  return false;
 }
