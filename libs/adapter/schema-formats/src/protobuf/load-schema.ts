@@ -2,6 +2,7 @@ import { create, createFileRegistry, type DescFile, type FileRegistry, fromBinar
 import { type FileDescriptorProto, FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { failure, type ResolvedSchema, type Result, success } from '@milena/model';
 import { builtInFile } from './built-in-files';
+import { isolateLocalNames } from './isolate-local-names';
 import { linkFile } from './link-file';
 import { interpretOptions, type PendingOptions } from './options';
 import { printFile } from './print-file';
@@ -54,6 +55,7 @@ class Loader {
       const { proto, names, options } = this.#loadFile(FILE_NAME, this.schema.text);
       const files = [...this.#files.values()].map((each) => each.proto);
       const registry = createFileRegistry(create(FileDescriptorSetSchema, { file: files }));
+      isolateLocalNames(registry);
       const file = registry.getFile(FILE_NAME) as DescFile;
       validateFile(file, registry);
       for (const pending of options) interpretOptions(pending, { names, registry });

@@ -282,3 +282,44 @@ describe('Protobuf payloads', () => {
     expect(errorOf(encode(text, name))).toContain(problem);
   });
 });
+
+describe("names that JavaScript's objects inherit", () => {
+  const plain = { framing: 'plain', messageName: undefined } as const;
+  const nested = 'message B { optional C push = 1; } message C { optional string polluted = 1; }';
+  const withOption = (type: string, name: string, option: string) =>
+    `import "google/protobuf/descriptor.proto"; message A { optional C isPrototypeOf = 1; } ${nested}
+    extend google.protobuf.FileOptions { optional ${type} ${name} = 50000; } option ${option}.polluted = "x";`;
+
+  afterEach(() => {
+    for (const builtIn of [{}, {}.isPrototypeOf, [].push]) expect('polluted' in builtIn).toBe(false);
+  });
+
+  it('are ordinary fields of a payload', () => {
+    const schema = parse(`message A { optional C is_prototype_of = 1; } ${nested}`);
+    const json = '{"isPrototypeOf":{"polluted":"x"}}';
+    const payload = valueOf(protobufFormat.encode(schema, json, plain));
+    expect(valueOf(protobufFormat.decode(schema, payload, plain)).json).toBe(json);
+  });
+
+  it('are not reached through two fields of an import that have one JSON name', () => {
+    const imports = { i: `message I { repeated int32 a_b = 1; optional B aB = 2 [json_name = "c"]; } ${nested}` };
+    const schema = parse('import "i"; message A { optional I i = 1; }', imports);
+    const decoded = protobufFormat.decode(schema, Buffer.from('0a0712050a030a0178', 'hex'), plain);
+    expect(valueOf(decoded).json).toBe('{"i":{"c":{"push":{"polluted":"x"}}}}');
+  });
+
+  it('are ordinary fields of an option', () => {
+    expect(forms(withOption('A', 'a', '(a).isPrototypeOf')).canonical).toContain('isPrototypeOf: { polluted: "x" }');
+  });
+
+  it('are not reached through a redefined Struct', () => {
+    const struct = (field: string) =>
+      tryParse(proto3(`package google.protobuf; message Struct { ${field} = 1; } message Value {}`));
+    expect(errorOf(struct('Value fields'))).toContain('differs from the well-known type');
+    expect(errorOf(struct('map<string, Value> fields'))).toBe('no error');
+  });
+
+  it('are rejected as the full name of an extension', () => {
+    expect(errorOf(tryParse(withOption('C', '__proto__', '(__proto__)')))).toContain('__proto__ has a reserved name');
+  });
+});
