@@ -175,7 +175,7 @@ class KeywordReader {
 
   #pattern(source: string, place: Place): JsonPattern {
     const pattern = jsonPattern(source);
-    if (!pattern) throw place.document.invalid(place.pointer, `has the invalid regular expression ${source}`);
+    if (typeof pattern === 'string') throw place.document.invalid(place.pointer, pattern);
     return pattern;
   }
 }
