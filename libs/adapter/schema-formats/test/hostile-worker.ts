@@ -17,6 +17,7 @@ function obey(command: string): string {
   if (command === 'recurse') recurse(0);
   if (command === 'throw') throw new Error('x'.repeat(100_000));
   if (command === 'large') return 'x'.repeat(2_000);
+  if (command === 'expand') return 'x'.repeat(300_000);
   if (command === 'thread') return String(threadId);
   return command;
 }
@@ -27,7 +28,8 @@ const format: SchemaFormat<string> = {
     return text === 'invalid' ? failure('INVALID_REQUEST', 'Invalid schema.') : success(text);
   },
   forms: (text) => ({ canonical: obey(text), normalized: String(parseCount) }),
-  compare: ({ reader, writer }) => [{ kind: reader, path: '/', description: writer }],
+  compare: ({ reader, writer }) =>
+    Array.from({ length: reader === 'many' ? 1_000 : 1 }, () => ({ kind: reader, path: writer, description: writer })),
   serialize: obey,
   decode: (_schema, payload) => success({ json: obey(Buffer.from(payload).toString()), typeName: '' }),
   encode: (_schema, text) => success(Buffer.from(obey(text))),

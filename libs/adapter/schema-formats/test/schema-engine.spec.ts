@@ -99,6 +99,19 @@ describe('the schema engine', () => {
     });
   });
 
+  it('returns a bounded number of reasons, each of a bounded length', async () => {
+    const reasons = await engineWith().compare({ reader: schema('many'), writer: schema('w'.repeat(3_000)) });
+    const text = `${'w'.repeat(2_000)}...`;
+    expect(reasons.ok && reasons.value.length).toBe(100);
+    expect(reasons.ok && reasons.value[0]).toEqual({ kind: 'many', path: text, description: text });
+  });
+
+  it('rejects a small schema whose forms are large, but not a large schema', async () => {
+    const engine = engineWith();
+    expect(await engine.parse(schema('expand'))).toMatchObject({ error: { code: 'POLICY_VIOLATION' } });
+    expect((await engine.parse(schema('x'.repeat(MIB)))).ok).toBe(true);
+  });
+
   it('keeps its thread between calls, stops it when idle, and lets the process end', async () => {
     const script = `
       const engine = require('./engine.js').createSchemaEngine({ idleMs: 1 });

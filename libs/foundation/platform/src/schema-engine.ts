@@ -22,7 +22,7 @@ export interface PayloadOptions {
 export interface SchemaEngine {
   /** Checks a schema, and returns its canonical and normalized text. */
   parse(schema: ResolvedSchema): Promise<Result<SchemaForms>>;
-  /** Returns why `reader` cannot read all data written with `writer`; empty if it can. */
+  /** Returns at most 100 reasons why `reader` cannot read all data written with `writer`; none if it can. */
   compare(schemas: { reader: ResolvedSchema; writer: ResolvedSchema }): Promise<Result<readonly Incompatibility[]>>;
   /** Returns a Protobuf schema as a FileDescriptorProto in base64, and the text of any other schema unchanged. */
   serialize(schema: ResolvedSchema): Promise<Result<string>>;

@@ -16,11 +16,20 @@ import {
 
 /** After this time the thread returns the items that it has converted, so that other calls get their turn. */
 const SLICE_MS = 100;
-/** A parser's message may quote its whole input. */
+/** A parser's message, and each reason of a comparison, may quote the whole input. */
 const MESSAGE_LENGTH_MAX = 2_000;
+const REASONS_MAX = 100;
+/**
+ * The size of a schema's two forms: a base, and a multiple of its text. The forms may repeat a long name for each field,
+ * and every request that waits for a comparison retains them.
+ */
+const FORMS_MAX = { baseBytes: 256 * 1024, factor: 8 };
 
 /** Loads each format at its first use. */
 export type FormatTable = Readonly<Partial<Record<SchemaType, () => Promise<SchemaFormat<unknown>>>>>;
+
+const clipped = (text: string): string =>
+  text.length <= MESSAGE_LENGTH_MAX ? text : `${text.slice(0, MESSAGE_LENGTH_MAX)}...`;
 
 /** Runs a format's method on untrusted input. An exception becomes a failure with `code`. */
 function guarded<T>(code: ErrorName, bytesMax: number, run: () => Result<T>): Result<T> {
@@ -37,10 +46,7 @@ function guarded<T>(code: ErrorName, bytesMax: number, run: () => Result<T>): Re
     return sizeOf(result.value) <= bytesMax
       ? result
       : failure('POLICY_VIOLATION', `The result exceeds the size limit of ${bytesMax} bytes.`);
-  const { message } = result.error;
-  return message.length <= MESSAGE_LENGTH_MAX
-    ? result
-    : failure(result.error.code, `${message.slice(0, MESSAGE_LENGTH_MAX)}...`);
+  return failure(result.error.code, clipped(result.error.message));
 }
 
 function convert(
@@ -71,13 +77,23 @@ function handle(format: SchemaFormat<unknown>, cache: ParsedSchemas, request: Wo
   const parsed = cache.parse(format, request.schema);
   if (!parsed.ok) return parsed;
   switch (request.method) {
-    case 'parse':
-      return success(format.forms(parsed.value));
+    case 'parse': {
+      const bytesMax = FORMS_MAX.baseBytes + FORMS_MAX.factor * request.schema.text.length;
+      return guarded('INVALID_REQUEST', bytesMax, () => success(format.forms(parsed.value)));
+    }
     case 'serialize':
       return success(format.serialize(parsed.value));
     case 'compare': {
       const writer = cache.parse(format, request.writer);
-      return writer.ok ? success(format.compare({ reader: parsed.value, writer: writer.value })) : writer;
+      if (!writer.ok) return writer;
+      const reasons = format.compare({ reader: parsed.value, writer: writer.value }).slice(0, REASONS_MAX);
+      return success(
+        reasons.map(({ kind, path, description }) => ({
+          kind,
+          path: clipped(path),
+          description: clipped(description),
+        })),
+      );
     }
     case 'convert':
       return success(convert(format, parsed.value, request));
