@@ -27,6 +27,14 @@ it('finds the Avro types that a schema uses but does not define', () => {
   expect(importsOf(files)).toEqual(['acme.Address', 'other.Money']);
 });
 
+it('looks up no Avro name that a long namespace inflates', () => {
+  const fields = Array.from({ length: 200 }, (_, index) => `T${index}`);
+  const inNamespace = (namespace: string) =>
+    importsOf({ 'a.avsc': JSON.stringify({ type: 'record', name: 'R', namespace, fields }) });
+  expect(inNamespace('n')).toMatch(/at most 100 files/);
+  expect(inNamespace('n'.repeat(20_000))).toEqual([]);
+});
+
 it('follows the $refs of a JSON Schema to files', () => {
   expect(importsOf({ 'a.json': '[{"$ref": "b.json#/x"}, {"$ref": "#/y"}]', 'b.json': '{}' })).toEqual(['b.json']);
 });

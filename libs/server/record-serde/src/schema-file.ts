@@ -4,6 +4,8 @@ const FILES_MAX = 100;
 const TYPES: Readonly<Record<string, SchemaType>> = { avsc: 'AVRO', proto: 'PROTOBUF', json: 'JSON' };
 const AVRO_PRIMITIVE = /^(?:null|boolean|int|long|float|double|bytes|string)$/;
 const AVRO_DEPTH_MAX = 200;
+/** A longer full name is not looked up. Every name repeats its namespace, and this code runs on the event loop. */
+const AVRO_NAME_LENGTH_MAX = 500;
 
 /** A `.avsc`, `.proto` or `.json` file. */
 export interface SchemaFile {
@@ -58,13 +60,17 @@ function matches(text: string, pattern: RegExp): Dependency[] {
   return [...text.matchAll(pattern)].map(([, name = '']) => ({ name, paths: [name] }));
 }
 
-/** Lists the named types that an Avro schema uses without defining them. */
+/** Lists the named types that an Avro schema uses before it defines them, until they are too many. */
 function avroDependencies(text: string): Dependency[] {
   const defined = new Set<string>();
   const used = new Set<string>();
   const fullName = (name: string, space: string) => (name.includes('.') || space === '' ? name : `${space}.${name}`);
   const walk = (node: unknown, outerSpace: string, depth: number): void => {
-    if (typeof node === 'string' && !AVRO_PRIMITIVE.test(node)) used.add(fullName(node, outerSpace));
+    if (used.size > FILES_MAX) return;
+    if (typeof node === 'string' && !AVRO_PRIMITIVE.test(node)) {
+      const full = fullName(node, outerSpace);
+      if (full.length <= AVRO_NAME_LENGTH_MAX && !defined.has(full)) used.add(full);
+    }
     if (typeof node !== 'object' || node === null || depth > AVRO_DEPTH_MAX) return;
     if (Array.isArray(node)) return node.forEach((each) => walk(each, outerSpace, depth + 1));
     const { type, name, namespace, fields, items, values } = node as Record<string, unknown>;
@@ -72,6 +78,7 @@ function avroDependencies(text: string): Dependency[] {
     if (typeof type !== 'string' || !/^(?:record|error|enum|fixed)$/.test(type) || typeof name !== 'string')
       return walk(type, outerSpace, depth + 1);
     const full = fullName(name, typeof namespace === 'string' ? namespace : outerSpace);
+    if (full.length > AVRO_NAME_LENGTH_MAX) return;
     defined.add(full);
     walk(fields, full.slice(0, Math.max(0, full.lastIndexOf('.'))), depth + 1);
   };
@@ -80,10 +87,8 @@ function avroDependencies(text: string): Dependency[] {
   } catch {
     // The parser reports the syntax error, with its position.
   }
-  return [...used]
-    .filter((name) => !defined.has(name))
-    .map((name) => {
-      const simpleName = name.slice(name.lastIndexOf('.') + 1);
-      return { name, paths: [name, simpleName, simpleName.toLowerCase()].map((each) => `${each}.avsc`) };
-    });
+  return [...used].map((name) => {
+    const simpleName = name.slice(name.lastIndexOf('.') + 1);
+    return { name, paths: [name, simpleName, simpleName.toLowerCase()].map((each) => `${each}.avsc`) };
+  });
 }
