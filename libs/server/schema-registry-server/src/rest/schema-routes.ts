@@ -8,7 +8,7 @@ import {
 import { deletedFilter, isSet, pageOf, parseId, parseSchemaBody, parseVersion, subjectPrefix } from './request-fields';
 import { json, type RestBackend, type Route, type RouteRequest } from './route';
 
-/** The most schema text in one response, which is built in one piece. */
+/** The most characters of schemas, subjects and references in one response, which is built in one piece. */
 const LISTED_CHARACTERS_MAX = 32 * 1024 * 1024;
 
 /** Serializers need the `metadata` and `ruleSet` that Confluent's registry stored, for example to decrypt fields. */
@@ -68,6 +68,14 @@ export const listUsesOfSchema =
     return json(pageOf(found.value, query).map(({ subject, version }) => ({ subject, version })));
   };
 
+function fitsOneResponse(versions: readonly SubjectVersion[]): boolean {
+  let characters = 0;
+  return versions.every(({ subject, schema: { text, references } }) => {
+    characters += subject.length + text.length + JSON.stringify(references).length;
+    return characters <= LISTED_CHARACTERS_MAX;
+  });
+}
+
 export const listSchemas: Route = async ({ operations }, { query, caller }) => {
   const request = { prefix: subjectPrefix(query), deleted: deletedFilter(query), withSchemas: true };
   const listed = await operations.listSubjects({ ...request, isStale: isSet(query, 'stale') }, caller);
@@ -75,8 +83,7 @@ export const listSchemas: Route = async ({ operations }, { query, caller }) => {
   const from = isSet(query, 'latestOnly') ? -1 : 0;
   const all = listed.value.flatMap(({ versions }) => versions.slice(from));
   const page = pageOf(all, query);
-  if (page.reduce((sum, { schema }) => sum + schema.text.length, 0) <= LISTED_CHARACTERS_MAX)
-    return json(page.map((each) => versionFields(each)));
+  if (fitsOneResponse(page)) return json(page.map((each) => versionFields(each)));
   const message = `The schemas have more than ${LISTED_CHARACTERS_MAX} characters. List them with offset and limit.`;
   return registryFailure('OPERATION_NOT_PERMITTED', message);
 };
