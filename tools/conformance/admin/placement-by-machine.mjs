@@ -77,6 +77,14 @@ function untilLive(cluster, ids) {
   });
 }
 
+/** In ZooKeeper mode, a dead broker is fenced first, and loses its registration when its session expires. */
+function untilUnregistered(cluster, brokerId) {
+  return until(`broker ${brokerId} to lose its registration`, BOUND_MS, async () => {
+    const brokers = await milenaJson('broker', 'list', '-b', addressOf(cluster));
+    return brokers.every(({ id }) => id !== brokerId);
+  });
+}
+
 async function repairManualAssignment(cluster) {
   const operated = new OperatedCluster(cluster);
   const untilReport = (codes) => operated.untilFindings(`[${codes}]`, (all) => `${all.map(label)}` === codes);
@@ -102,8 +110,10 @@ export async function run(_note, { startCluster }) {
     await expectCreated(cluster, 'all-up');
     await cluster.kill9('broker', 4);
     await untilLive(cluster, [1, 2, 3]);
-    // In ZooKeeper mode, a broker that is down has no registration.
-    if (!cluster.hasQuorum) return await expectRejected(cluster, 'one-down');
+    if (!cluster.hasQuorum) {
+      await untilUnregistered(cluster, 4);
+      return await expectRejected(cluster, 'one-down');
+    }
     await expectCreated(cluster, 'one-down');
     await start(cluster, 4);
     await repairManualAssignment(cluster);

@@ -38,7 +38,9 @@ const VIEWS = {
 };
 
 export async function run(note, { startCluster }) {
-  const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1 });
+  // The default audit budget of a principal ends at about 10,000 changes.
+  const set = [`audit.log.principal.bytes.per.hour=${16 * 2 ** 20}`];
+  const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1, set });
   try {
     await createTopics(adminCalls(consoleUrl(cluster)));
     await withBrowser(async (browser) => {
