@@ -68,6 +68,7 @@ networkPolicy:
 #   extraDnsNames: more names for the certificate that cert-manager issues.
 #   env, podAnnotations, nodeSelector, tolerations, affinity, priorityClassName: as in a pod.
 #   topologySpreadConstraints: replaces the default, which prefers different zones and nodes.
+#     A constraint without a labelSelector gets that of the service's pods.
 # An empty image.tag stands for the chart's appVersion.
 # No service has a CPU limit, because a throttled process misses heartbeats.
 

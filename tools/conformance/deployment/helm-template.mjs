@@ -103,6 +103,8 @@ function checkVariants(rendered) {
 function checkMachines(rendered) {
   const summaryOf = (variant) => {
     const { containers, topologySpreadConstraints = [] } = podOf(rendered[variant], 'broker').spec;
+    for (const { labelSelector } of topologySpreadConstraints)
+      deepStrictEqual(labelSelector?.matchLabels['app.kubernetes.io/component'], 'broker');
     return {
       machine: containers[0].env.find(({ name }) => name === 'KAFKA_BROKER_MACHINE_ID')?.valueFrom.fieldRef.fieldPath,
       spread: topologySpreadConstraints.map((each) => `${each.whenUnsatisfiable} ${each.maxSkew}`).join(),

@@ -91,8 +91,11 @@ securityContext:
   labelSelector:
     matchLabels: {{- include "milena.selector" $ | nindent 6 }}
 {{- end }}
-{{- else if $values.topologySpreadConstraints }}
-{{ toYaml $values.topologySpreadConstraints }}
+{{- end }}
+{{- range $values.topologySpreadConstraints }}
+{{- /* A constraint without a selector matches no pod, and would spread nothing. */}}
+{{- $selector := dict "matchLabels" (include "milena.selector" $ | fromYaml) }}
+{{ merge (dict "labelSelector" (.labelSelector | default $selector)) (omit . "labelSelector") | list | toYaml }}
 {{- end }}
 {{- with $values.maxPerNode }}
 {{- /* With fewer nodes than minDomains, Kubernetes measures the skew from 0, so maxSkew limits the pods of a node. */}}
