@@ -212,7 +212,13 @@ async function disruptUnderLoad(context, note) {
 async function checkIsrHistory(release, note) {
   const logDirectory = await release.logDirectory('milena-controller-1001');
   const isTooSmall = ({ isr }) => isr.length < minInsyncReplicas;
-  const history = await isrHistory(logDirectory);
+  // The registry may create its topic while the installation has only one active broker, which is then the whole ISR.
+  const sinceInstallation = async () => {
+    const all = await isrHistory(logDirectory);
+    return all.slice(all.findIndex(({ partition }) => partition === `${topic}-0`));
+  };
+  const history = await sinceInstallation();
+  expect(history.length > partitions, `the metadata log has only ${history.length} ISRs since ${topic} was created`);
   const below = history.filter(isTooSmall);
   expect(
     below.length === 0,
@@ -224,7 +230,7 @@ async function checkIsrHistory(release, note) {
   // Proves that the check above can fail.
   await release.kubectl(['delete', 'pod', 'milena-broker-1', 'milena-broker-2', '--wait=false']);
   await untilSlowly('the history to show that two brokers stopped together', 60_000, async () =>
-    (await isrHistory(logDirectory)).some(isTooSmall),
+    (await sinceInstallation()).some(isTooSmall),
   );
 }
 
