@@ -107,6 +107,8 @@ export class MirroredGroup {
     const expected =
       this.#final === undefined ? this.#sinceRequest().map((each) => Math.min(end, each)) : [this.#final];
     if (expected.includes(offset)) return;
+    // If the source has lost the group's offset, the mirror keeps its own, which an earlier end or a truncation has limited.
+    if (this.options.mayLoseCommits && expected.includes(NO_OFFSET) && offset <= this.#commits.highest) return;
     const message = `${group} is at ${offset}, but at the source at ${[...new Set(expected)].join(' or ')}`;
     checkers.mirrorOf(partition)?.report(MIRROR.promotion, message);
   }
