@@ -116,8 +116,9 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
   apply(delta: MetadataDelta, image: MetadataImage): void {
     if (this.#timer === undefined) return;
     if (delta.changedBrokers.size > 0) this.#deletedTopics.brokersChanged(image);
-    // The cluster gets its storage id only once it has the feature.
-    if (delta.hasChanged('features') && !this.ownership.mayWrite) void this.ownership.check();
+    // The cluster gets its storage id only once it has the feature, and a restore may have taken the store over.
+    if ((delta.hasChanged('features') || delta.hasChanged('restore')) && !this.ownership.mayWrite)
+      void this.ownership.check();
     for (const [topicId, indexes] of delta.changedRemoteLogs) {
       for (const index of indexes) {
         const partition = this.options.hosted().byId(topicId, index);

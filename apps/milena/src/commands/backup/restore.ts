@@ -75,14 +75,25 @@ async function printResult({ summary, topics, warnings }: RestoreResult, options
     return;
   }
   process.stdout.write(options.partitions === true ? partitionTable(topics) : topicTable(topics));
-  const { sourceUrl, backupTime, topicCount, groupCount, clampedCount, userCount, aclCount, quotaCount } = summary;
+  const { sourceUrl, topicCount, groupCount, clampedCount, userCount, aclCount, quotaCount } = summary;
   const lines = [
     '',
-    `${options.dryRun === true ? 'Dry run, nothing was changed. Would restore' : 'Restored'} the backup of ${timeCell(backupTime)} from ${printable(sourceUrl)}.`,
+    `${options.dryRun === true ? 'Dry run, nothing was changed. Would restore' : 'Restored'} the backup from ${printable(sourceUrl)}.`,
+    ...uploadLines(summary),
     `Topics: ${topicCount}. Groups: ${groupCount} (offsets moved into the restored records: ${clampedCount}).`,
     `New in this cluster: ${summary.schemaRecordCount} schema records, ${userCount} users, ${aclCount} ACLs, ${quotaCount} quotas.`,
   ];
   process.stdout.write(`${lines.join('\n')}\n`);
+}
+
+function uploadLines({ backupTime, oldestOffsetsTime, newestOffsetsTime, schemasTime }: RestoreSummary): string[] {
+  const offsetsTimes = [...new Set([oldestOffsetsTime, newestOffsetsTime].map((time) => timeCell(time)))].join(' to ');
+  const note = '(uploaded only after a change)';
+  return [
+    `Metadata as of ${timeCell(backupTime)}.`,
+    ...(oldestOffsetsTime === undefined ? [] : [`Group offsets as of ${offsetsTimes} ${note}.`]),
+    ...(schemasTime === undefined ? [] : [`Schemas as of ${timeCell(schemasTime)} ${note}.`]),
+  ];
 }
 
 /** A topic, or one of its partitions. */

@@ -1,3 +1,4 @@
+import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import type { Acl, MetadataRecord } from '@milena/metadata';
 import { offset, producerId } from '@milena/model';
 import { testUuid, TOPIC } from '@milena/replica-manager/testing';
@@ -87,6 +88,36 @@ describe('a restore', () => {
     expect(await cluster.committed('behind')).toMatchObject({ offset: 1, leaderEpoch: -1, metadata: 'note' });
     expect(await cluster.committed('__proto__')).toMatchObject({ offset: 3, metadata: '' });
     expect(await cluster.committed('of-plain')).toMatchObject({ offset: 0 });
+  });
+
+  it('reports the times of the offsets and schemas, which are older than the metadata', async () => {
+    const source = await sourceCluster({}, async (cluster) => {
+      await cluster.appendSchemas(['a', '1']);
+      // These groups are in different partitions of the offsets topic.
+      await cluster.commit('a', 1);
+    });
+    await source.commit('b', 1);
+    await source.backUp(1);
+    await source.backUp(1);
+    const timeOf = (part: string) => Number(source.uploads(part).at(-1)?.slice(-14));
+    const [idleMs = 0, activeMs = 0] = [timeOf('offsets/0'), timeOf('offsets/1')].sort((left, right) => left - right);
+    expect(new Set([idleMs, activeMs, timeOf('metadata')]).size).toBe(3);
+    expect((await (await source.successor()).restore({ validateOnly: true })).summary).toMatchObject({
+      backupTime: timestampFromMs(timeOf('metadata')),
+      oldestOffsetsTime: timestampFromMs(idleMs),
+      newestOffsetsTime: timestampFromMs(activeMs),
+      schemasTime: timestampFromMs(timeOf('schemas')),
+    });
+  });
+
+  it('makes the other brokers notice a take-over without waiting for their next check', async () => {
+    const cluster = await (await sourceCluster()).successor({ 'remote.log.manager.task.interval.ms': '30000' });
+    await cluster.start(2);
+    // The delay between the checks of the owner grows to the interval.
+    await cluster.time.advance(40_000);
+    expect(cluster.manager(2).storeStatus().state).toBe('awaiting-restore');
+    expect((await cluster.restore(TAKE_OVER)).error).toBeUndefined();
+    expect(cluster.manager(2).storeStatus().state).toBe('available');
   });
 
   it('adds users, ACLs, quotas and configs, but keeps those of the new cluster and leaves out throttles', async () => {

@@ -18,8 +18,10 @@ export interface LoadedBackup {
   readonly generation: number;
   /** Entries of `offsetEntries`, by topic id. They stay encoded, which takes a fifth of the memory. */
   readonly offsets: ReadonlyMap<Uuid, readonly Buffer[]>;
+  /** The times of the uploads that `offsets` has entries from, the oldest first. */
+  readonly offsetsTimesMs: readonly number[];
   /** Undefined if the source had no schemas topic. */
-  readonly schemas: { readonly key: string; readonly recordCount: number } | undefined;
+  readonly schemas: { readonly key: string; readonly timeMs: number; readonly recordCount: number } | undefined;
 }
 
 /** Reads the source's backup. A newer upload that is corrupt is reported as data loss. */
@@ -53,8 +55,12 @@ export async function loadBackup(pass: RestorePass): Promise<Result<LoadedBackup
     metadata,
     timeMs: version.timeMs,
     generation: [...listing.values()].reduce((highest, [first]) => Math.max(highest, first?.generation ?? 0), 0),
-    offsets: offsets.value,
-    schemas: schemas.value && { key: backupKey(schemas.value.version), recordCount: schemas.value.content.recordCount },
+    ...offsets.value,
+    schemas: schemas.value && {
+      key: backupKey(schemas.value.version),
+      timeMs: schemas.value.version.timeMs,
+      recordCount: schemas.value.content.recordCount,
+    },
   });
 }
 
@@ -96,7 +102,10 @@ class OffsetsUpload {
   }
 }
 
-async function loadOffsets(pass: RestorePass, listing: BackupListing): Promise<Result<Map<Uuid, Buffer[]>>> {
+async function loadOffsets(
+  pass: RestorePass,
+  listing: BackupListing,
+): Promise<Result<Pick<LoadedBackup, 'offsets' | 'offsetsTimesMs'>>> {
   const parts = [...listing].flatMap(([part, versions]) =>
     part.startsWith('offsets/') && versions[0] !== undefined ? [{ newest: versions[0], versions }] : [],
   );
@@ -105,13 +114,16 @@ async function loadOffsets(pass: RestorePass, listing: BackupListing): Promise<R
   const partOfGroup = new Map<string, number>();
   const byTopic = new Map<Uuid, Buffer[]>();
   const shareGroups: string[] = [];
+  const timesMs = new Set<number>();
   for (const [index, { versions }] of parts.entries()) {
     const upload = await readNewest(pass, versions, () => new OffsetsUpload());
     if (!upload.ok) return upload;
-    for (const { groupId, topicId, bytes } of upload.value?.content.entries ?? []) {
+    if (upload.value === undefined) continue;
+    for (const { groupId, topicId, bytes } of upload.value.content.entries) {
       if ((partOfGroup.get(groupId) ?? index) !== index) continue;
       partOfGroup.set(groupId, index);
       if (topicId === '') shareGroups.push(groupId);
+      else timesMs.add(upload.value.version.timeMs);
       const ofTopic = byTopic.get(topicId) ?? [];
       ofTopic.push(bytes);
       byTopic.set(topicId, ofTopic);
@@ -119,7 +131,7 @@ async function loadOffsets(pass: RestorePass, listing: BackupListing): Promise<R
   }
   const advice = 'Share groups are not restored. Set the start offsets of these before their consumers start';
   pass.report.warnAbout(shareGroups, advice);
-  return success(byTopic);
+  return success({ offsets: byTopic, offsetsTimesMs: [...timesMs].sort((left, right) => left - right) });
 }
 
 function missingParts({ config }: RestorePass, listing: BackupListing, metadata: MetadataBackup): readonly string[] {

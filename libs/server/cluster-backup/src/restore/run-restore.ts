@@ -80,7 +80,7 @@ async function runPass(pass: RestorePass): Promise<Result<Summary>> {
   if (!completed.ok) return completed;
   return success({
     sourceUrl: pass.source.url,
-    backupTime: timestampFromMs(backup.timeMs),
+    ...uploadTimes(backup),
     encrypted: metadata.isEncrypted,
     topicCount: topics.value.length,
     groupCount: restorer.offsets.groups.size,
@@ -91,6 +91,18 @@ async function runPass(pass: RestorePass): Promise<Result<Summary>> {
     schemaRecordCount: schemas.value,
     dataLossCount: pass.report.dataLossCount,
   });
+}
+
+/** No single time describes a backup: an old upload of offsets or schemas may be outdated, or may be of an idle partition. */
+function uploadTimes({ timeMs, offsetsTimesMs, schemas }: LoadedBackup) {
+  const [oldestMs] = offsetsTimesMs;
+  const newestMs = offsetsTimesMs.at(-1);
+  return {
+    backupTime: timestampFromMs(timeMs),
+    ...(oldestMs !== undefined && { oldestOffsetsTime: timestampFromMs(oldestMs) }),
+    ...(newestMs !== undefined && { newestOffsetsTime: timestampFromMs(newestMs) }),
+    ...(schemas !== undefined && { schemasTime: timestampFromMs(schemas.timeMs) }),
+  };
 }
 
 /** Records that the restore has begun, and takes the source's objects over if requested. Returns the backup to restore. */

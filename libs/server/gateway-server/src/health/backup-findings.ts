@@ -38,14 +38,20 @@ export function backupFindings(
   const loss = describeLoss(onDuty.map(({ status }) => status));
   return [
     ...(loss === undefined ? [] : [{ code: 'BACKUP_FAILING' as const, ...loss, resources: [] }]),
-    ...(failing.length === 0 ? [] : [failingBackup(failing, storage)]),
+    ...(failing.length === 0 ? [] : [failingBackup(image, failing, storage)]),
     ...(isKeyMissing && hasUsers(image) ? [WITHOUT_USERS] : []),
   ];
 }
 
-function failingBackup(failing: readonly BackupReport[], storage: readonly StorageReport[]): Finding {
+function failingBackup(
+  { restore }: MetadataImage,
+  failing: readonly BackupReport[],
+  storage: readonly StorageReport[],
+): Finding {
   const ids = failing.map(({ brokerId }) => brokerId);
   const suspension = failing.find(({ status }) => status.suspendedReason !== '')?.status.suspendedReason;
+  // Before a restore has begun, only a cluster that awaits a take-over suspends its backups.
+  const isTakeOver = restore === undefined || failing.some(({ status }) => status.url === restore.sourceUrl);
   const stale = `The backup of ${named('broker', ids)} is not up to date, so a restore would lack recent topics, offsets or schemas.`;
   return {
     code: 'BACKUP_FAILING',
@@ -53,7 +59,7 @@ function failingBackup(failing: readonly BackupReport[], storage: readonly Stora
     action:
       suspension === undefined
         ? '`milena backup status` shows the cause. Fix it, and run `milena backup create`.'
-        : 'Run `milena restore`, which also resumes an interrupted restore.',
+        : `Run \`milena restore${isTakeOver ? ' --take-over' : ''}\`, which also resumes an interrupted restore.`,
     resources: ids.map(brokerName),
     ...storeCause(storage.filter(({ brokerId }) => ids.includes(brokerId))),
   };

@@ -92,6 +92,17 @@ describe('the backup', () => {
     expect(codes(await tiered({}, { backups: { 1: status } }))).toEqual(expected);
   });
 
+  it.each([
+    ['an awaited take-over', undefined, '`milena restore --take-over`'],
+    ['an interrupted take-over', 's3://bucket/own', '`milena restore --take-over`'],
+    ['an interrupted copy', 's3://bucket/other', '`milena restore`'],
+  ])('names the command for %s', async (_, sourceUrl, command) => {
+    const records: MetadataRecord[] =
+      sourceUrl === undefined ? [] : [{ type: 'RestoreRecord', sourceUrl, generation: 1, isComplete: false }];
+    const backups = { 1: { url: 's3://bucket/own', suspendedReason: 'The restore is not complete.' } };
+    expect((await tiered({}, { backups, records })).findings?.[0]?.action).toContain(command);
+  });
+
   it('reports lost schemas while an upload is pinned', async () => {
     const { findings } = await tiered({}, { backups: { 1: { pins: ['backup/schemas/a.pinned'] } } });
     expect(findings).toMatchObject([
