@@ -133,6 +133,22 @@ describe('the history of a mirror partition', () => {
     expect(found()).toBe(invariant);
   });
 
+  it.each([
+    ['its successor has', [a, b], 2],
+    ['its successor lacks', [a, b, c], 1],
+  ])(
+    'follows the high watermark of a deposed leader only within the committed log: %s the batch',
+    (_, batches, end) => {
+      const { source, mirror } = setUp();
+      source.observe(leader(0, [a, b, c]));
+      mirror.firstWritableEpoch = 1;
+      mirror.observe(leader(0, [a]));
+      mirror.observe({ ...leader(1, [a, b, batch(2, 1)]), host: 'successor' });
+      mirror.observe(leader(0, batches));
+      expect(mirror.committedIn(0)?.header.nextOffset).toBe(end);
+    },
+  );
+
   it('rejects a log start offset above that of the source', () => {
     const { source, mirror, found } = setUp();
     source.observe(leader(0, [a, b, c], 1));

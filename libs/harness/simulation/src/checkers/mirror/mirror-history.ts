@@ -176,7 +176,7 @@ export class MirrorHistory {
       this.deletedEnd = Math.max(this.deletedEnd, replica.logStart);
     while (this.committed !== undefined && !holds(replica, this.committed, this.logStartMax)) {
       // A deposed leader need not have what its successors have committed.
-      if (epoch < this.#epoch || !isServing) return;
+      if (epoch < this.#epoch || !isServing) return this.#ledAsDeposed(replica, epoch, highWatermark);
       if (!this.committed.isReleased)
         return this.report(MIRROR.deletions, `${replica.host} leads without ${batchText(this.committed)}`);
       this.committed = this.committed.previous;
@@ -187,6 +187,13 @@ export class MirrorHistory {
       this.#epoch = Math.max(this.#epoch, epoch);
     }
     this.#committedBy.set(epoch, this.committed);
+  }
+
+  /** A fetch from before the election can still raise a deposed leader's high watermark, within the committed log. */
+  #ledAsDeposed(replica: ReplicaView, epoch: number, highWatermark: number): void {
+    if (highWatermark <= (this.#committedBy.get(epoch)?.header.nextOffset ?? 0)) return;
+    const last = batchAt(this.committed, highWatermark - 1);
+    if (last !== undefined && holds(replica, last, this.logStartMax)) this.#committedBy.set(epoch, last);
   }
 
   /** Returns the batches of a leader between the committed log and its high watermark. */
