@@ -4,10 +4,10 @@ import { ReplicaFixture } from '../testing/replica-fixture';
 const DIR = `/data/${TOPIC.name}-0`;
 
 /** Starts brokers, produces records, and then shuts broker 1 down cleanly or kills it. */
-async function written(replicas: readonly number[], how: 'stopped' | 'killed'): Promise<ReplicaFixture> {
+async function written(replicas: readonly number[], how: 'stopped' | 'killed', config = {}): Promise<ReplicaFixture> {
   const fixture = new ReplicaFixture();
   await fixture.start(...replicas);
-  fixture.createTopic(replicas);
+  fixture.createTopic(replicas, {}, config);
   await fixture.time.advance(100);
   await fixture.produced(1, ['a', 'b', 'c']);
   await fixture.time.advance(5_000);
@@ -33,6 +33,26 @@ describe('a replica whose records are missing at startup', () => {
     await fixture.time.advance(1_000);
     expect(await fixture.produced(1, ['d'])).toMatchObject({ error: 'NONE' });
   });
+
+  it.each([
+    ['true', { leader: 1, baseOffset: 0 }],
+    ['false', { leader: 2, baseOffset: 3 }],
+  ])(
+    'returns first with unclean.leader.election.enable=%s, and the partition recovers',
+    async (isAllowed, { leader, baseOffset }) => {
+      const fixture = await written([1, 2], 'stopped', { 'unclean.leader.election.enable': isAllowed });
+      fixture.disk(1).removeDirectory(DIR);
+      fixture.kill(2);
+      for (const id of [1, 2]) {
+        await fixture.time.advance(20_000);
+        await fixture.start(id);
+      }
+      await fixture.time.advance(20_000);
+      expect(fixture.partition.isr).toHaveLength(2);
+      expect(await fixture.produced(leader, ['d'])).toMatchObject({ error: 'NONE', baseOffset });
+      expect(fixture.disk(1).list(DIR)).not.toContain('missing-records');
+    },
+  );
 
   it('replicates the records from the leader, and may then lead again', async () => {
     const fixture = await written([1, 2], 'stopped');

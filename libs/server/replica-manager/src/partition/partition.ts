@@ -160,12 +160,29 @@ export class Partition {
     if (isSameEpoch && this.role.kind === 'leader') {
       this.asLeader.update(state);
     } else if (state.leader === this.#options.nodeId) {
+      if (!this.#giveUpMissingRecords(state)) return;
       if (!isSameEpoch && mirror !== undefined && !this.#followSource(mirror, state)) return;
       this.#makeLeader(state);
     } else if (!isSameEpoch) {
       this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
       this.#options.events.onRoleChanged(this);
     }
+  }
+
+  /**
+   * Lets a replica lead without its missing records if its topic allows unclean elections, and it has won one. It is then
+   * the whole ISR, so no other replica would ever take over. Returns false if the partition has gone offline.
+   */
+  #giveUpMissingRecords({ leaderRecoveryState }: PartitionState): boolean {
+    const { missingRecords } = this.#replica;
+    const isAllowed = this.settings.allowsUncleanElection && leaderRecoveryState === 'RECOVERING';
+    if (missingRecords === undefined || !isAllowed) return true;
+    this.#options.logger.warn('leading without the missing records, because unclean.leader.election.enable is true', {
+      ...this.topicPartition,
+      logEndOffset: this.log.logEndOffset,
+    });
+    this.#replica.missingRecords = undefined;
+    return this.#replica.onLog(() => success(missingRecords.resolve())).ok;
   }
 
   /**

@@ -22,6 +22,8 @@ const RECORDS_RATIO = 8;
 export interface TopicSettings {
   readonly log: LogConfig;
   readonly minInsyncReplicas: number;
+  /** `unclean.leader.election.enable`: whether the topic prefers a loss of records to staying offline. */
+  readonly allowsUncleanElection: boolean;
   readonly messageBytesMax: number;
   /** Maximum decompressed size of the records in a produced batch. It never applies to stored batches. */
   readonly recordsBytesMax: number;
@@ -86,6 +88,7 @@ export function topicSettings(
   return {
     log,
     minInsyncReplicas: config.number('min.insync.replicas'),
+    allowsUncleanElection: config.boolean('unclean.leader.election.enable'),
     messageBytesMax: config.number('max.message.bytes'),
     recordsBytesMax: recordsBytesMax(config),
     decompressedRecordBytesMax: config.number('max.decompressed.message.bytes'),
