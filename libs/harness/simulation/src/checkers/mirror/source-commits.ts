@@ -9,8 +9,10 @@ export class SourceCommits {
   readonly #commits: Commit[] = [];
   /** The first commit that the source cannot lose; Infinity while unclean elections can hit its offsets. */
   #safeFrom: number;
+  /** The highest offset that had been sent, for each time that the source was seen to have lost all commits. */
+  readonly #losses: number[] = [];
 
-  constructor(mayBeLost: boolean) {
+  constructor(private readonly mayBeLost: boolean) {
     this.#safeFrom = mayBeLost ? Infinity : 0;
   }
 
@@ -36,11 +38,27 @@ export class SourceCommits {
     this.#safeFrom = this.#commits.length;
   }
 
+  /** Records that the source has no offset of the group at this moment. */
+  foundNone(): void {
+    if (this.mayBeLost) this.#losses.push(this.highest);
+  }
+
   /**
-   * Returns a function that gives the offsets which the source may have had at any time since this call; -1 for none. A
-   * request without a response may take effect late.
+   * Returns a function that gives the offsets which a promotion that is requested now may leave; -1 for none. They are
+   * those that the source may have had since this call. If the source had none, the mirror keeps its own, which an
+   * earlier end or a truncation may have lowered to any value.
    */
-  watchPossible(): () => readonly number[] {
+  watchPromotion(): () => readonly number[] {
+    const atSource = this.#watchSource();
+    const earlierLosses = this.#losses.length;
+    return () => {
+      const highestKept = Math.max(-1, ...this.#losses.slice(earlierLosses));
+      return [...atSource(), ...Array(highestKept + 1).keys()];
+    };
+  }
+
+  /** A request without a response may take effect late. */
+  #watchSource(): () => readonly number[] {
     const safeFrom = this.#safeFrom;
     const last = this.#commits.findLastIndex(({ isAcknowledged }) => isAcknowledged);
     if (last < safeFrom) return () => [-1, ...this.#commits.map(({ offset }) => offset)];

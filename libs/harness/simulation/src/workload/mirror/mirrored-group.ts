@@ -1,4 +1,5 @@
 import { offsetCommit } from '@milena/kafka-protocol';
+import { OFFSETS_TOPIC } from '@milena/metadata';
 import { NO_OFFSET, type TopicPartition } from '@milena/model';
 import { MIRROR } from '../../checkers/mirror/invariants';
 import type { MirrorCheckers } from '../../checkers/mirror/mirror-checkers';
@@ -7,6 +8,7 @@ import type { ChoiceStream } from '../../choices/choice-stream';
 import { CoordinatorLookup } from '../../clients/coordinator-lookup';
 import type { KafkaClient } from '../../clients/kafka-client';
 import type { NamedCluster } from '../../nodes/named-cluster';
+import { newestBatchesFirst } from '../../read-log';
 import { fetchOffset, fetchOffsetWithRetries } from '../groups/fetch-offset';
 
 /** A commit at the source, `lag` offsets before its end, or (`look`) an OffsetFetch at the mirror. */
@@ -28,7 +30,7 @@ export class MirroredGroup {
   readonly #stream: ChoiceStream<GroupAction>;
   readonly #atSource: readonly [KafkaClient, CoordinatorLookup];
   readonly #atMirror: readonly [KafkaClient, CoordinatorLookup];
-  /** Returns the offsets that the source may have had since the last request for a promotion. */
+  /** Returns the offsets that the last requested promotion may leave. */
   #sinceRequest = (): readonly number[] => [];
   /** The last commit, if the link was sure to see it as a change. */
   #final: number | undefined;
@@ -49,9 +51,13 @@ export class MirroredGroup {
     let promotionId: string | undefined;
     mirror.truth.watch(() => {
       const id = this.#topic?.promotion?.id;
-      if (id !== promotionId) this.#sinceRequest = this.#commits.watchPossible();
+      if (id === promotionId) return;
       promotionId = id;
+      this.#sinceRequest = this.#commits.watchPromotion();
+      this.#inspectSource();
     });
+    // The offsets topic loses records only when its leader changes.
+    source.truth.watch(() => this.#inspectSource());
   }
 
   async run(): Promise<void> {
@@ -107,8 +113,6 @@ export class MirroredGroup {
     const expected =
       this.#final === undefined ? this.#sinceRequest().map((each) => Math.min(end, each)) : [this.#final];
     if (expected.includes(offset)) return;
-    // If the source has lost the group's offset, the mirror keeps its own, which an earlier end or a truncation has limited.
-    if (this.options.mayLoseCommits && expected.includes(NO_OFFSET) && offset <= this.#commits.highest) return;
     const message = `${group} is at ${offset}, but at the source at ${[...new Set(expected)].join(' or ')}`;
     checkers.mirrorOf(partition)?.report(MIRROR.promotion, message);
   }
@@ -123,6 +127,18 @@ export class MirroredGroup {
   get #topic() {
     const image = this.options.mirror.image();
     return image.mirrorTopic(image.topicByName(this.options.partition.topic)?.id ?? '');
+  }
+
+  /** During a promotion, notes if the leader of the source's offsets topic has no record of the group. */
+  #inspectSource(): void {
+    if (this.#topic?.state !== 'promoting') return;
+    const { source, group } = this.options;
+    const leaderId = source.truth.image.topicByName(OFFSETS_TOPIC)?.partition(0)?.leader;
+    const leader = source.brokers.find(({ nodeId }) => nodeId === leaderId);
+    const log = leader?.replica({ topic: OFFSETS_TOPIC, partition: 0 });
+    if (leader === undefined || log === undefined) return;
+    const batches = [...newestBatchesFirst(leader.machine.disk, log.dir)];
+    if (!batches.some(({ bytes }) => bytes.includes(group))) this.#commits.foundNone();
   }
 
   async #fetch(): Promise<number> {
