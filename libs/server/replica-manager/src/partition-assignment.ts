@@ -422,6 +422,9 @@ export class PartitionAssignment {
       for (const partition of hosted.ofTopic(topic.id)) {
         partition.reconfigure((settings ??= settingsOf(image, name)));
         applyRemoteLog(partition, image);
+        // The change may allow an unclean election that the replica has won already.
+        const state = partition.role.kind === 'incomplete' && topic.partition(partition.topicPartition.partition);
+        if (state) this.#applyState(partition, state, image);
       }
     }
   }

@@ -89,11 +89,14 @@ async function markMissingRecords(
 ): Promise<void> {
   const missing = new MissingRecords(disk, dir);
   await missing.markMissing();
-  logger.error('replica has lost records: it cannot become leader until it has fetched them from other replicas', {
-    directory: dir,
-    logEndOffset,
-    otherwise: `restore the partition directory, or accept the loss: rm ${missing.path}; then restart the broker`,
-  });
+  logger.error(
+    'replica has lost records: it cannot lead until it has fetched them, unless its topic allows unclean elections',
+    {
+      directory: dir,
+      logEndOffset,
+      otherwise: `restore the partition directory, or accept the loss: rm ${missing.path}; then restart the broker`,
+    },
+  );
 }
 
 function isStray(

@@ -1,7 +1,17 @@
+import type { MetadataRecord } from '@milena/metadata';
 import { TOPIC } from '../testing/cluster-fixture';
 import { ReplicaFixture } from '../testing/replica-fixture';
 
 const DIR = `/data/${TOPIC.name}-0`;
+const UNCLEAN_KEY = 'unclean.leader.election.enable';
+const UNCLEAN_ELECTION: MetadataRecord = {
+  type: 'PartitionChangeRecord',
+  topicId: TOPIC.id,
+  partitionId: 0,
+  leader: 1,
+  isr: [1],
+  leaderRecoveryState: 'RECOVERING',
+};
 
 /** Starts brokers, produces records, and then shuts broker 1 down cleanly or kills it. */
 async function written(replicas: readonly number[], how: 'stopped' | 'killed', config = {}): Promise<ReplicaFixture> {
@@ -40,7 +50,7 @@ describe('a replica whose records are missing at startup', () => {
   ])(
     'returns first with unclean.leader.election.enable=%s, and the partition recovers',
     async (isAllowed, { leader, baseOffset }) => {
-      const fixture = await written([1, 2], 'stopped', { 'unclean.leader.election.enable': isAllowed });
+      const fixture = await written([1, 2], 'stopped', { [UNCLEAN_KEY]: isAllowed });
       fixture.disk(1).removeDirectory(DIR);
       fixture.kill(2);
       for (const id of [1, 2]) {
@@ -53,6 +63,43 @@ describe('a replica whose records are missing at startup', () => {
       expect(fixture.disk(1).list(DIR)).not.toContain('missing-records');
     },
   );
+
+  it.each(['before', 'with', 'after'] as const)(
+    'leads as the only replica if its topic allows unclean elections %s the one that it has won',
+    async (when) => {
+      const fixture = await written([1], 'stopped');
+      fixture.disk(1).removeDirectory(DIR);
+      await fixture.start(1);
+      const consent: MetadataRecord = {
+        type: 'ConfigRecord',
+        resourceType: 'TOPIC',
+        resourceName: TOPIC.name,
+        name: UNCLEAN_KEY,
+        value: 'true',
+      };
+      const batches = {
+        before: [[consent], [UNCLEAN_ELECTION]],
+        with: [[consent, UNCLEAN_ELECTION]],
+        after: [[UNCLEAN_ELECTION], [consent]],
+      };
+      for (const batch of batches[when]) {
+        expect(await fixture.produced(1, ['d'])).not.toMatchObject({ error: 'NONE' });
+        fixture.log.append(batch);
+        await fixture.time.advance(1_000);
+      }
+      expect(await fixture.produced(1, ['d'])).toMatchObject({ error: 'NONE', baseOffset: 0 });
+    },
+  );
+
+  it('does not lead after a clean election, even if its topic allows unclean ones', async () => {
+    const fixture = await written([1, 2], 'stopped', { [UNCLEAN_KEY]: 'true' });
+    fixture.disk(1).removeDirectory(DIR);
+    fixture.network.block('host1', 'host2');
+    await fixture.start(1);
+    fixture.changePartition({ leader: 1, isr: [1, 2] });
+    await fixture.time.advance(1_000);
+    expect(await fixture.produced(1, ['d'])).toMatchObject({ error: 'KAFKA_STORAGE_ERROR' });
+  });
 
   it('replicates the records from the leader, and may then lead again', async () => {
     const fixture = await written([1, 2], 'stopped');

@@ -161,7 +161,8 @@ export class Partition {
       this.asLeader.update(state);
     } else if (state.leader === this.#options.nodeId) {
       if (!this.#giveUpMissingRecords(state)) return;
-      if (!isSameEpoch && mirror !== undefined && !this.#followSource(mirror, state)) return;
+      const beginsEpoch = !isSameEpoch || this.role.kind === 'incomplete';
+      if (beginsEpoch && mirror !== undefined && !this.#followSource(mirror, state)) return;
       this.#makeLeader(state);
     } else if (!isSameEpoch) {
       this.#stopLeading('NOT_LEADER_OR_FOLLOWER');

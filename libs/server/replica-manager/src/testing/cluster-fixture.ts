@@ -305,7 +305,7 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
   }
 
   /** Changes the partition's leader or ISR, as the controller would. */
-  changePartition(change: { leader?: number; isr?: readonly number[] }): void {
+  changePartition(change: Partial<Pick<PartitionState, 'leader' | 'isr' | 'leaderRecoveryState'>>): void {
     this.log.append([{ type: 'PartitionChangeRecord', topicId: TOPIC.id, partitionId: 0, ...change }]);
   }
 

@@ -401,4 +401,17 @@ describe('after an unclean election', () => {
     await brokers.elect(2);
     expect(replicaOn(brokers, 2).role.kind).toBe('incomplete');
   });
+
+  it('a replica that is missing records continues the remote log after an unclean election that its topic allows', async () => {
+    const brokers = await withUpload({ 'unclean.leader.election.enable': 'true' });
+    brokers.kill(1);
+    brokers.kill(2);
+    brokers.disk(2).removeDirectory('/data/events-0');
+    brokers.disk(2).makeDirectory('/data/events-0');
+    brokers.disk(2).open('/data/events-0/missing-records', { create: true }).close();
+    await brokers.start(2);
+    brokers.changePartition({ leader: 2, isr: [2], leaderRecoveryState: 'RECOVERING' });
+    await brokers.time.advance(1_000);
+    expect(await brokers.produced(2, ['e'])).toMatchObject({ error: 'NONE', baseOffset: 3 });
+  });
 });
