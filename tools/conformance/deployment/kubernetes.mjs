@@ -213,12 +213,13 @@ async function checkIsrHistory(release, note) {
   const logDirectory = await release.logDirectory('milena-controller-1001');
   const isTooSmall = ({ isr }) => isr.length < minInsyncReplicas;
   // The registry may create its topic while the installation has only one active broker, which is then the whole ISR.
-  const sinceInstallation = async () => {
+  const readHistory = async () => {
     const all = await isrHistory(logDirectory);
-    return all.slice(all.findIndex(({ partition }) => partition === `${topic}-0`));
+    const firstOfRegistry = all.find(({ partition }) => partition === '_schemas-0');
+    return all.filter((change) => change !== firstOfRegistry);
   };
-  const history = await sinceInstallation();
-  expect(history.length > partitions, `the metadata log has only ${history.length} ISRs since ${topic} was created`);
+  const history = await readHistory();
+  expect(history.length > partitions, `the metadata log has only ${history.length} ISRs`);
   const below = history.filter(isTooSmall);
   expect(
     below.length === 0,
@@ -230,7 +231,7 @@ async function checkIsrHistory(release, note) {
   // Proves that the check above can fail.
   await release.kubectl(['delete', 'pod', 'milena-broker-1', 'milena-broker-2', '--wait=false']);
   await untilSlowly('the history to show that two brokers stopped together', 60_000, async () =>
-    (await sinceInstallation()).some(isTooSmall),
+    (await readHistory()).some(isTooSmall),
   );
 }
 
