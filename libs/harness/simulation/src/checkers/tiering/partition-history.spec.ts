@@ -94,6 +94,19 @@ describe('the checkers of a tiered partition', () => {
     expect(broken()).toBe(invariant);
   });
 
+  it.each([0, 1])('require no lost marker once the remote log is empty at offset %i', (remoteStart) => {
+    const { history, append, commit, upload, broken } = setUp();
+    const begun = append(undefined, { sequence: 0, isTransactional: true });
+    commit(append(begun, { marker: 'abort' }));
+    upload(begun);
+    history.remoteStart = remoteStart;
+    history.remoteEmptied();
+    history.remoteEnd = remoteStart;
+    history.elected(1, true);
+    append(begun, { marker: 'commit', epoch: 1 });
+    expect(broken()).toBeUndefined();
+  });
+
   it('report a duplicate of a batch', () => {
     const { append, broken } = setUp();
     const second = append(append(undefined, { sequence: 0 }), { sequence: 1 });

@@ -147,7 +147,8 @@ export class PartitionHistory {
 
   /** Records that the remote log is empty. The batches that it had, if they are still local, are ordinary ones again. */
   remoteEmptied(): void {
-    for (const batch of chainFrom(this.remoteLast, this.remoteStart)) batch.remoteOutcome = undefined;
+    // Also those below the committed start: once tiering is off, an unclean leader may serve them again.
+    for (const batch of this.#remoteBatches.values()) batch.remoteOutcome = undefined;
     if (this.required === this.remoteLast) this.required = undefined;
     this.remoteLast = undefined;
     this.#remoteAtElection.clear();
