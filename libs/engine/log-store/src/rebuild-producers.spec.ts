@@ -53,6 +53,45 @@ describe("a producer's batches before the snapshot", () => {
   });
 });
 
+describe('with the log start offset inside a batch', () => {
+  const PRODUCER = { producerId: ID, producerEpoch: 0 };
+  const transactional = () => batch(2, { ...PRODUCER, baseSequence: 0, isTransactional: true });
+
+  /** Returns the log after a crash, which makes it replay its batches. */
+  async function recovered(batches: readonly Buffer[]) {
+    const disk = createMemoryDisk();
+    const log = open(disk);
+    for (const each of batches) valueOf(log.appendAsLeader(each, 0));
+    await log.abandon();
+    return open(disk, { logStartOffset: at(1) });
+  }
+
+  it('a retry of that batch is a duplicate after a restart', async () => {
+    const log = await recovered([idempotent(2, 0)]);
+    valueOf(log.appendAsLeader(idempotent(2, 0), 0));
+    expect(log.logEndOffset).toBe(2);
+  });
+
+  it('a retry of that batch is a duplicate after a truncation', () => {
+    const log = open();
+    for (const each of [idempotent(2, 0), batch(1)]) valueOf(log.appendAsLeader(each, 0));
+    valueOf(log.deleteRecordsBefore(at(1)));
+    log.truncateTo(at(2));
+    valueOf(log.appendAsLeader(idempotent(2, 0), 0));
+    expect(log.logEndOffset).toBe(2);
+  });
+
+  it('its transaction stays open after a restart', async () => {
+    expect((await recovered([transactional()])).lastStableOffset(at(2))).toBe(1);
+  });
+
+  it('its transaction stays aborted after a restart', async () => {
+    const abort = encodeTransactionMarker({ ...PRODUCER, coordinatorEpoch: 0, outcome: 'abort', timestamp: NOW });
+    const log = await recovered([transactional(), abort]);
+    expect(log.abortedTransactions(at(1), at(3))).toMatchObject([{ producerId: ID, firstOffset: 0, lastOffset: 2 }]);
+  });
+});
+
 describe('with a closed segment at offset 2 and no snapshot at its end', () => {
   const BATCH_BYTES = idempotent(1, 0).length;
   const SEGMENT = `${DIR}/${logName(2)}`;

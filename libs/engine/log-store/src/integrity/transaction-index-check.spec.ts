@@ -75,6 +75,20 @@ describe('a scan of a closed segment', () => {
     expect(await corruptIndexes(open(disk, { config, cleanShutdown: true }))).toEqual([0]);
   });
 
+  it('finds a transaction index that lacks the batch that contains the log start offset', async () => {
+    const disk = createMemoryDisk();
+    const log = open(disk, { config });
+    const producer = { producerId: producerId(1), producerEpoch: 0, timestamp: NOW };
+    valueOf(log.appendAsLeader(batch(2, { ...producer, baseSequence: 0, isTransactional: true }), 0));
+    valueOf(log.appendAsLeader(encodeTransactionMarker({ ...producer, outcome: 'abort', coordinatorEpoch: 0 }), 0));
+    log.roll();
+    await log.close();
+    const file = disk.open(INDEX, { create: true });
+    file.truncate(0);
+    file.close();
+    expect(await corruptIndexes(open(disk, { config, cleanShutdown: true, logStartOffset: at(1) }))).toEqual([0]);
+  });
+
   it('accepts the transaction indexes that appends, compaction and recovery write', async () => {
     const action = fc.constantFrom<Step[0]>('write', 'write', 'write', 'commit', 'abort', 'abort', 'roll');
     const steps = fc.array(fc.tuple(action, fc.integer({ min: 1, max: 3 })), { minLength: 10, maxLength: 40 });

@@ -36,7 +36,7 @@ export class TransactionIndexCheck {
     if (!header.isTransactional || header.recordCount === 0) return;
     if (!header.isControl) {
       // An index that was rebuilt after DeleteRecords does not cover the deleted batches.
-      const isDeleted = baseOffset < localLogStartOffset(this.reader.log);
+      const isDeleted = lastOffset < localLogStartOffset(this.reader.log);
       if (!isDeleted && !this.#firstRecord.has(producerId)) this.#firstRecord.set(producerId, baseOffset);
       return;
     }
