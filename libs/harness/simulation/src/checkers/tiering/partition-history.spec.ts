@@ -80,6 +80,23 @@ describe('the checkers of a tiered partition', () => {
     expect(broken()).toBe(invariant);
   });
 
+  it.each([
+    { epoch: 0, invariant: undefined },
+    { epoch: 2, invariant: 'P1 committed records stay' },
+  ])('require a log that starts above the remote end only if it is not older: %o', ({ epoch, invariant }) => {
+    const { history, append, commit, upload, broken } = setUp();
+    const first = append(undefined);
+    const otherLast = append(append(append(first), { epoch }), { epoch });
+    history.elected(1, true);
+    const remoteLast = append(first, { epoch: 1 });
+    commit(remoteLast);
+    upload(remoteLast);
+    history.elected(3, true);
+    history.led(3, otherLast, { highWatermark: 4, logStart: 3 });
+    append(remoteLast, { epoch: 3 });
+    expect(broken()).toBe(invariant);
+  });
+
   it.each<[Append, string | undefined]>([
     [{ marker: 'abort' }, undefined],
     [{ marker: 'commit' }, TIERING.outcomes],

@@ -119,6 +119,8 @@ export class PartitionHistory {
     if (committed === undefined || epoch < this.#uncleanEpoch || committed.header.nextOffset <= requiredEnd) return;
     // An unclean leader that has not restarted its log yet still has the high watermark of another chain.
     if (required !== undefined && required.header.nextOffset > logStart && !contains(committed, required)) return;
+    // If its log starts after `required`, only the epochs show that: they never decrease along a chain.
+    if (committed.header.partitionLeaderEpoch < (required?.header.partitionLeaderEpoch ?? 0)) return;
     this.required = committed;
     this.#requiredFromEpoch = Math.max(this.#requiredFromEpoch, epoch);
   }
