@@ -1,7 +1,7 @@
 import { brokerHeartbeatRpc } from '@milena/cluster-protocol';
 import type { BrokerHeartbeatResponse } from '@milena/controller';
 import type { ActiveControllerChannel } from '@milena/controller-client';
-import { isSameList, unreachable, type Result, type Uuid } from '@milena/model';
+import { isSameList, NO_OFFSET, unreachable, type Result, type Uuid } from '@milena/model';
 import type { Logger, Timer, Tracer } from '@milena/platform';
 import { BrokerStartFailure } from './broker-start-failure';
 import { callController } from './call-controller';
@@ -45,6 +45,7 @@ export class BrokerLifecycle {
   #brokerEpoch = NOT_REGISTERED;
   /** Send time of the last request that the active controller responded to successfully. */
   #lastContactMs = -Infinity;
+  #tieredBrokersMetadataOffset: number = NO_OFFSET;
   #heartbeatTimer: Timer | undefined;
   #isHeartbeatInFlight = false;
   #isHeartbeatDue = false;
@@ -76,6 +77,11 @@ export class BrokerLifecycle {
    */
   get hasLiveSession(): boolean {
     return this.options.clock.monotonicMs() - this.#lastContactMs <= this.options.sessionTimeoutMs;
+  }
+
+  /** The metadata offset that every broker with tiered storage had applied at the last heartbeat; -1 if unknown. */
+  get tieredBrokersMetadataOffset(): number {
+    return this.#tieredBrokersMetadataOffset;
   }
 
   /** Whether a controller may fence this broker before its session expires. See `FastFencingConsent`. */
@@ -208,7 +214,10 @@ export class BrokerLifecycle {
     const timeoutMs = Math.max(heartbeatIntervalMs, Math.min(HEARTBEAT_TIMEOUT_MS, sessionTimeoutMs / 4));
     const outcome = await callController(channel, brokerHeartbeatRpc, request, timeoutMs, this.#trace.rpcParent());
     this.#isHeartbeatInFlight = false;
-    if (outcome.ok) this.#lastContactMs = sentAtMs;
+    if (outcome.ok) {
+      this.#lastContactMs = sentAtMs;
+      this.#tieredBrokersMetadataOffset = outcome.value.tieredBrokersMetadataOffset ?? NO_OFFSET;
+    }
     this.#handleHeartbeatResponse(outcome);
     if (outcome.ok && this.#state !== 'closed') this.#consent.handleResponse(request.sequence, outcome.value);
   }

@@ -371,6 +371,7 @@ export class BrokerServer {
       controller: new RemoteLogClient({ channel, nodeId: config.nodeId, principal, brokerEpoch }),
       image: () => this.#follower.image,
       hosted: () => this.#replicas.hosted,
+      tieredBrokersMetadataOffset: () => this.#lifecycle.tieredBrokersMetadataOffset,
     });
   }
 
@@ -520,7 +521,7 @@ export class BrokerServer {
     this.#lostBrokers.apply(delta, image);
     yield* this.#replicas.apply(delta, image);
     this.scrubber.apply(delta, image);
-    this.remoteLogs?.apply(delta, image);
+    this.remoteLogs?.apply(delta);
     this.mirrorFetchers.apply(delta, image);
     this.#groups.apply(delta);
     this.#transactions.replicasKnown();

@@ -34,6 +34,8 @@ export interface RemoteLogManagerOptions {
   readonly controller: RemoteLogClient;
   readonly image: () => MetadataImage;
   readonly hosted: () => BrokerReplicas['hosted'];
+  /** The metadata offset that every broker with tiered storage is known to have applied; -1 if unknown. */
+  readonly tieredBrokersMetadataOffset: () => number;
 }
 
 /** Tiered storage on one broker, except for reads: uploads, remote retention and garbage collection (decision 86). */
@@ -58,7 +60,7 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
   #timer: Timer | undefined;
 
   constructor(private readonly options: RemoteLogManagerOptions) {
-    const { platform, config, controller, image, isRestoreSource, server } = options;
+    const { platform, config, controller, image, isRestoreSource, server, tieredBrokersMetadataOffset } = options;
     const { nodeId, clusterId, limits } = config;
     const { signal } = this.#abort;
     const taskIntervalMs = config.server.number('remote.log.manager.task.interval.ms');
@@ -75,7 +77,7 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
     });
     this.store = store;
     this.ownership = ownership;
-    this.#deletedTopics = new DeletedTopics({ ...shared, nodeId, ownership, delayMs });
+    this.#deletedTopics = new DeletedTopics({ ...shared, nodeId, ownership, delayMs, tieredBrokersMetadataOffset });
     this.#context = {
       platform,
       limits,
@@ -102,8 +104,7 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
    * with `BrokerStartFailure` if the store belongs to another cluster, but not if it is unreachable.
    */
   async start(): Promise<void> {
-    const { platform, image } = this.options;
-    this.#deletedTopics.brokersChanged(image());
+    const { platform } = this.options;
     this.#tick();
     const checked = new Waiters();
     void this.ownership.check().then(() => checked.wake());
@@ -113,9 +114,8 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
   }
 
   /** Applies metadata, after the replicas have. */
-  apply(delta: MetadataDelta, image: MetadataImage): void {
+  apply(delta: MetadataDelta): void {
     if (this.#timer === undefined) return;
-    if (delta.changedBrokers.size > 0) this.#deletedTopics.brokersChanged(image);
     // The cluster gets its storage id only once it has the feature, and a restore may have taken the store over.
     if ((delta.hasChanged('features') || delta.hasChanged('restore')) && !this.ownership.mayWrite)
       void this.ownership.check();

@@ -43,6 +43,9 @@ export const brokerHeartbeatRpc = defineRpc(
         isCaughtUp: message.isCaughtUp,
         isFenced: message.isFenced,
         shouldShutDown: message.shouldShutDown,
+        ...(message.tieredBrokersMetadataOffset !== undefined && {
+          tieredBrokersMetadataOffset: offsetOrNoneFromWire(message.tieredBrokersMetadataOffset),
+        }),
         ...(message.fastFencing !== undefined && {
           fastFencing: {
             controllerEpoch: naturalFromWire(message.fastFencing.controllerEpoch, 'controller epoch'),
@@ -55,7 +58,12 @@ export const brokerHeartbeatRpc = defineRpc(
   },
 );
 
-function responseToWire({ fastFencing, ...response }: BrokerHeartbeatResponse) {
-  if (fastFencing === undefined) return response;
-  return { ...response, fastFencing: { ...fastFencing, metadataOffset: BigInt(fastFencing.metadataOffset) } };
+function responseToWire({ fastFencing, tieredBrokersMetadataOffset: tiered, ...response }: BrokerHeartbeatResponse) {
+  return {
+    ...response,
+    ...(fastFencing !== undefined && {
+      fastFencing: { ...fastFencing, metadataOffset: BigInt(fastFencing.metadataOffset) },
+    }),
+    ...(tiered !== undefined && { tieredBrokersMetadataOffset: BigInt(tiered) }),
+  };
 }

@@ -37,6 +37,8 @@ export interface BrokerHeartbeatResponse {
   readonly isFenced: boolean;
   /** The broker no longer leads any partition and may shut down. */
   readonly shouldShutDown: boolean;
+  /** Metadata offset that every broker with tiered storage has applied; -1 if unknown, absent without such brokers. */
+  readonly tieredBrokersMetadataOffset?: number;
   /** The controller's terms for fast fencing (decision 69); absent from versions without it. */
   readonly fastFencing?: {
     readonly controllerEpoch: number;
@@ -54,6 +56,8 @@ export interface BrokerHeartbeatContext {
   readonly defaults: ControllerDefaults;
   /** Metadata offset that every active broker has applied. */
   readonly lowestActiveMetadataOffset: number;
+  /** The result of `BrokerSessions.tieredBrokersMetadataOffset`, which the response passes on. */
+  readonly tieredBrokersMetadataOffset?: number | undefined;
   /** Offset at which the broker's controlled shutdown was completely written; undefined if incomplete or unknown. */
   readonly controlledShutdownOffset: Offset | undefined;
   /** A new incarnation of the broker is registering, so the current one must not be unfenced. */
@@ -87,7 +91,13 @@ export function brokerHeartbeat(
     inControlledShutdown: broker.inControlledShutdown || next === 'CONTROLLED_SHUTDOWN' || next === 'SHUTDOWN_NOW',
     directoryIds: broker.directoryIds.filter((id) => !lostDirectories.includes(id)),
   };
-  const response = { isCaughtUp, isFenced: after.fenced, shouldShutDown: next === 'SHUTDOWN_NOW' };
+  const { tieredBrokersMetadataOffset } = context;
+  const response = {
+    isCaughtUp,
+    isFenced: after.fenced,
+    shouldShutDown: next === 'SHUTDOWN_NOW',
+    ...(tieredBrokersMetadataOffset !== undefined && { tieredBrokersMetadataOffset }),
+  };
   const { records, ...rest } = changeFor(image, broker, after, context);
   // A broker that has not caught up does not know its dynamic configuration yet.
   const cordoning = isCaughtUp && !isStoredInZookeeper(image) ? cordonRecords(broker, request) : [];

@@ -120,13 +120,24 @@ export class BrokerSessions {
 
   /** The metadata offset that every active broker has applied; Infinity when no broker is active. */
   lowestActiveMetadataOffset(image: MetadataImage): number {
-    const offsets = image
-      .brokers()
-      .filter(isActiveBroker)
-      .map(({ id, epoch }) => {
-        const session = this.#sessions.get(id);
-        return session?.brokerEpoch === epoch ? session.metadataOffset : NO_OFFSET;
-      });
+    return this.#lowestMetadataOffset(image.brokers().filter(isActiveBroker));
+  }
+
+  /**
+   * The metadata offset that every broker with tiered storage has applied; undefined if there is no such broker. Fenced
+   * brokers count, because they can still write to the object store.
+   */
+  tieredBrokersMetadataOffset(image: MetadataImage): number | undefined {
+    const brokers = image.brokers().filter(({ hasRemoteStorage }) => hasRemoteStorage === true);
+    // A deposed controller does not know the brokers that have registered after the end of its image.
+    return brokers.length === 0 ? undefined : Math.min(image.provenance.offset, this.#lowestMetadataOffset(brokers));
+  }
+
+  #lowestMetadataOffset(brokers: readonly BrokerRegistration[]): number {
+    const offsets = brokers.map(({ id, epoch }) => {
+      const session = this.#sessions.get(id);
+      return session?.brokerEpoch === epoch ? session.metadataOffset : NO_OFFSET;
+    });
     return Math.min(Infinity, ...offsets);
   }
 

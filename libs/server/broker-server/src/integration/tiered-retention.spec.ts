@@ -159,4 +159,16 @@ describe('garbage collection', () => {
     await tiered.time.advance(SETTLE_MS);
     expect([tiered.topicKeys(), tiered.log.image.remoteTombstones.size]).toEqual([[], 0]);
   });
+
+  it('retains the tombstone while an unfenced broker has not applied the deletion, and deletes what it uploads', async () => {
+    const { tiered } = await uploaded([2, 1]);
+    tiered.log.hold(2, true);
+    tiered.log.append([{ type: 'RemoveTopicRecord', topicId: TOPIC.id }]);
+    await tiered.time.advance(SETTLE_MS);
+    expect([tiered.log.image.broker(2)?.fenced, tiered.log.image.remoteTombstones.size]).toEqual([false, 1]);
+    plant(tiered, { version: 8, leaderEpoch: 0 });
+    tiered.log.hold(2, false);
+    await tiered.time.advance(SETTLE_MS);
+    expect([tiered.topicKeys(), tiered.log.image.remoteTombstones.size]).toEqual([[], 0]);
+  });
 });

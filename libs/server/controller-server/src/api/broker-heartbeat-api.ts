@@ -85,6 +85,7 @@ function contextOf(controller: QuorumController, { brokerId }: BrokerHeartbeatRe
   return {
     defaults,
     lowestActiveMetadataOffset: sessions.lowestActiveMetadataOffset(controller.latestImage),
+    tieredBrokersMetadataOffset: sessions.tieredBrokersMetadataOffset(controller.latestImage),
     controlledShutdownOffset: sweeper.isSweeping(brokerId) ? undefined : sessions.controlledShutdownOffset(brokerId),
     isBeingReplaced: controller.isBeingReplaced(brokerId),
   };

@@ -18,21 +18,31 @@ export interface DeletedTopicsOptions {
   readonly ownership: Pick<StoreOwnership, 'mayWrite' | 'check'>;
   readonly controller: Pick<RemoteLogClient, 'removeTombstone'>;
   readonly image: () => MetadataImage;
+  /** The metadata offset that every broker with tiered storage is known to have applied; -1 if unknown. */
+  readonly tieredBrokersMetadataOffset: () => number;
   /** `remote.log.delete.delay.ms`. */
   readonly delayMs: number;
   readonly signal: AbortSignal;
 }
 
+/** The progress of this broker with one deleted topic. Times are on the monotonic clock. */
+interface Deletion {
+  /** A metadata offset at or after the deletion of the topic. */
+  readonly metadataOffset: number;
+  /** When this broker learned that every broker has applied `metadataOffset`; Infinity until then. */
+  appliedMs: number;
+  /** When this broker last deleted the topic's objects. */
+  emptiedMs?: number;
+}
+
 /**
- * Deletes the objects of the topics that have a tombstone in the metadata image, if this broker has that role. A fenced
- * broker may not know of the deletion and go on uploading. So a tombstone is removed only after a listing that found
- * nothing, made when the last deletion and the last fencing of any broker are at least `delayMs` ago.
+ * Deletes the objects of the topics that have a tombstone in the metadata image, if this broker has that role. A broker
+ * whose metadata is behind goes on uploading, whether it is fenced or not. So a tombstone is removed only after a listing
+ * that found nothing, made at least `delayMs` after every broker had applied it and after the last deletion of objects.
  */
 export class DeletedTopics {
-  /** When this broker last deleted the objects of each topic, on the monotonic clock. */
-  readonly #emptiedMs = new Map<Uuid, number>();
+  readonly #deletions = new Map<Uuid, Deletion>();
   readonly #failures: FailureStreak;
-  #allUnfencedSinceMs = Infinity;
   #isRunning = false;
 
   constructor(private readonly options: DeletedTopicsOptions) {
@@ -43,19 +53,12 @@ export class DeletedTopics {
     return this.#failures.lastError;
   }
 
-  /** Must be called for the first image, and for each one in which a broker has changed. */
-  brokersChanged(image: MetadataImage): void {
-    const isAnyFenced = image.brokers().some(({ fenced, hasRemoteStorage }) => fenced && hasRemoteStorage === true);
-    const nowMs = this.options.platform.clock.monotonicMs();
-    this.#allUnfencedSinceMs = isAnyFenced ? Infinity : Math.min(this.#allUnfencedSinceMs, nowMs);
-  }
-
   /** Takes the next step for each deleted topic, unless an earlier call is still running. */
   async deleteDue(): Promise<void> {
     if (this.#isRunning) return;
     const { image, nodeId, ownership, platform } = this.options;
     const tombstones = new Map(remoteStorageBroker(image()) === nodeId ? image().remoteTombstones : []);
-    for (const topicId of this.#emptiedMs.keys()) if (!tombstones.has(topicId)) this.#emptiedMs.delete(topicId);
+    for (const topicId of this.#deletions.keys()) if (!tombstones.has(topicId)) this.#deletions.delete(topicId);
     if (tombstones.size > 0 && !ownership.mayWrite) return;
     this.#isRunning = true;
     let failed: { readonly topic: string; readonly error: string } | undefined;
@@ -75,13 +78,21 @@ export class DeletedTopics {
 
   /** Returns an error message if the step failed. */
   async #advance(topicId: Uuid, topic: string): Promise<string | undefined> {
-    const { platform, controller, delayMs } = this.options;
-    const emptiedMs = this.#emptiedMs.get(topicId);
-    const isFinal = platform.clock.monotonicMs() >= Math.max(emptiedMs ?? Infinity, this.#allUnfencedSinceMs) + delayMs;
+    const { platform, controller, delayMs, image, tieredBrokersMetadataOffset } = this.options;
+    const nowMs = platform.clock.monotonicMs();
+    const deletion = this.#deletions.get(topicId) ?? { metadataOffset: image().provenance.offset, appliedMs: Infinity };
+    this.#deletions.set(topicId, deletion);
+    if (tieredBrokersMetadataOffset() >= deletion.metadataOffset)
+      deletion.appliedMs = Math.min(deletion.appliedMs, nowMs);
+    const { appliedMs, emptiedMs } = deletion;
+    const isFinal = nowMs >= Math.max(emptiedMs ?? Infinity, appliedMs) + delayMs;
     if (emptiedMs !== undefined && !isFinal) return undefined;
     const deleted = await this.#deleteAll(topicId);
     if (typeof deleted === 'string') return deleted;
-    if (!isFinal || deleted > 0) return void this.#emptiedMs.set(topicId, platform.clock.monotonicMs());
+    if (!isFinal || deleted > 0) {
+      deletion.emptiedMs = platform.clock.monotonicMs();
+      return undefined;
+    }
     const removed = await controller.removeTombstone(topicId);
     if (!removed.ok) return removed.error.message;
     platform.logger.info('deleted the objects of a deleted topic', { topic, topicId });

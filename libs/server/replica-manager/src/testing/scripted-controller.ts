@@ -30,6 +30,7 @@ import {
   alterUserScramCredentials,
   assignDirectories,
   brokerHeartbeat,
+  BrokerSessions,
   claimStorageId,
   commitRemoteLogs,
   completeMirrorPromotion,
@@ -69,6 +70,8 @@ export class ScriptedController {
   /** While set, commits of remote logs time out, either without an effect or after they have taken effect. */
   losesCommits: 'requests' | 'responses' | undefined;
   #topics = 0;
+  /** Only records the metadata offsets of heartbeats. No session expires. */
+  readonly #sessions = new BrokerSessions(Infinity);
 
   constructor(
     private readonly log: ScriptedMetadataLog,
@@ -135,14 +138,17 @@ export class ScriptedController {
         });
       case brokerHeartbeatRpc.method:
         this.heartbeats += 1;
-        return this.#call(brokerHeartbeatRpc, bytes, (request) =>
-          brokerHeartbeat(image, request, {
+        return this.#call(brokerHeartbeatRpc, bytes, (request) => {
+          const broker = image.broker(request.brokerId);
+          if (broker?.epoch === request.brokerEpoch) this.#sessions.contact(broker, 0, request.currentMetadataOffset);
+          return brokerHeartbeat(image, request, {
             defaults,
             lowestActiveMetadataOffset: Number.MAX_SAFE_INTEGER,
+            tieredBrokersMetadataOffset: this.#sessions.tieredBrokersMetadataOffset(image),
             controlledShutdownOffset: ZERO_OFFSET,
             isBeingReplaced: false,
-          }),
-        );
+          });
+        });
       case alterPartitionRpc.method:
         return this.#call(alterPartitionRpc, bytes, (request) => {
           this.#recordIsrChanges(request);
