@@ -85,10 +85,7 @@ class TieredStorageCluster {
     this.#storeFaults = new ObjectStoreFaults({
       world,
       service,
-      onRequest: (host, request) => {
-        this.checkers.replicas.sent(host);
-        this.#leaderLosses.requested(host, request);
-      },
+      onRequest: (host, request) => this.#leaderLosses.requested(host, request),
     });
     this.#nodes = this.#createNodes(options);
     const { brokers, controllers } = this.#nodes;

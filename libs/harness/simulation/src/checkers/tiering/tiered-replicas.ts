@@ -1,5 +1,6 @@
 import type { PartitionLog } from '@milena/log-store';
 import { offset, type Uuid } from '@milena/model';
+import type { Disk } from '@milena/platform';
 import type { BrokerNode } from '../../nodes/broker-node';
 import { newestBatchesFirst } from '../../read-log';
 import type { World } from '../../world';
@@ -7,10 +8,30 @@ import { TIERING, type FoundBatch, type PartitionHistory } from './partition-his
 import { batchText } from '../batch-chain';
 import type { WrittenBatch } from './written-batch';
 
+/** The parts of a replica's log that the checker reads. */
+type TieredLog = Pick<
+  PartitionLog,
+  | 'topicId'
+  | 'topicPartition'
+  | 'dir'
+  | 'failure'
+  | 'logStartOffset'
+  | 'localLogStartOffset'
+  | 'logEndOffset'
+  | 'truncations'
+  | 'epochAt'
+>;
+
+/** The parts of a broker that the checker reads. */
+interface TieredBroker extends Pick<BrokerNode, 'nodeId' | 'host' | 'image' | 'highWatermark'> {
+  readonly machine: { readonly disk: Disk };
+  replicas(): readonly TieredLog[];
+}
+
 /** Options of `TieredReplicas`. */
 export interface TieredReplicasOptions {
   readonly world: World;
-  readonly brokers: readonly BrokerNode[];
+  readonly brokers: readonly TieredBroker[];
   /** Returns the history of a partition; undefined if its topic is not tiered or has been deleted. */
   historyOf(topicId: Uuid, partition: number): PartitionHistory | undefined;
 }
@@ -28,31 +49,22 @@ interface SeenLog {
 }
 
 /**
- * Records what the brokers append to tiered partitions, from their files, and checks what they delete (TS3, TS4). A
- * broker is inspected after each event in which it sent a message, because nothing else can depend on its state.
+ * Records what the brokers append to tiered partitions, from their files, and checks what they delete (TS3, TS4). Every
+ * broker is inspected after each event, even if it sent no message: a leader that is alone in the ISR can append a batch
+ * with an old timestamp, commit it and delete it by retention between two messages.
  */
 export class TieredReplicas {
-  readonly #seen = new WeakMap<PartitionLog, SeenLog>();
-  readonly #active = new Set<string>();
+  readonly #seen = new WeakMap<TieredLog, SeenLog>();
 
-  constructor(private readonly options: TieredReplicasOptions) {
-    options.world.onSend((host) => this.sent(host));
-  }
-
-  /** Reports that a host has sent a message, or a request to the object store. */
-  sent(host: string): void {
-    this.#active.add(host);
-  }
+  constructor(private readonly options: TieredReplicasOptions) {}
 
   /** Call it after each event. */
   check(): void {
-    if (this.#active.size === 0) return;
-    for (const broker of this.options.brokers) if (this.#active.has(broker.host)) this.checkNow(broker);
-    this.#active.clear();
+    for (const broker of this.options.brokers) this.checkNow(broker);
   }
 
   /** Inspects one broker, also in the middle of an event. */
-  checkNow(broker: BrokerNode): void {
+  checkNow(broker: TieredBroker): void {
     for (const log of broker.replicas()) {
       const { topicId, topicPartition } = log;
       const history = topicId && this.options.historyOf(topicId, topicPartition.partition);
@@ -78,13 +90,13 @@ export class TieredReplicas {
   }
 
   /** Whether the start of a log has been above `at`, or may have been before its broker restarted. */
-  mayHaveDeleted(log: PartitionLog, at: number): boolean {
+  mayHaveDeleted(log: TieredLog, at: number): boolean {
     const { openedEnd = Infinity, logStartMax = 0 } = this.#seen.get(log) ?? {};
     const history = this.options.historyOf(log.topicId ?? '', log.topicPartition.partition);
     return at < logStartMax || (at < openedEnd && history?.isPossibleLogStart(at + 1) === true);
   }
 
-  #track(log: PartitionLog): SeenLog {
+  #track(log: TieredLog): SeenLog {
     const seen = {
       openedEnd: log.logEndOffset,
       logStartMax: 0,
@@ -99,7 +111,7 @@ export class TieredReplicas {
   }
 
   /** Adds the batches at the end of a log that the history lacks, and returns the last batch of the log. */
-  #readNewBatches(broker: BrokerNode, log: PartitionLog, history: PartitionHistory): WrittenBatch | undefined {
+  #readNewBatches(broker: TieredBroker, log: TieredLog, history: PartitionHistory): WrittenBatch | undefined {
     const { logEndOffset: end, localLogStartOffset: localStart } = log;
     if (end === localStart) return history.batchBefore(end);
     // The usual case on a follower. P4 compares its files with the leader's.
@@ -119,7 +131,7 @@ export class TieredReplicas {
     return last;
   }
 
-  #checkStarts({ host }: BrokerNode, log: PartitionLog, history: PartitionHistory): void {
+  #checkStarts({ host }: TieredBroker, log: TieredLog, history: PartitionHistory): void {
     const { logStartOffset: logStart, localLogStartOffset: localStart } = log;
     if (!history.isPossibleLogStart(logStart)) {
       history.report(TIERING.retention, `${host} has log start offset ${logStart}, past records that must be retained`);
@@ -129,7 +141,7 @@ export class TieredReplicas {
     }
   }
 
-  #markRestart(log: PartitionLog, seen: SeenLog, isLeader: boolean): void {
+  #markRestart(log: TieredLog, seen: SeenLog, isLeader: boolean): void {
     const { world } = this.options;
     if (log.localLogStartOffset <= log.logStartOffset || seen.end < 0) return;
     if (log.truncations === seen.truncations && log.localLogStartOffset <= seen.end) {
