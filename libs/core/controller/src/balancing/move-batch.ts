@@ -9,6 +9,7 @@ import {
 } from '@milena/metadata';
 import { isSameList, meetsMinIsr, NO_NODE } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
+import { neededForMachines } from '../partitions/needed-for-machines';
 import { partitionChange, type PartitionTarget } from '../partitions/partition-change';
 import { partitionRules, type PartitionRules } from '../partitions/partition-rules';
 import {
@@ -153,8 +154,12 @@ export class MoveBatch {
   }
 }
 
-/** Whether one of the replicas has all committed records, and the ISR would be below min.insync.replicas without them. */
+/**
+ * Whether one of the replicas has all committed records, and the ISR would be below min.insync.replicas without them; or one
+ * of them may have the only copy on another machine.
+ */
 function dependsOn({ state, rules }: LiveMove, replicas: readonly number[]): boolean {
+  if (neededForMachines(state, replicas, rules).length > 0) return true;
   const complete = [...state.isr, ...state.elr, ...state.lastKnownElr];
   const remaining = { ...state, isr: without(state.isr, replicas), replicas: without(state.replicas, replicas) };
   return (

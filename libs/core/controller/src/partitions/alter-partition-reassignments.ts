@@ -11,9 +11,10 @@ import {
   type PartitionOutcomes,
 } from './decision-part';
 import { endedThrottleRecords } from './ended-throttle-records';
+import { neededForMachines } from './needed-for-machines';
 import { partitionChange, type PartitionTarget } from './partition-change';
 import { partitionRules, type PartitionRules } from './partition-rules';
-import { cancelledReassignment, isReassigning, reassignmentTo, targetReplicas } from './reassignment';
+import { cancelledReassignment, isReassigning, reassignmentTo, targetReplicas, without } from './reassignment';
 import { resumedThrottleRecords } from './resumed-throttle-records';
 
 /** Maximum number of partitions changed per request. */
@@ -142,7 +143,8 @@ function cancellation(change: Change): Result<PartitionChangeRecord | undefined>
 
 /**
  * The partition change record. Fails if it would remove every replica that has all committed records, unless an unclean
- * election among the remaining replicas is possible.
+ * election among the remaining replicas is possible. Also fails if it would remove a replica that may have the only copy
+ * on another machine.
  */
 function changed(
   { topicId, partition, before, rules }: Change,
@@ -154,6 +156,13 @@ function changed(
     return failure(
       'INVALID_REPLICA_ASSIGNMENT',
       `only brokers ${complete.join()} have all committed records; removing them would require an unclean leader election`,
+    );
+  }
+  const needed = neededForMachines(before, without(before.replicas, target.replicas), rules).join();
+  if (needed !== '') {
+    return failure(
+      'INVALID_REPLICA_ASSIGNMENT',
+      `without brokers ${needed}, the committed records may be on too few machines for min.insync.replicas; keep those brokers in the target until a replica on another machine is in sync`,
     );
   }
   return success(partitionChange({ topicId, partitionId: partition, before, target, rules }));
