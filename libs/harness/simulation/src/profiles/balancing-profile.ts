@@ -116,7 +116,8 @@ class GrowingCluster {
     traffic.stop();
     this.#committer.stop();
     await until(RECOVERY_MS, 'not every batch was acknowledged', producing);
-    await until(RECOVERY_MS, 'not every replica is in sync', traffic.allInSync(traffic.partitions, 3));
+    const inSync = traffic.allInSync(traffic.partitions, this.nodes.brokers, this.#image);
+    await until(RECOVERY_MS, 'not every replica is in sync', inSync);
     traffic.stopReading();
     await until(RECOVERY_MS, 'the group could not fetch and commit offsets', this.#committer.conclude());
     await until(RECOVERY_MS, 'not every partition could be read', traffic.conclude());

@@ -1,3 +1,4 @@
+import type { MetadataImage } from '@milena/metadata';
 import { topicPartitionName, uuidFromBytes, type TopicPartition } from '@milena/model';
 import { readBatchExtent } from '@milena/record-batch';
 import { checkReplicasMatch } from '../checkers/partition-replicas';
@@ -33,6 +34,8 @@ interface Parts {
   readonly nodes: ClusterNodes;
   readonly traffic: RecordTraffic;
   readonly rot: BitRot;
+  /** Returns the committed metadata. */
+  readonly image: () => MetadataImage;
 }
 
 type Run = (forMs: number) => Promise<void>;
@@ -68,12 +71,12 @@ export async function runBitRotSeed(seed: number, options: ProfileOptions = {}):
     world,
     checkAfterEvent: () => undefined,
     acknowledged: () => traffic.history.acknowledged,
-    play: (run) => play({ world, nodes, traffic, rot }, run),
+    play: (run) => play({ world, nodes, traffic, rot, image: () => checkers.truth.image }, run),
   });
   return { ...report, bitFlips: rot.flips };
 }
 
-async function play({ world, nodes, traffic, rot }: Parts, run: Run): Promise<void> {
+async function play({ world, nodes, traffic, rot, image }: Parts, run: Run): Promise<void> {
   const { controllers, brokers } = nodes;
   const { partitions } = traffic;
   const random = world.random.fork('bit rot run');
@@ -90,7 +93,7 @@ async function play({ world, nodes, traffic, rot }: Parts, run: Run): Promise<vo
   const created = createTopics(creation, [{ name: TRAFFIC_TOPIC, partitions: partitions.length, configs }]);
   await until('the topic could not be created', created, SET_UP_MS);
   const producing = traffic.run();
-  await until('not every replica is in sync', traffic.allInSync(partitions, brokers.length), SET_UP_MS);
+  await until('not every replica is in sync', traffic.allInSync(partitions, brokers, image), SET_UP_MS);
   // A broker that is down while the first segments fill must copy them from a leader that may be corrupt by then.
   const late = world.choices.setting('late follower', random.chance(0.5), [false]) ? brokers.at(-1) : undefined;
   late?.machine.crash('keep');
@@ -120,7 +123,7 @@ async function play({ world, nodes, traffic, rot }: Parts, run: Run): Promise<vo
     while (rot.corruptSegments().length > 0) await traffic.client.pause(200);
   };
   await until(() => `B2: ${rot.corruptSegments().join(', ')} not repaired`, repaired());
-  await until('not every replica is in sync', traffic.allInSync(partitions, brokers.length));
+  await until('not every replica is in sync', traffic.allInSync(partitions, brokers, image));
   reader.stop();
   traffic.stopReading();
   await until('not every partition could be read', traffic.conclude());

@@ -204,7 +204,8 @@ class SimulatedCluster {
       Promise.resolve(this.#mover?.conclude()),
     );
     await this.#until(run, RECOVERY_MS, 'not every broker is back', this.#allHealthy());
-    await this.#until(run, RECOVERY_MS, 'not every replica is in sync', traffic.allInSync(this.#allPartitions, 3));
+    const inSync = traffic.allInSync(this.#allPartitions, this.brokers, () => this.#image);
+    await this.#until(run, RECOVERY_MS, 'not every replica is in sync', inSync);
     traffic.stopReading();
     const concluded = Promise.all([...this.#committers, this.#group].map((group) => group?.conclude()));
     await this.#until(run, GROUPS_MS, 'not every group could fetch and commit offsets', concluded);

@@ -112,7 +112,8 @@ class MigrationRun {
     for (const machine of cluster.zookeeper.ensemble.machines) machine.retire();
     for (const worker of workers) worker.stop();
     await until('not every batch was acknowledged', working);
-    await until('not every replica is in sync', traffic.allInSync(traffic.partitions, 3));
+    const inSync = traffic.allInSync(traffic.partitions, cluster.brokers, () => this.#image());
+    await until('not every replica is in sync', inSync);
     traffic.stopReading();
     await until('not every partition could be read', Promise.all([traffic.conclude(), topics.conclude()]));
     settings.conclude(this.#image());
