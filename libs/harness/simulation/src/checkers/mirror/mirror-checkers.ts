@@ -67,10 +67,10 @@ export class MirrorCheckers {
     return this.#mirrors.get(this.#image.topicByName(topic)?.id ?? '')?.[partition];
   }
 
-  /** Checks MR7 for topics that were promoted while their source never paused: they have its last batch. */
+  /** Checks MR7 for topics that were promoted while their source never paused: they have its last effective batch. */
   checkComplete(topicIds: Iterable<Uuid>): void {
     for (const history of [...topicIds].flatMap((id) => this.#mirrors.get(id) ?? [])) {
-      const last = history.options.source.committed;
+      const last = history.options.source.lastEffectiveBatch();
       if (last !== undefined && !hasBatch(history, last))
         history.report(MIRROR.promotion, `the topic was promoted before ${batchText(last)}, while the source was busy`);
     }

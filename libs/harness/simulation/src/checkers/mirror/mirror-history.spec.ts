@@ -1,6 +1,12 @@
 import type { MirrorPartition } from '@milena/metadata';
 import { offset, producerId } from '@milena/model';
-import { encodeBatch, readBatchHeader, type BatchView } from '@milena/record-batch';
+import {
+  encodeBatch,
+  encodeTransactionMarker,
+  readBatchHeader,
+  type BatchView,
+  type TransactionOutcome,
+} from '@milena/record-batch';
 import { createWorld } from '../../world';
 import type { ReplicaView } from './changed-logs';
 import { MIRROR } from './invariants';
@@ -29,6 +35,21 @@ function batch(at: number, epoch: number, { key = `${at}`, isTransactional = fal
     baseSequence: at,
     isTransactional,
   });
+  return { bytes, header: readBatchHeader(bytes) };
+}
+
+/** A transaction marker of leader epoch 0, by default for the producer of `batch`. */
+function marker(at: number, outcome: TransactionOutcome, producer = 7): BatchView {
+  const timestamp = createWorld(1).time.clock.wallMs();
+  const bytes = encodeTransactionMarker({
+    outcome,
+    coordinatorEpoch: 0,
+    producerId: producerId(producer),
+    producerEpoch: 0,
+    timestamp,
+  });
+  bytes.writeBigInt64BE(BigInt(at), 0); // baseOffset
+  bytes.writeInt32BE(0, 12); // partitionLeaderEpoch
   return { bytes, header: readBatchHeader(bytes) };
 }
 
@@ -163,5 +184,22 @@ describe('the history of a mirror partition', () => {
     mirror.firstWritableEpoch = 1;
     mirror.observe(leader(1, [open, batch(1, 1)]));
     expect(found()).toBe(MIRROR.outcomes);
+  });
+});
+
+describe('the last effective batch of a source partition', () => {
+  const open = batch(0, 0, { isTransactional: true });
+
+  it.each([
+    ['a record', [open, marker(1, 'abort'), batch(2, 0)], 0, 2],
+    ['a marker that aborts a record', [open, marker(1, 'abort', 8), marker(2, 'abort')], 0, 2],
+    ['a commit marker without records', [open, marker(1, 'commit', 8)], 0, 1],
+    ['the first of two abort markers', [open, marker(1, 'abort'), marker(2, 'abort')], 0, 1],
+    ['the record before abort markers of other producers', [open, marker(1, 'abort', 8), marker(2, 'abort', 9)], 0, 0],
+    ['none if only the marker of a deleted record is left', [open, marker(1, 'abort')], 1, undefined],
+  ])('is %s', (_, batches, logStart, baseOffset) => {
+    const { source } = setUp();
+    source.observe(leader(0, batches, logStart));
+    expect(source.lastEffectiveBatch()?.header.baseOffset).toBe(baseOffset);
   });
 });

@@ -1,5 +1,5 @@
 import { decodeRecords, readTransactionMarker, type BatchHeader, type BatchView } from '@milena/record-batch';
-import { batchAt, contains, type ChainedBatch } from '../batch-chain';
+import { batchAt, chainFrom, contains, type ChainedBatch } from '../batch-chain';
 import type { ReplicaView } from './changed-logs';
 
 /** A batch of a source partition, as its leader appended it. */
@@ -47,6 +47,19 @@ export class SourceHistory {
     if (leader.epoch < this.#committedInEpoch) return;
     this.#committedInEpoch = leader.epoch;
     this.committed = batchAt(last, leader.highWatermark - 1);
+  }
+
+  /**
+   * Returns the last committed batch that the source retains, apart from abort markers that end no retained transaction.
+   * A coordinator writes such a marker at a transaction's timeout, however long the producers have been idle, also to a
+   * partition where no record shows that the transaction is open.
+   */
+  lastEffectiveBatch(): SourceBatch | undefined {
+    return chainFrom(this.committed, this.logStartMax).findLast(({ header, marker }, index, chain) => {
+      if (marker !== 'abort') return true;
+      const earlier = chain.slice(0, index).findLast((batch) => batch.header.producerId === header.producerId);
+      return earlier !== undefined && earlier.marker === undefined;
+    });
   }
 
   /** Whether a later leader has lacked the batch. */
