@@ -38,9 +38,8 @@ export function rebuildProducers(rebuild: ProducerRebuild): ReadonlySet<LogSegme
     const batches = untilCorrupt(() => segment.headersFrom(maxOffset(snapshot.offset, segment.baseOffset)), onSkipped);
     // Recovery has just verified the segments that it left unindexed.
     for (const batch of indexed === undefined ? skipCorrupt(segments, segment, batches, onSkipped) : batches) {
-      // A snapshot is between two batches, but DeleteRecords can move the log start offset into one, which still counts.
-      const { baseOffset, lastOffset } = batch.header;
-      if ((snapshot.offset === localStart ? lastOffset : baseOffset) < snapshot.offset) continue;
+      // Without a snapshot, the replay begins at the log start offset, which DeleteRecords can move into a batch.
+      if (batch.header.lastOffset < snapshot.offset) continue;
       updateProducerState(
         producers,
         loggedBatch(batch.header, () => segment.bytesOf(batch)),
