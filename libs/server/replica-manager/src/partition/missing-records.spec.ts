@@ -1,6 +1,9 @@
 import type { MetadataRecord } from '@milena/metadata';
+import { offset } from '@milena/model';
 import { TOPIC } from '../testing/cluster-fixture';
+import { MirroredTopic, mirrorPartitionRecord, sourceBatch } from '../testing/mirrored-topic';
 import { ReplicaFixture } from '../testing/replica-fixture';
+import { replicaOn } from '../testing/transactional-writes';
 
 const DIR = `/data/${TOPIC.name}-0`;
 const UNCLEAN_KEY = 'unclean.leader.election.enable';
@@ -11,6 +14,13 @@ const UNCLEAN_ELECTION: MetadataRecord = {
   leader: 1,
   isr: [1],
   leaderRecoveryState: 'RECOVERING',
+};
+const ALLOW_UNCLEAN: MetadataRecord = {
+  type: 'ConfigRecord',
+  resourceType: 'TOPIC',
+  resourceName: TOPIC.name,
+  name: UNCLEAN_KEY,
+  value: 'true',
 };
 
 /** Starts brokers, produces records, and then shuts broker 1 down cleanly or kills it. */
@@ -70,17 +80,10 @@ describe('a replica whose records are missing at startup', () => {
       const fixture = await written([1], 'stopped');
       fixture.disk(1).removeDirectory(DIR);
       await fixture.start(1);
-      const consent: MetadataRecord = {
-        type: 'ConfigRecord',
-        resourceType: 'TOPIC',
-        resourceName: TOPIC.name,
-        name: UNCLEAN_KEY,
-        value: 'true',
-      };
       const batches = {
-        before: [[consent], [UNCLEAN_ELECTION]],
-        with: [[consent, UNCLEAN_ELECTION]],
-        after: [[UNCLEAN_ELECTION], [consent]],
+        before: [[ALLOW_UNCLEAN], [UNCLEAN_ELECTION]],
+        with: [[ALLOW_UNCLEAN, UNCLEAN_ELECTION]],
+        after: [[UNCLEAN_ELECTION], [ALLOW_UNCLEAN]],
       };
       for (const batch of batches[when]) {
         expect(await fixture.produced(1, ['d'])).not.toMatchObject({ error: 'NONE' });
@@ -90,6 +93,23 @@ describe('a replica whose records are missing at startup', () => {
       expect(await fixture.produced(1, ['d'])).toMatchObject({ error: 'NONE', baseOffset: 0 });
     },
   );
+
+  it('continues a mirror after its missed offsets, if its topic allows the unclean election afterwards', async () => {
+    const fixture = await MirroredTopic.on([1]);
+    await fixture.copy(sourceBatch(0, 1));
+    await fixture.time.resolve(fixture.broker(1).server.stop(), 60_000);
+    fixture.kill(1);
+    fixture.disk(1).removeDirectory(DIR);
+    await fixture.start(1);
+    for (const batch of [[mirrorPartitionRecord({ missedEndOffset: offset(7) }), UNCLEAN_ELECTION], [ALLOW_UNCLEAN]]) {
+      expect(replicaOn(fixture, 1).log.logEndOffset).toBe(0);
+      fixture.log.append(batch);
+      await fixture.settle();
+    }
+    expect(replicaOn(fixture, 1).log).toMatchObject({ logStartOffset: 7, logEndOffset: 7 });
+    await fixture.copy(sourceBatch(7, 1));
+    expect(fixture.batchesOn(1)).toEqual(['7@1']);
+  });
 
   it('does not lead after a clean election, even if its topic allows unclean ones', async () => {
     const fixture = await written([1, 2], 'stopped', { [UNCLEAN_KEY]: 'true' });

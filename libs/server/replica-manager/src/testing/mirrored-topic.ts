@@ -1,4 +1,4 @@
-import type { MetadataRecord, MirrorTopic } from '@milena/metadata';
+import type { MetadataRecord, MirrorPartition, MirrorTopic } from '@milena/metadata';
 import { NO_TIMESTAMP, offset, producerId, timestampMs, ZERO_OFFSET } from '@milena/model';
 import { batchesOf, encodeBatch, encodeTransactionMarker, stampBatch } from '@milena/record-batch';
 import type { MirrorLeader } from '../mirror/mirror-leader';
@@ -64,6 +64,23 @@ export function sourceMarker(at: number, epoch: number): Buffer {
   return marker;
 }
 
+/** Returns the mirror state of the partition, in which nothing but `state` has happened. */
+export function mirrorPartitionRecord(state: Partial<MirrorPartition>): MetadataRecord {
+  return {
+    type: 'MirrorPartitionRecord',
+    topicId: TOPIC.id,
+    partitionId: 0,
+    stop: undefined,
+    truncation: undefined,
+    missedOffsetCount: 0,
+    missedEndOffset: ZERO_OFFSET,
+    truncatedOffsetCount: 0,
+    lastLossAtMs: -1,
+    cutover: undefined,
+    ...state,
+  };
+}
+
 /** Test fixture: `TOPIC` as a mirror on brokers that only replicate. A spec plays the fetcher and the controller. */
 export class MirroredTopic extends TieredFixture {
   /** Starts the brokers, and creates the mirror with the first of them as leader. */
@@ -114,18 +131,7 @@ export class MirroredTopic extends TieredFixture {
   /** Makes the leader truncate its log, as `resume --truncate` does. */
   truncate(to: number): Promise<void> {
     const { leader, isr, leaderEpoch } = this.partition;
-    const record: MetadataRecord = {
-      type: 'MirrorPartitionRecord',
-      topicId: TOPIC.id,
-      partitionId: 0,
-      stop: undefined,
-      truncation: { leaderEpoch: leaderEpoch + 1, offset: offset(to) },
-      missedOffsetCount: 0,
-      missedEndOffset: ZERO_OFFSET,
-      truncatedOffsetCount: 0,
-      lastLossAtMs: -1,
-      cutover: undefined,
-    };
+    const record = mirrorPartitionRecord({ truncation: { leaderEpoch: leaderEpoch + 1, offset: offset(to) } });
     return this.elect(leader, isr, [record]);
   }
 
