@@ -59,9 +59,10 @@ export class KafkaClient {
     return this.#partitions.get(topicPartitionName({ topic, partition: 0 }))?.topicId;
   }
 
-  /** Returns the cached ISR of a partition. */
-  inSync(topic: string, partition: number): readonly number[] {
-    return this.#partitions.get(topicPartitionName({ topic, partition }))?.isrNodes ?? [];
+  /** Whether the cache has a partition, with all of its replicas in the ISR. */
+  hasFullIsr(topicPartition: TopicPartition): boolean {
+    const state = this.#partitions.get(topicPartitionName(topicPartition));
+    return state !== undefined && state.isrNodes.length === state.replicaNodes.length;
   }
 
   /** Empties the cache of partitions, so that only later Metadata responses count. */

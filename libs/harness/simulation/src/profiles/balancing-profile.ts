@@ -116,14 +116,14 @@ class GrowingCluster {
     traffic.stop();
     this.#committer.stop();
     await until(RECOVERY_MS, 'not every batch was acknowledged', producing);
-    const inSync = traffic.allInSync(traffic.partitions, this.nodes.brokers, this.#image);
+    const remaining = this.nodes.brokers.filter(({ nodeId }) => this.#image().broker(nodeId) !== undefined);
+    const inSync = traffic.allInSync(traffic.partitions, remaining, this.#image);
     await until(RECOVERY_MS, 'not every replica is in sync', inSync);
     traffic.stopReading();
     await until(RECOVERY_MS, 'the group could not fetch and commit offsets', this.#committer.conclude());
     await until(RECOVERY_MS, 'not every partition could be read', traffic.conclude());
     this.#checkState();
     this.#rules.checkBalanced(this.#image());
-    const remaining = this.nodes.brokers.filter(({ nodeId }) => this.#image().broker(nodeId) !== undefined);
     checkReplicasEqual(world, remaining, traffic.partitions);
   }
 

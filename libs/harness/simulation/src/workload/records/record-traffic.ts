@@ -1,6 +1,7 @@
 import type { MetadataImage } from '@milena/metadata';
 import type { Endpoint, TopicPartition } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
+import { findUnhealthy } from '../../checkers/find-unhealthy';
 import { KafkaClient } from '../../clients/kafka-client';
 import type { BrokerNode } from '../../nodes/broker-node';
 import type { World } from '../../world';
@@ -11,7 +12,6 @@ import { TailingConsumer } from './tailing-consumer';
 
 /** The topic that the producers and consumers use. */
 export const TRAFFIC_TOPIC = 'events';
-const REPLICAS = 3;
 
 /** Options of `RecordTraffic`. */
 export interface RecordTrafficOptions {
@@ -62,26 +62,21 @@ export class RecordTraffic {
   }
 
   /**
-   * Resolves when each partition has three ISR members, both in a Metadata response and, on healthy brokers, in the
-   * committed metadata that `image` returns. The response alone may come from a broker that has yet to learn of a shrink.
+   * Resolves when a Metadata response has the full ISR of each partition, and `brokers` and the committed metadata that
+   * `image` returns are healthy. The response alone may come from a broker that has yet to learn of a shrink.
    */
   async allInSync(
     partitions: readonly TopicPartition[],
     brokers: readonly BrokerNode[],
     image: () => MetadataImage,
   ): Promise<void> {
-    const isInSync = ({ topic, partition }: TopicPartition): boolean => {
-      const isr = image().topicByName(topic)?.partition(partition)?.isr;
-      // A broker that has lost records in a crash can stay in the ISR until it registers again.
-      const members = brokers.filter(({ nodeId, isHealthy }) => isHealthy && isr?.some((id) => id === nodeId));
-      return members.length === REPLICAS && this.client.inSync(topic, partition).length === REPLICAS;
-    };
     const topics = [...new Set(partitions.map(({ topic }) => topic))];
     for (;;) {
       // A failed refresh would otherwise leave the ISR from before the faults in the cache.
       this.client.forgetPartitions();
       await this.client.refresh(topics);
-      if (partitions.every(isInSync)) return;
+      const isReported = partitions.every((partition) => this.client.hasFullIsr(partition));
+      if (isReported && findUnhealthy(brokers, image()) === undefined) return;
       await this.client.pause(50);
     }
   }
