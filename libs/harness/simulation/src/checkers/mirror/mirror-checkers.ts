@@ -1,5 +1,5 @@
 import type { PartitionLog } from '@milena/log-store';
-import { isReadOnlyMirror, type MetadataImage, type MirrorTopic } from '@milena/metadata';
+import { isReadOnlyMirror, OFFSETS_TOPIC, type MetadataImage, type MirrorTopic } from '@milena/metadata';
 import { topicPartitionName, type TopicPartition, type Uuid } from '@milena/model';
 import { configured } from '../../configured';
 import type { BrokerNode } from '../../nodes/broker-node';
@@ -10,6 +10,7 @@ import { ChangedLogs } from './changed-logs';
 import { MIRROR } from './invariants';
 import { MirrorHistory } from './mirror-history';
 import { SourceHistory, type SourceBatch } from './source-history';
+import { StoredOffsets } from './stored-offsets';
 
 /** What the checkers see of a cluster. */
 export interface WatchedCluster {
@@ -27,6 +28,7 @@ interface SourceTopic {
 export class MirrorCheckers {
   readonly sourceLogs: ChangedLogs;
   readonly mirrorLogs: ChangedLogs;
+  readonly sourceOffsets = new StoredOffsets();
   /** Whether the operator has sent a request to truncate the stopped partitions. */
   isTruncationRequested = false;
   readonly #sources = new Map<Uuid, SourceTopic>();
@@ -42,7 +44,9 @@ export class MirrorCheckers {
   ) {
     this.#image = mirror.truth.image;
     const ofSource = ({ topicId = '', topicPartition }: PartitionLog) =>
-      this.#sources.get(topicId)?.partitions[topicPartition.partition];
+      topicPartition.topic === OFFSETS_TOPIC
+        ? this.sourceOffsets
+        : this.#sources.get(topicId)?.partitions[topicPartition.partition];
     const ofMirror = ({ topicId = '', topicPartition }: PartitionLog) =>
       this.#mirrors.get(topicId)?.[topicPartition.partition];
     this.sourceLogs = new ChangedLogs({ world, brokers: source.brokers, historyOf: ofSource });

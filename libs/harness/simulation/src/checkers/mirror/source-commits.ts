@@ -9,16 +9,11 @@ export class SourceCommits {
   readonly #commits: Commit[] = [];
   /** The first commit that the source cannot lose; Infinity while unclean elections can hit its offsets. */
   #safeFrom: number;
-  /** The highest offset that had been sent, for each time that the source was seen to have lost all commits. */
+  /** The highest offset that the source had stored, for each time that the source was seen to have lost all commits. */
   readonly #losses: number[] = [];
 
   constructor(private readonly mayBeLost: boolean) {
     this.#safeFrom = mayBeLost ? Infinity : 0;
-  }
-
-  /** The highest offset that was ever sent; -1 if there is none. */
-  get highest(): number {
-    return Math.max(-1, ...this.#commits.map(({ offset }) => offset));
   }
 
   /** The offset that was sent last; -1 if there is none. */
@@ -38,9 +33,9 @@ export class SourceCommits {
     this.#safeFrom = this.#commits.length;
   }
 
-  /** Records that the source has no offset of the group at this moment. */
-  foundNone(): void {
-    if (this.mayBeLost) this.#losses.push(this.highest);
+  /** Records that the source has no offset of the group at this moment. `highestStored` is -1 if it never had one. */
+  foundNone(highestStored: number): void {
+    if (this.mayBeLost) this.#losses.push(highestStored);
   }
 
   /**

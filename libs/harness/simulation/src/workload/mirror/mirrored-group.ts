@@ -132,13 +132,14 @@ export class MirroredGroup {
   /** During a promotion, notes if the leader of the source's offsets topic has no record of the group. */
   #inspectSource(): void {
     if (this.#topic?.state !== 'promoting') return;
-    const { source, group } = this.options;
+    const { source, group, checkers } = this.options;
     const leaderId = source.truth.image.topicByName(OFFSETS_TOPIC)?.partition(0)?.leader;
     const leader = source.brokers.find(({ nodeId }) => nodeId === leaderId);
     const log = leader?.replica({ topic: OFFSETS_TOPIC, partition: 0 });
     if (leader === undefined || log === undefined) return;
     const batches = [...newestBatchesFirst(leader.machine.disk, log.dir)];
-    if (!batches.some(({ bytes }) => bytes.includes(group))) this.#commits.foundNone();
+    if (!batches.some(({ bytes }) => bytes.includes(group)))
+      this.#commits.foundNone(checkers.sourceOffsets.highestOf(group));
   }
 
   async #fetch(): Promise<number> {
@@ -150,7 +151,7 @@ export class MirroredGroup {
   #checkBounds(offset: number): void {
     const { checkers, partition, group } = this.options;
     const history = checkers.mirrorOf(partition);
-    const { highest } = this.#commits;
+    const highest = checkers.sourceOffsets.highestOf(group);
     if (history === undefined || offset <= Math.min(highest, history.highWatermarkMax)) return;
     const limits = `the source had at most ${highest}, and the mirror ends at ${history.highWatermarkMax}`;
     history.report(MIRROR.offsets, `${group} is at ${offset}, but ${limits}`);
