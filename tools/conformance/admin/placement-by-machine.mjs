@@ -16,6 +16,7 @@ export const tier = 'rotation';
 export const timeoutMs = 400_000;
 export const covers = [
   'libs/core/balancer/',
+  'libs/core/controller/src/partitions/needed-for-machines.ts',
   'libs/core/controller/src/topics/placement-brokers.ts',
   'libs/core/controller/src/topics/replica-placement.ts',
   'libs/core/zookeeper/src/bodies/broker-body.ts',
@@ -85,6 +86,20 @@ function untilUnregistered(cluster, brokerId) {
   });
 }
 
+/** The reassignment waits for broker 4, which is down. Without the adding replica, the ISR would be on one machine. */
+async function expectCancellationRejected(cluster) {
+  const operated = new OperatedCluster(cluster);
+  await operated.createTopic('moving', [[1, 2, 4]], { 'min.insync.replicas': '2' });
+  await operated.milena(['topic', 'reassign', 'moving', '0=3,4']);
+  const args = ['topic', 'reassign', 'moving', '--cancel', '-b', addressOf(cluster)];
+  const { stdout, stderr } = await runCommand(process.execPath, [milena, ...args], {
+    anyExit: true,
+    timeoutMs: BOUND_MS,
+  });
+  match(stdout + stderr, /without brokers 3, the committed records may be on too few machines/);
+  await operated.deleteTopics();
+}
+
 async function repairManualAssignment(cluster) {
   const operated = new OperatedCluster(cluster);
   const untilReport = (codes) => operated.untilFindings(`[${codes}]`, (all) => `${all.map(label)}` === codes);
@@ -115,6 +130,7 @@ export async function run(_note, { startCluster }) {
       return await expectRejected(cluster, 'one-down');
     }
     await expectCreated(cluster, 'one-down');
+    await expectCancellationRejected(cluster);
     await start(cluster, 4);
     await repairManualAssignment(cluster);
   } finally {
