@@ -121,6 +121,7 @@ describe('high watermark', () => {
     decide([1]);
     append(5);
     expect(state.hasMinIsr).toBe(false);
+    expect(state.minIsrMessage).toBe('The ISR size of 1 is below min.insync.replicas (2).');
     expect(state.highWatermark).toBe(105);
     decide([1, 2]);
     fetch(2, 110);
@@ -305,4 +306,14 @@ test('a follower can serve reads from its log start offset to its log end offset
   const fetch = { replicaId: 2, brokerEpoch: 50, logStartOffset: offset(40), fetchOffset: offset(95), nowMs: 0 };
   state.followerFetched(fetch, offset(100));
   expect([39, 40, 95, 96].filter((each) => state.follower(2)?.canServe(offset(each)))).toEqual([40, 95]);
+});
+
+test('tombstones are retained from the lowest clean offset of all replicas, including those outside the ISR', () => {
+  const state = leader({ isr: [1, 2] });
+  const fetch = { brokerEpoch: 50, fetchOffset: offset(95), nowMs: 0 };
+  state.followerFetched({ ...fetch, replicaId: 2, cleanOffset: offset(70) }, offset(100));
+  // Broker 3 has not fetched yet, so it may still have every record that a tombstone deletes.
+  expect(state.minCleanOffset(offset(80))).toBe(0);
+  state.followerFetched({ ...fetch, replicaId: 3, cleanOffset: offset(40) }, offset(100));
+  expect([state.minCleanOffset(offset(80)), state.minCleanOffset(offset(30))]).toEqual([40, 30]);
 });

@@ -1,6 +1,7 @@
 import { NO_OFFSET, offset, producerId, timestampMs, type ErrorName } from '@milena/model';
 import { encodeBatch, readBatchHeader, type BatchHeader } from '@milena/record-batch';
-import { addSequence, ProducerState } from './producer-state';
+import { describeProducer } from './describe-producer';
+import { addSequence, MIRROR_COORDINATOR_EPOCH, ProducerState } from './producer-state';
 
 const TS = timestampMs(1767225600000);
 const MAX = 0x7fffffff;
@@ -11,13 +12,14 @@ interface Produced {
   readonly epoch?: number;
   readonly id?: number;
   readonly base?: number;
+  readonly leaderEpoch?: number;
 }
 
-function header({ sequence, records = 1, epoch = 0, id = 1, base = 0 }: Produced): BatchHeader {
+function header({ sequence, records = 1, epoch = 0, id = 1, base = 0, leaderEpoch = 0 }: Produced): BatchHeader {
   return readBatchHeader(
     encodeBatch({
       baseOffset: offset(base),
-      partitionLeaderEpoch: 0,
+      partitionLeaderEpoch: leaderEpoch,
       records: Array.from({ length: records }, () => ({ value: null })),
       timestamp: TS,
       producerId: producerId(id),
@@ -26,6 +28,8 @@ function header({ sequence, records = 1, epoch = 0, id = 1, base = 0 }: Produced
     }),
   );
 }
+
+const transactional = (produced: Produced): BatchHeader => ({ ...header(produced), isTransactional: true });
 
 /** Appends batches as a leader would, and returns the outcome of each. */
 function produce(state: ProducerState, ...batches: readonly Produced[]): (ErrorName | 'append' | 'duplicate')[] {
@@ -48,6 +52,27 @@ describe('producer state', () => {
       'OUT_OF_ORDER_SEQUENCE_NUMBER',
       'OUT_OF_ORDER_SEQUENCE_NUMBER',
     ]);
+  });
+
+  it('requires sequence 0 from an unknown producer if none of its batches can have been forgotten', () => {
+    const state = new ProducerState();
+    const check = (sequence: number) => state.check(header({ sequence }), true);
+    expect(check(1)).toMatchObject({ error: { code: 'OUT_OF_ORDER_SEQUENCE_NUMBER' } });
+    expect(check(0)).toMatchObject({ value: { kind: 'append' } });
+    produce(state, { sequence: 0 });
+    expect(check(1)).toMatchObject({ value: { kind: 'append' } });
+  });
+
+  it.each<[string, (state: ProducerState) => unknown, boolean]>([
+    ['an expiry that finds no idle producer', (state) => state.expire(TS, 1), false],
+    ['an expiry', (state) => state.expire(timestampMs(TS + 1), 1), true],
+    ['an eviction', (state) => produce(state, { sequence: 0, id: 2 }), true],
+    ['a restore', (state) => state.restore([]), true],
+  ])('reports whether it may have forgotten a producer after %s', (_name, change, mayHaveDropped) => {
+    const state = new ProducerState(undefined, 1);
+    produce(state, { sequence: 0, id: 1 });
+    change(state);
+    expect(state.mayHaveDropped).toBe(mayHaveDropped);
   });
 
   it('returns the original offsets for a duplicate of the last five batches, and an error for an older one', () => {
@@ -149,8 +174,6 @@ describe('producer state', () => {
 });
 
 describe('producer state with transactions', () => {
-  const transactional = (produced: Produced): BatchHeader => ({ ...header(produced), isTransactional: true });
-
   it('does not validate transaction markers', () => {
     const state = new ProducerState();
     produce(state, { sequence: 0, epoch: 3 });
@@ -175,6 +198,56 @@ describe('producer state with transactions', () => {
     state.update(transactional({ sequence: 0, id: 1 }));
     produce(state, { sequence: 0, id: 2 }, { sequence: 0, id: 3 });
     expect([...state.entries()].map((entry) => entry.producerId)).toEqual([1, 3]);
+  });
+});
+
+describe('producer state of a former mirror', () => {
+  const MIRRORED = 4;
+  const LOCAL = 5;
+
+  /** Returns a state in which producer 1 has an open transaction with epoch 3, at offsets 10 and 11. */
+  function withTransaction(leaderEpoch: number): ProducerState {
+    const state = new ProducerState({ firstLocalEpoch: LOCAL });
+    state.update(transactional({ sequence: 0, records: 2, epoch: 3, base: 10, leaderEpoch }));
+    return state;
+  }
+
+  function abort(state: ProducerState, leaderEpoch: number, coordinatorEpoch: number): void {
+    const marker = { ...transactional({ sequence: -1, epoch: 3, base: 12, leaderEpoch }), isControl: true };
+    state.endTransaction(marker, { outcome: 'abort', coordinatorEpoch });
+  }
+
+  it.each([
+    ['the source', MIRRORED, 7],
+    ['the leader after the promotion', LOCAL, MIRROR_COORDINATOR_EPOCH],
+  ])(
+    'lets a local producer use the id of a mirrored transaction once %s has ended it',
+    (_name, leaderEpoch, coordinatorEpoch) => {
+      const state = withTransaction(MIRRORED);
+      const local = { sequence: 0, epoch: 0, leaderEpoch: LOCAL };
+      expect(produce(state, local)).toEqual(['KAFKA_STORAGE_ERROR']);
+      abort(state, leaderEpoch, coordinatorEpoch);
+      expect(produce(state, local)).toEqual(['append']);
+    },
+  );
+
+  it('advances the last stable offset past a mirrored transaction only when all its records are deleted', () => {
+    const state = withTransaction(MIRRORED);
+    const stable = [0, 10, 11, 12].map((start) => state.lastStableOffset(offset(20), offset(start)));
+    expect(stable).toEqual([10, 10, 11, 20]);
+  });
+
+  it('holds back the last stable offset for a local transaction whose records are deleted, as Kafka does', () => {
+    expect(withTransaction(LOCAL).lastStableOffset(offset(20), offset(12))).toBe(12);
+  });
+
+  it('describes a mirrored transaction without a coordinator epoch, and a local producer with that of its marker', () => {
+    const local = withTransaction(LOCAL);
+    abort(local, LOCAL, 7);
+    expect([...withTransaction(MIRRORED).entries(), ...local.entries()].map(describeProducer)).toMatchObject([
+      { coordinatorEpoch: -1, currentTxnStartOffset: 10 },
+      { coordinatorEpoch: 7, currentTxnStartOffset: -1 },
+    ]);
   });
 });
 

@@ -1,5 +1,5 @@
 import { NO_OFFSET, offset, producerId, timestampMs, type ErrorName } from '@milena/model';
-import type { ProducerEntry } from './producer-state';
+import { MIRROR_COORDINATOR_EPOCH, type ProducerEntry } from './producer-state';
 import { validateMarker, type TransactionMarker } from './validate-marker';
 
 const entry: ProducerEntry = {
@@ -28,5 +28,9 @@ describe('a transaction marker', () => {
     expect(verdict(entry, { endsEpoch: true })).toBe('INVALID_PRODUCER_EPOCH');
     expect(verdict(entry, { endsEpoch: true, producerEpoch: 5 })).toBe('NONE');
     expect(verdict({ ...entry, currentTxnFirstOffset: NO_OFFSET }, { endsEpoch: true })).toBe('NONE');
+  });
+
+  it('does not end a mirrored transaction with the same producer id, and gets a retriable error', () => {
+    expect(verdict({ ...entry, coordinatorEpoch: MIRROR_COORDINATOR_EPOCH }, {})).toBe('KAFKA_STORAGE_ERROR');
   });
 });
