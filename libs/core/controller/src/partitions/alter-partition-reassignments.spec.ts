@@ -1,12 +1,15 @@
+import { REASSIGNMENT_THROTTLE_KEY } from '@milena/config-schema';
 import type { PartitionState } from '@milena/metadata';
-import { NO_NODE } from '@milena/model';
+import { NO_NODE, success } from '@milena/model';
 import { clusterWith } from '../testing/partition-fixture';
 import { REQUEST_DEFAULTS } from '../testing/scenario';
 import {
   alterPartitionReassignments,
   MAX_CHANGED_PARTITIONS,
+  type AlterPartitionReassignmentsRequest,
   type PartitionReassignment,
 } from './alter-partition-reassignments';
+import { CHANGES_PER_PART } from './decision-part';
 
 function reassign(state: Partial<PartitionState>, partitions: readonly PartitionReassignment[], validateOnly = false) {
   const { scenario, stateNow } = clusterWith([state]);
@@ -50,5 +53,73 @@ describe('alterPartitionReassignments', () => {
   ])('validates a cancellation that removes a replica which %s', (_name, state, error) => {
     const adding = { leader: NO_NODE, isr: [], addingReplicas: [3], ...state };
     expect(reassign(adding, [{ partition: 0, target: undefined }]).errors).toEqual([error]);
+  });
+});
+
+describe('a request with more changes than fit into one batch', () => {
+  const TOPIC = { type: 'TOPIC', name: 't' } as const;
+  const REORDERED = Array.from({ length: CHANGES_PER_PART }, (_, partition) => ({ partition, target: [2, 1] }));
+  const endingWith = (target: readonly number[]) => [
+    { name: 't', partitions: [...REORDERED, { partition: CHANGES_PER_PART, target }] },
+  ];
+
+  /** Commits the first part of a request for a throttled topic `t` on brokers 1 and 2. `finish` commits the second part. */
+  function begin(topics: AlterPartitionReassignmentsRequest['topics'], validateOnly = false) {
+    const partitions = Array.from({ length: CHANGES_PER_PART + 1 }, () => ({ replicas: [1, 2], isr: [1, 2] }));
+    const { scenario, stateNow } = clusterWith(partitions);
+    const setThrottle = (value: string): void =>
+      scenario.append([
+        { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 't', name: REASSIGNMENT_THROTTLE_KEY, value },
+      ]);
+    setThrottle('1024');
+    const request = { ...REQUEST_DEFAULTS, validateOnly, allowReplicationFactorChange: true, topics };
+    const first = alterPartitionReassignments(scenario.image, request, scenario);
+    scenario.commit(first);
+    const finish = () => scenario.commit(first.next!(scenario.image));
+    const throttle = () => scenario.image.config(TOPIC).get(REASSIGNMENT_THROTTLE_KEY);
+    return { scenario, stateNow, first, finish, setThrottle, throttle };
+  }
+
+  it('is written in parts, and the last part responds for all partitions', () => {
+    const { stateNow, finish } = begin(endingWith([2, 1]));
+    const preferredLeaders = () => [CHANGES_PER_PART - 1, CHANGES_PER_PART].map((at) => stateNow(at)?.replicas[0]);
+    expect(preferredLeaders()).toEqual([2, 1]);
+    const outcomes = Array.from({ length: CHANGES_PER_PART + 1 }, (_, partition) => ({
+      partition,
+      result: success(null),
+    }));
+    expect(finish().topics).toEqual([{ name: 't', partitions: outcomes }]);
+    expect(preferredLeaders()).toEqual([2, 2]);
+  });
+
+  it('writes nothing if it is validate-only', () => {
+    const { first } = begin(endingWith([2, 1]), true);
+    expect([first.records.length, first.next]).toEqual([0, undefined]);
+  });
+
+  it.each([
+    ['is throttled if only its last part adds a replica', [1, 2, 3], '1024'],
+    ['leaves no throttle behind if it adds no replica', [2, 1], undefined],
+  ])('%s', (_name, target, rate) => {
+    const { finish, throttle } = begin(endingWith(target));
+    finish();
+    expect(throttle()).toBe(rate);
+  });
+
+  it('does not overwrite a throttle that was set between its parts', () => {
+    const { finish, setThrottle, throttle } = begin(endingWith([1, 2, 3]));
+    setThrottle('2048');
+    finish();
+    expect(throttle()).toBe('2048');
+  });
+
+  it('reassigns a topic that was created between its parts', () => {
+    const { scenario, finish } = begin([
+      { name: 't', partitions: REORDERED },
+      { name: 'u', partitions: [{ partition: 0, target: [1, 2] }] },
+    ]);
+    scenario.createTopics([{ name: 'u', assignments: [{ partition: 0, brokerIds: [1] }] }]);
+    finish();
+    expect(scenario.image.topicByName('u')?.partition(0)?.addingReplicas).toEqual([2]);
   });
 });

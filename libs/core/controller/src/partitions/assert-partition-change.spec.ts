@@ -16,10 +16,10 @@ const before: PartitionState = {
   leaderRecoveryState: 'RECOVERED',
 };
 
-function asserting(change: Partial<PartitionChangeRecord>, uncleanAllowed: boolean): () => void {
+function asserting(change: Partial<PartitionChangeRecord>, uncleanAllowed: boolean, state = before): () => void {
   const rules = { uncleanAllowed, isActive: (id: number) => id !== 4 };
   const record = { type: 'PartitionChangeRecord' as const, topicId: ZERO_UUID, partitionId: 0, ...change };
-  return () => assertPartitionChange({ before, rules }, record);
+  return () => assertPartitionChange({ before: state, rules }, record);
 }
 
 test.each<[Partial<PartitionChangeRecord>, string]>([
@@ -27,6 +27,7 @@ test.each<[Partial<PartitionChangeRecord>, string]>([
   [{ replicas: [1, 3, 4], isr: [1], elr: [2], leader: 1 }, 'consist of replicas'],
   [{ elr: [3] }, 'may join the ELR'],
   [{ replicas: [1, 2, 4] }, 'new leader epoch'],
+  [{ leader: 2, leaderEpoch: 5 }, 'new leader epoch'],
   [{ leader: 4 }, 'active broker'],
   [{ leader: 3, isr: [3], leaderRecoveryState: 'RECOVERING' }, 'configured or requested'],
 ])('the change %j stops the controller', (change, message) => {
@@ -36,4 +37,8 @@ test.each<[Partial<PartitionChangeRecord>, string]>([
 test('a permitted unclean election must be marked', () => {
   expect(asserting({ leader: 3, isr: [3] }, true)).toThrow('RECOVERING');
   expect(asserting({ leader: 3, isr: [3], leaderRecoveryState: 'RECOVERING' }, true)).not.toThrow();
+});
+
+test('a change that elects no leader does not stop the controller if the current leader is inactive', () => {
+  expect(asserting({ isr: [1, 4] }, false, { ...before, leader: 4 })).not.toThrow();
 });

@@ -4,6 +4,7 @@ import { fenceBroker } from '../cluster/fence-broker';
 import { clusterWith } from '../testing/partition-fixture';
 import { REQUEST_DEFAULTS, Scenario } from '../testing/scenario';
 import { MAX_CHANGED_PARTITIONS } from './alter-partition-reassignments';
+import { CHANGES_PER_PART } from './decision-part';
 import { electLeaders, type ElectLeadersRequest } from './elect-leaders';
 
 const everywhere = (brokerIds: readonly number[], count: number) =>
@@ -99,6 +100,24 @@ describe('elections for partitions led by their second replica', () => {
 
   it('of type UNCLEAN are not needed, and the response omits the topic', () => {
     expect(elected(1, { electionType: 'UNCLEAN' })).toEqual({ held: 0, errors: [] });
+  });
+
+  it('respond for a requested topic without partitions', () => {
+    expect(elected(1, { topics: [{ name: 't', partitions: [] }] })).toEqual({ held: 0, errors: [[]] });
+  });
+
+  it('are written in parts, and a later part does not elect a broker that was fenced meanwhile', () => {
+    const { scenario, stateNow } = clusterWith(Array.from({ length: CHANGES_PER_PART + 1 }, () => ({ leader: 2 })));
+    const request = { ...REQUEST_DEFAULTS, electionType: 'PREFERRED', topics: undefined } as const;
+    const first = electLeaders(scenario.image, request, { defaults: scenario.defaults, logsOf: () => [] });
+    scenario.commit(first);
+    expect([CHANGES_PER_PART - 1, CHANGES_PER_PART].map((at) => stateNow(at)?.leader)).toEqual([1, 2]);
+    scenario.fence(1);
+    const { topics } = scenario.commit(first.next!(scenario.image));
+    expect(topics[0]?.partitions.slice(-2)).toMatchObject([
+      { result: { ok: true } },
+      { result: { error: { code: 'PREFERRED_LEADER_NOT_AVAILABLE' } } },
+    ]);
   });
 
   it('are limited in number', () => {

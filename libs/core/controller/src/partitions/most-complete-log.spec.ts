@@ -65,6 +65,32 @@ it.each([
   expect(mostCompleteLog(reports, lastKnownElr, lastKnownElr[0] ?? 1)).toBe(brokerId);
 });
 
+it('does not prefer a log of equal length for its later epoch', () => {
+  expect(mostCompleteLog([reportOf(1, [4, 4]), reportOf(2, [4, 5])], [1, 2], 1)).toBe(1);
+});
+
+it.each([
+  ['is shorter', [0, 3]],
+  ['has the same length', [0, 3, 3]],
+  ['ends in an earlier epoch', [0, 0, 0, 0]],
+])('chooses the last known ELR over a log without reported epochs that %s', (_name, epochs) => {
+  expect(mostCompleteLog([reportOf(1, [0]), reportOf(2, [0, 2, 2]), reportOf(3, epochs, 0)], [1, 2], 1)).toBe(2);
+});
+
+it('chooses a longer log over one whose records were all deleted by retention', () => {
+  const emptied = { ...reportOf(1, []), endOffset: 2 };
+  expect(mostCompleteLog([emptied, reportOf(2, [0, 0, 0])], [1], 1)).toBe(2);
+});
+
+it('chooses a longer log of the same epoch that was replicated after compaction removed the start of that epoch', () => {
+  const epochStarts = [
+    { epoch: 1, startOffset: 3 },
+    { epoch: 0, startOffset: 0 },
+  ];
+  const compacted = { brokerId: 2, lastEpoch: 1, endOffset: 4, epochStarts };
+  expect(mostCompleteLog([reportOf(1, [0, 1]), compacted], [1], 1)).toBe(2);
+});
+
 it('chooses nothing from no logs', () => {
   expect(mostCompleteLog([], [1], 1)).toBeUndefined();
 });

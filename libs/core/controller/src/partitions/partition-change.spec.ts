@@ -55,6 +55,13 @@ describe('an election', () => {
     expect(changed(LEADERLESS, { uncleanAllowed: true }, { election: 'PREFERRED' }).leader).toBe(NO_NODE);
   });
 
+  it.each([
+    ['a replica on another machine', (id: number) => (id === 3 ? 'b' : 'a'), 3],
+    ['the next replica if all share its machine', () => 'a', 2],
+  ])('replaces a leader in maintenance mode with %s', (_name, machineOf, leader) => {
+    expect(settled({}, { isInMaintenance: only(1), machineOf }).leader).toBe(leader);
+  });
+
   it('keeps the leader if all in-sync replicas are in maintenance mode', () => {
     expect(settled({ leader: 2 }, { isInMaintenance: () => true }).leader).toBe(2);
   });

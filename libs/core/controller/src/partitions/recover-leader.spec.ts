@@ -2,7 +2,7 @@ import { partitionAfter, type PartitionState } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
 import { rulesWith, stateWith } from '../testing/partition-fixture';
 import type { ReplicaLogEnd } from './most-complete-log';
-import { recoverLeader, replicasToCompare } from './recover-leader';
+import { recoverLeader, replicasToCompare, uncleanCandidate } from './recover-leader';
 
 /** The state after a failure: replicas 1 to 3, of which 3 was the last ISR member and is down. */
 interface Failure {
@@ -114,6 +114,12 @@ it.each([
   ['not without ELR', {}, { elrEnabled: false, uncleanAllowed: true }, []],
   ['not while the partition has a leader', { leader: 3, isr: [3] }, {}, []],
   ['not while an eligible replica is active', { elr: [2] }, {}, []],
+  ['not while a member of the ISR is active', { isr: [2] }, {}, []],
 ])('logs are compared %s', (_name, state, rules, compared) => {
   expect(replicasToCompare(stateWith({ ...LEADERLESS, elr: [], ...state }), rulesWith(rules))).toEqual(compared);
+});
+
+it('an unclean election chooses the longest log if every replica has another disk', () => {
+  const rules = rulesWith({ hasDirectory: () => false });
+  expect(uncleanCandidate(stateWith(LEADERLESS), [end(1, 6, 80), end(2, 6, 81)], rules)).toBe(2);
 });
