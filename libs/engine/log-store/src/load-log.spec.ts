@@ -6,7 +6,7 @@ import type { LogConfig } from './log-config';
 import type { PartitionLogOptions } from './partition-log-types';
 import { segmentFileName } from './segments/segment-files';
 import { compact, recordsOf, TableWriter } from './testing/keyed-log';
-import { at, batch, corruptFile, fill, DIR, idempotent, open, SMALL, valueOf } from './testing/log-fixture';
+import { at, batch, corruptFile, fill, DIR, idempotent, loseTail, open, SMALL, valueOf } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
 const BATCH_BYTES = batch(2).length;
@@ -25,6 +25,14 @@ const snapshotsOf = (disk: MemoryDisk) =>
 function batchAt(offset: number): Buffer {
   const bytes = Buffer.from(batch(2));
   bytes.writeBigInt64BE(BigInt(offset));
+  return bytes;
+}
+
+/** Returns a batch that consists of only a header, as compaction leaves it. */
+function emptyBatchAt(offset: number): Buffer {
+  const bytes = batch(1, { baseOffset: at(offset), partitionLeaderEpoch: 2 }).subarray(0, 61);
+  bytes.writeInt32BE(49, 8);
+  bytes.writeUInt32BE(crc32c(bytes.subarray(21)), 17);
   return bytes;
 }
 
@@ -67,9 +75,8 @@ describe('recovery quarantines what it removes', () => {
 
   it('for an empty batch with a corrupt length', async () => {
     const disk = await written();
-    const empty = batch(1, { baseOffset: at(60), partitionLeaderEpoch: 2 }).subarray(0, 61);
+    const empty = emptyBatchAt(60);
     empty.writeInt32BE(49 + 256, 8);
-    empty.writeUInt32BE(crc32c(empty.subarray(21)), 17);
     corruptFile(disk, name(40), (bytes) => Buffer.concat([bytes, empty]));
     expect(reopened(disk)).toMatchObject({ end: 60, isQuarantined: true });
   });
@@ -262,13 +269,43 @@ describe('a base offset that has moved up in the last batch but one', () => {
   });
 });
 
-it.each([true, false])(
-  'a segment with an offset overflow is rejected untouched (checkpointed: %s)',
-  async (isCheckpointed) => {
+describe('after a clean shutdown, a last segment with an offset gap', () => {
+  async function withGap(config: LogConfig, offsets: readonly number[]): Promise<MemoryDisk> {
     const disk = createMemoryDisk();
-    const far = 2 ** 31 + 10;
+    const log = open(disk, { config });
+    valueOf(log.appendAsFollower(Buffer.concat(offsets.map(batchAt))));
+    await log.close();
+    return disk;
+  }
+
+  it.each([1, 4_096])(
+    'is not scanned, also without a recovery point (an index entry every %i bytes)',
+    async (indexIntervalBytes) => {
+      const config = { ...SMALL, indexIntervalBytes };
+      const found = reopened(await withGap(config, [0, 6, 8]), { config, cleanShutdown: true });
+      expect(found).toMatchObject({ end: 10, scannedSegments: 0 });
+    },
+  );
+
+  it('is not truncated at a raised base offset if the recovery point confirms the last batch', async () => {
+    const config = { ...SMALL, indexIntervalBytes: 4096 };
+    const disk = await withGap(config, [0, 6, 8, 10]);
+    disk.flipBits(path(0), 2 * BATCH_BYTES + 6, 4);
+    const found = reopened(disk, { config, cleanShutdown: true, recoveryPoint: at(12) });
+    expect(found).toMatchObject({ end: 12, truncatedBytes: 0 });
+  });
+});
+
+describe.each([true, false])('a segment with an offset overflow (checkpointed: %s)', (isCheckpointed) => {
+  const far = 2 ** 31 + 10;
+
+  it.each([
+    ['a batch', batchAt(far)],
+    ['an empty batch', emptyBatchAt(far)],
+  ])('in %s is rejected untouched', (_name, overflowing) => {
+    const disk = createMemoryDisk();
     disk.makeDirectory(DIR);
-    writeFile(disk, path(0), Buffer.concat([batchAt(0), batchAt(far)]));
+    writeFile(disk, path(0), Buffer.concat([batchAt(0), overflowing]));
     writeFile(disk, path(far + 2), batchAt(far + 2));
     writeFile(disk, EPOCHS, Buffer.from('0\n1\n0 0\n'));
     const options = { cleanShutdown: true, isCheckpointed, recoveryPoint: at(far + 4) };
@@ -276,8 +313,45 @@ it.each([true, false])(
       `Cannot load ${path(0)}: the batch at position ${BATCH_BYTES} is more than 2^31`,
     );
     expect(disk.list(DIR).filter((each) => /\.(log|quarantined)$/.test(each))).toEqual([name(0), name(far + 2)]);
-  },
-);
+  });
+});
+
+describe('a segment that spans 2^31 offsets, the most that its indexes allow,', () => {
+  const BASE = 100;
+  const NEXT = BASE + 2 ** 31;
+
+  /** Writes the segment and one batch at offset `following`, and kills the process. */
+  function followedBy(following: number): MemoryDisk {
+    const disk = createMemoryDisk();
+    const log = open(disk, { logStartOffset: at(BASE) });
+    for (const offset of [BASE, NEXT - 2, following]) valueOf(log.appendAsFollower(batchAt(offset)));
+    disk.crash('keep');
+    return disk;
+  }
+
+  it('survives a crash', () => {
+    expect(reopened(followedBy(NEXT))).toMatchObject({ end: NEXT + 2, truncatedBytes: 0 });
+  });
+
+  it('is truncated at a corrupt last batch, which is not mistaken for an offset overflow', () => {
+    const disk = followedBy(NEXT);
+    disk.flipBits(path(BASE), 2 * BATCH_BYTES - 1, 1);
+    expect(reopened(disk)).toMatchObject({ end: BASE + 2, isQuarantined: true });
+  });
+
+  it('ends the log if a power failure has emptied it', () => {
+    const disk = followedBy(NEXT);
+    corruptFile(disk, name(BASE), () => Buffer.alloc(0));
+    expect(reopened(disk)).toMatchObject({ end: BASE, isQuarantined: true });
+  });
+
+  it('ends the log if it has lost its tail and the empty segment before a wider gap', () => {
+    const disk = followedBy(2 * NEXT);
+    loseTail(disk, BASE);
+    disk.removeFile(path(NEXT));
+    expect(reopened(disk)).toMatchObject({ end: BASE + 2, isQuarantined: true });
+  });
+});
 
 it('an offset gap between earlier batches stays, also if a corrupt checkpoint has a recovery point in it', async () => {
   const disk = await written();
@@ -445,6 +519,16 @@ describe('truncation', () => {
     expect(snapshotsOf(disk)).toEqual([20, 40]);
     log.truncateFullyAndStartAt(at(30));
     expect(snapshotsOf(disk)).toEqual([]);
+  });
+
+  it('of the entire log does not leave the old producers if it is interrupted before it deletes their snapshots', async () => {
+    const disk = await written();
+    const log = open(disk, STOPPED);
+    disk.fail({ operation: 'removeFile', code: 'EIO', pathIncludes: '.snapshot', times: 1 });
+    expect(() => log.truncateFullyAndStartAt(at(20))).toThrow('EIO');
+    disk.crash('keep');
+    const recovered = open(disk);
+    expect([recovered.logEndOffset, [...recovered.producers()]]).toEqual([20, []]);
   });
 
   it('below the first segment restarts the log at that offset', () => {

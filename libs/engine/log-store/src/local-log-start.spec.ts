@@ -58,4 +58,22 @@ describe('the local log start offset', () => {
     log.truncateTo(at(30));
     expect([log.logStartOffset, log.localLogStartOffset, log.logEndOffset]).toEqual([4, 4, 4]);
   });
+
+  it('does not make the offsets that a full truncation skips look remote, even if it is interrupted', async () => {
+    const { disk } = await withoutClosedSegments({ isTiered: true });
+    const log = open(disk);
+    disk.fail({ operation: 'removeFile', code: 'EIO', pathIncludes: '.snapshot', times: 1 });
+    expect(() => log.truncateFullyAndStartAt(at(100))).toThrow('EIO');
+    disk.crash('keep');
+    expect(open(disk)).toMatchObject({ logStartOffset: 100, localLogStartOffset: 100 });
+  });
+
+  it.each([
+    [true, 90],
+    [false, 100],
+  ])('is above the log start offset after a full truncation only in a tiered log: %s', async (isTiered, start) => {
+    const log = open((await withoutClosedSegments({ isTiered })).disk);
+    log.truncateFullyAndStartAt(at(100), at(90));
+    expect([log.logStartOffset, log.localLogStartOffset]).toEqual([start, 100]);
+  });
 });

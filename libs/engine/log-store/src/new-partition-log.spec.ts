@@ -1,9 +1,9 @@
-import { success, type TopicPartition } from '@milena/model';
+import { producerId, success, type TopicPartition } from '@milena/model';
 import { DiskError, silentLogger } from '@milena/platform';
 import { createMemoryDisk, createSeededRandom, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import type { LogDirectory } from './directory/log-directory';
 import { openLogDirectory } from './directory/open-log-directory';
-import { at, batch, contents, fill, DIR, NOW, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
+import { at, batch, contents, fill, DIR, idempotent, NOW, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
 const ORDERS: TopicPartition = { topic: 'orders', partition: 0 };
@@ -87,5 +87,14 @@ describe('a partition that has never been written to', () => {
     expect(valueOf(directory.getOrCreate(ORDERS, OTHER_ID)).topicId).toBe(OTHER_ID);
     await directory.delete(ORDERS);
     expect(disk.list('/data').filter((name) => name.startsWith('orders'))).toEqual([]);
+  });
+});
+
+it("a new partition without producers still requires sequence 0 in a new producer's first batch after a truncation", async () => {
+  const { log } = await created(createMemoryDisk());
+  fill(log, 2);
+  log.truncateTo(at(2));
+  expect(log.appendAsLeader(idempotent(1, 1), 0, producerId(1))).toMatchObject({
+    error: { code: 'OUT_OF_ORDER_SEQUENCE_NUMBER' },
   });
 });

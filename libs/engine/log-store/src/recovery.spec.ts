@@ -305,7 +305,8 @@ describe('recovery rules', () => {
     fill(open(disk), 30);
     corruptFile(disk, FIRST_LOG, (bytes) => {
       const [first] = [...batchesOf(bytes)].map(({ header }) => header.sizeInBytes);
-      bytes.writeUInt8(1, (first ?? 0) + 6); // a bit of the second batch's base offset, which the CRC does not cover
+      // Two bits of the second batch's base offset, which the CRC does not cover. Recovery detects one bit without rules.
+      bytes.writeUInt8(3, (first ?? 0) + 6);
       return bytes;
     });
   };

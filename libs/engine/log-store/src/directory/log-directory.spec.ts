@@ -176,6 +176,17 @@ describe('log directory', () => {
       });
       expect(epoch).toBe(expected);
     });
+
+    it('is unknown if recovery truncates one of several logs, although no checkpoint proves a loss', async () => {
+      const epoch = await epochAfter(async (disk, directory) => {
+        fill(valueOf(directory.getOrCreate(DASHED, OTHER_ID)), 1);
+        await directory.close(8);
+        disk.removeFile('/data/recovery-point-offset-checkpoint');
+        const file = disk.open(segment);
+        file.truncate(file.size() - 1);
+      });
+      expect(epoch).toBeUndefined();
+    });
   });
 
   it.each([1, 2])('fsyncs after a restart the data that %i failed fsyncs left in the page cache', async (times) => {
