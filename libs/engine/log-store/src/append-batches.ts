@@ -81,8 +81,7 @@ function append(log: LogState, { bytes, headers, appendTimestamp }: PlacedBatche
   const last = headers.at(-1);
   invariant(first !== undefined && last !== undefined, 'an append must contain at least one batch');
   try {
-    if (bytes.length <= log.config.segmentBytes && last.lastOffset - first.baseOffset <= INT32_MAX)
-      writeRun(log, bytes, headers);
+    if (bytes.length <= log.config.segmentBytes && last.lastOffset - before <= INT32_MAX) writeRun(log, bytes, headers);
     else writeInRuns(log, bytes, headers);
   } catch (error) {
     if (error instanceof DiskError) undo(log, before, error);
@@ -93,13 +92,16 @@ function append(log: LogState, { bytes, headers, appendTimestamp }: PlacedBatche
   return success({ firstOffset, lastOffset, appendTimestamp, logStartOffset: log.logStartOffset, isDuplicate: false });
 }
 
-/** Writes the batches in runs that each fit into one segment, or consist of one batch. */
+/**
+ * Writes the batches in runs that each fit into a segment at the log end offset, or consist of one batch. Recovery accepts a
+ * gap between unsynced segments only if no segment could span it.
+ */
 function writeInRuns(log: LogState, bytes: Buffer, headers: readonly LoggedBatch[]): void {
   let run: LoggedBatch[] = [];
   let start = 0;
   let end = 0;
   for (const header of headers) {
-    const isTooWide = header.lastOffset - (run[0] ?? header).baseOffset > INT32_MAX;
+    const isTooWide = header.lastOffset - log.logEndOffset > INT32_MAX;
     if (run.length > 0 && (isTooWide || end + header.sizeInBytes - start > log.config.segmentBytes)) {
       writeRun(log, bytes.subarray(start, end), run);
       run = [];

@@ -316,6 +316,17 @@ describe.each([true, false])('a segment with an offset overflow (checkpointed: %
   });
 });
 
+it.each([[[1_000, 2 ** 31 + 500]], [[2 ** 31 - 10, 2 ** 31 + 10]], [[1_000, 2 ** 32, 2 ** 32 + 2]]])(
+  'one append of batches at %j, too far ahead for the next segment, survives a crash',
+  (offsets) => {
+    const disk = createMemoryDisk();
+    const log = open(disk);
+    for (const each of [[0], offsets]) valueOf(log.appendAsFollower(Buffer.concat(each.map(batchAt))));
+    disk.crash('keep');
+    expect(reopened(disk)).toMatchObject({ end: log.logEndOffset, truncatedBytes: 0 });
+  },
+);
+
 describe('a segment that spans 2^31 offsets, the most that its indexes allow,', () => {
   const BASE = 100;
   const NEXT = BASE + 2 ** 31;
