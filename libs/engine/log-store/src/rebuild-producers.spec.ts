@@ -53,6 +53,20 @@ describe("a producer's batches before the snapshot", () => {
   });
 });
 
+it('the truncation of a marker reopens its transaction, also after every producer has expired', () => {
+  const log = open();
+  const producer = { producerId: ID, producerEpoch: 0 };
+  const abort = () => encodeTransactionMarker({ ...producer, coordinatorEpoch: 0, outcome: 'abort', timestamp: NOW });
+  valueOf(log.appendAsLeader(batch(1, { ...producer, baseSequence: 0, isTransactional: true }), 0));
+  valueOf(log.appendAsLeader(abort(), 0));
+  log.expireProducers(timestampMs(2 * NOW));
+  expect([...log.producers()]).toEqual([]);
+  log.truncateTo(at(1));
+  expect(log.lastStableOffset(at(1))).toBe(0);
+  valueOf(log.appendAsLeader(abort(), 1));
+  expect(log.abortedTransactions(at(0), at(2))).toMatchObject([{ producerId: ID, firstOffset: 0, lastOffset: 1 }]);
+});
+
 describe('with the log start offset inside a batch', () => {
   const PRODUCER = { producerId: ID, producerEpoch: 0 };
   const transactional = () => batch(2, { ...PRODUCER, baseSequence: 0, isTransactional: true });

@@ -93,8 +93,9 @@ function truncateSegments(log: LogState, to: Offset): boolean {
   if (cut !== undefined) active.truncate(cut.position, end);
   settle(log, end);
   log.snapshots.removeWhere((at) => at > end);
-  // A mirrored marker leaves no producer state, but without it its transaction is open again.
-  if (log.producers.size > 0 || log.mirrorMarker.firstLocalEpoch !== undefined) rebuildProducersOf(log);
+  // A marker that is mirrored, or whose producer has expired, leaves no producer state. Without it, its transaction is open again.
+  const { size, mayHaveDropped } = log.producers;
+  if (size > 0 || mayHaveDropped || log.mirrorMarker.firstLocalEpoch !== undefined) rebuildProducersOf(log);
   return true;
 }
 
