@@ -1,6 +1,5 @@
 import { producerId, timestampMs } from '@milena/model';
 import { createMemoryDisk } from '@milena/platform/testing';
-import { encodeTransactionMarker } from '@milena/record-batch';
 import { ALL_EPOCHS_MIRRORED } from '@milena/replication';
 import { at, batch, contents, DIR, idempotent, NOW, open, SMALL, valueOf } from './testing/log-fixture';
 
@@ -47,17 +46,6 @@ describe('a mirrored log', () => {
     const { log } = mirroredLog();
     await log.tiering.restartAt({ logStartOffset: at(0), offset: at(20), epochs: [], producers: [] });
     expect([log.truncateTo(at(to)), log.logEndOffset]).toEqual([false, 20]);
-  });
-
-  it('reopens a transaction whose marker is truncated', () => {
-    const { log } = mirroredLog();
-    const producer = { producerId: producerId(1), producerEpoch: 0 };
-    const marker = encodeTransactionMarker({ ...producer, outcome: 'commit', coordinatorEpoch: 0, timestamp: NOW });
-    valueOf(log.appendAsFollower(batch(1, { ...producer, baseSequence: 0, isTransactional: true })));
-    valueOf(log.appendAsLeader(marker, 0));
-    expect(log.mirroredTransactions()).toEqual([]);
-    log.truncateTo(at(1));
-    expect(log.mirroredTransactions()).toMatchObject([{ producerId: 1, currentTxnFirstOffset: 0 }]);
   });
 
   it('rolls by the timestamps of the source, however old they are', () => {

@@ -1,6 +1,7 @@
 import { producerId, success, type TopicPartition } from '@milena/model';
 import { DiskError, silentLogger } from '@milena/platform';
 import { createMemoryDisk, createSeededRandom, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
+import { encodeTransactionMarker } from '@milena/record-batch';
 import type { LogDirectory } from './directory/log-directory';
 import { openLogDirectory } from './directory/open-log-directory';
 import { at, batch, contents, fill, DIR, idempotent, NOW, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
@@ -97,4 +98,26 @@ it("a new partition without producers still requires sequence 0 in a new produce
   expect(log.appendAsLeader(idempotent(1, 1), 0, producerId(1))).toMatchObject({
     error: { code: 'OUT_OF_ORDER_SEQUENCE_NUMBER' },
   });
+});
+
+it('a new partition appends the retry of a truncated batch', async () => {
+  const { log } = await created(createMemoryDisk());
+  for (const sequence of [0, 1]) valueOf(log.appendAsLeader(idempotent(1, sequence), 0));
+  log.truncateTo(at(1));
+  expect(valueOf(log.appendAsLeader(idempotent(1, 1), 0)).isDuplicate).toBe(false);
+});
+
+it('a new mirror partition reopens a transaction whose marker is truncated', async () => {
+  const { log } = await created(createMemoryDisk());
+  log.markMirrored(5);
+  const producer = { producerId: producerId(1), producerEpoch: 0 };
+  valueOf(log.appendAsFollower(batch(1, { ...producer, baseSequence: 0, isTransactional: true })));
+  valueOf(
+    log.appendAsLeader(
+      encodeTransactionMarker({ ...producer, outcome: 'commit', coordinatorEpoch: 0, timestamp: NOW }),
+      0,
+    ),
+  );
+  log.truncateTo(at(1));
+  expect(log.mirroredTransactions()).toMatchObject([{ producerId: 1, currentTxnFirstOffset: 0 }]);
 });
