@@ -15,7 +15,7 @@ describe('brokers that are fenced together', () => {
 
   it('may include a broker that was unregistered meanwhile', () => {
     const { scenario, stateNow, together } = setUp();
-    scenario.append([{ type: 'UnregisterBrokerRecord', brokerId: 3, brokerEpoch: scenario.epochOf(3) }]);
+    scenario.append([{ type: 'UnregisterBrokerRecord', brokerId: 3, brokerEpoch: together[2]!.epoch }]);
     scenario.fence(1, together);
     expect(stateNow()).toMatchObject({ leader: NO_NODE, isr: [], elr: [1, 2, 3] });
   });
