@@ -87,6 +87,14 @@ export async function run(note, { startCluster }) {
     await impostor(cluster, clusterId, note);
 
     await cluster.kill9('broker', 2);
+    // The killed process stays in the ISRs until it is fenced, which would pass for a broker that has caught up.
+    await until('broker 2 to leave the ISRs', 30_000, async () => {
+      for (const id of [1, 3]) {
+        const { partitions } = (await metadataOf(cluster.listener('broker', id, 'PLAINTEXT'), topic)).topics[0];
+        if (partitions.some(({ isrs }) => isrs.some((member) => member.id === 2))) return false;
+      }
+      return true;
+    });
     await wipe(cluster, clusterId, 2);
     cluster.restart('broker', 2);
     let samples = 0;
