@@ -59,10 +59,9 @@ export class KafkaClient {
     return this.#partitions.get(topicPartitionName({ topic, partition: 0 }))?.topicId;
   }
 
-  /** Whether the cache has a partition, with all of its replicas in the ISR. */
-  hasFullIsr(topicPartition: TopicPartition): boolean {
-    const state = this.#partitions.get(topicPartitionName(topicPartition));
-    return state !== undefined && state.isrNodes.length === state.replicaNodes.length;
+  /** Returns the cached ISR of a partition. */
+  inSync(topic: string, partition: number): readonly number[] {
+    return this.#partitions.get(topicPartitionName({ topic, partition }))?.isrNodes ?? [];
   }
 
   /** Empties the cache of partitions, so that only later Metadata responses count. */

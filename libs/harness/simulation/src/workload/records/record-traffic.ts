@@ -12,6 +12,8 @@ import { TailingConsumer } from './tailing-consumer';
 
 /** The topic that the producers and consumers use. */
 export const TRAFFIC_TOPIC = 'events';
+/** No balance or reassignment may leave a partition with another number of replicas. */
+const REPLICATION_FACTOR = 3;
 
 /** Options of `RecordTraffic`. */
 export interface RecordTrafficOptions {
@@ -62,7 +64,7 @@ export class RecordTraffic {
   }
 
   /**
-   * Resolves when a Metadata response has the full ISR of each partition, and `brokers` and the committed metadata that
+   * Resolves when a Metadata response has three ISR members for each partition, and `brokers` and the committed metadata that
    * `image` returns are healthy. The response alone may come from a broker that has yet to learn of a shrink.
    */
   async allInSync(
@@ -75,7 +77,9 @@ export class RecordTraffic {
       // A failed refresh would otherwise leave the ISR from before the faults in the cache.
       this.client.forgetPartitions();
       await this.client.refresh(topics);
-      const isReported = partitions.every((partition) => this.client.hasFullIsr(partition));
+      const isReported = partitions.every(
+        ({ topic, partition }) => this.client.inSync(topic, partition).length === REPLICATION_FACTOR,
+      );
       if (isReported && findUnhealthy(brokers, image()) === undefined) return;
       await this.client.pause(50);
     }
