@@ -92,10 +92,7 @@ function append(log: LogState, { bytes, headers, appendTimestamp }: PlacedBatche
   return success({ firstOffset, lastOffset, appendTimestamp, logStartOffset: log.logStartOffset, isDuplicate: false });
 }
 
-/**
- * Writes the batches in runs that each fit into a segment at the log end offset, or consist of one batch. Recovery accepts a
- * gap between unsynced segments only if no segment could span it.
- */
+/** Writes the batches in runs that each fit into a segment at the log end offset, or consist of one batch. */
 function writeInRuns(log: LogState, bytes: Buffer, headers: readonly LoggedBatch[]): void {
   let run: LoggedBatch[] = [];
   let start = 0;
@@ -145,6 +142,7 @@ function writeRun(log: LogState, bytes: Buffer, headers: readonly LoggedBatch[])
   active.append(bytes, headers, log.config.indexIntervalBytes);
   active.tail.appended(mark, log.config);
   log.logEndOffset = last.nextOffset;
+  log.writtenEndOffset = last.nextOffset;
   log.flusher.dataChanged();
   for (const header of headers) {
     const epoch = header.partitionLeaderEpoch;
@@ -156,7 +154,7 @@ function writeRun(log: LogState, bytes: Buffer, headers: readonly LoggedBatch[])
 
 /** Raises the gap marker over the batches that follow an offset gap. A crash or a truncation may leave any of them last. */
 function markGaps(log: LogState, headers: readonly LoggedBatch[]): void {
-  let end = log.logEndOffset;
+  let end = log.writtenEndOffset;
   let lastGapEnd: Offset | undefined;
   for (const { baseOffset, nextOffset } of headers) {
     if (baseOffset > end) lastGapEnd = nextOffset;

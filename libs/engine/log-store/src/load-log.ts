@@ -11,8 +11,9 @@ import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoin
 import { LogStartMarker } from './checkpoints/log-start-marker';
 import { MirrorMarker } from './checkpoints/mirror-marker';
 import { OffsetMarker } from './checkpoints/offset-marker';
+import { SegmentGaps } from './checkpoints/segment-gaps';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
-import { INT32_MAX, LogSegment } from './segments/log-segment';
+import { LogSegment } from './segments/log-segment';
 import { hasMovedUp, type BatchSurroundings } from './segments/moved-base-offset';
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
@@ -32,6 +33,7 @@ export interface LoadedLog {
   readonly snapshots: ProducerSnapshots;
   readonly unsyncedMarker: UnsyncedMarker;
   readonly gapMarker: OffsetMarker;
+  readonly segmentGaps: SegmentGaps;
   readonly startMarker: LogStartMarker;
   readonly mirrorMarker: MirrorMarker;
   /** Closed segments whose indexes were rebuilt and are not yet fsynced. */
@@ -126,6 +128,7 @@ class LogLoader {
   readonly #epochAtStart: number;
   readonly #marker: UnsyncedMarker;
   readonly #gapMarker: OffsetMarker;
+  readonly #segmentGaps: SegmentGaps;
   readonly #startMarker: LogStartMarker;
   readonly #mirrorMarker: MirrorMarker;
   /** The log start offset that was stored. Unless the log is tiered, its first segment may raise it. */
@@ -151,6 +154,7 @@ class LogLoader {
     const names = disk.list(dir);
     this.#marker = new UnsyncedMarker(options, names);
     this.#gapMarker = new OffsetMarker(options, 'gaps', names);
+    this.#segmentGaps = new SegmentGaps(options, names);
     this.#startMarker = new LogStartMarker(options, names);
     this.#mirrorMarker = new MirrorMarker(options, names);
     this.#storedStart = this.#startMarker.offset ?? options.logStartOffset ?? ZERO_OFFSET;
@@ -265,15 +269,15 @@ class LogLoader {
   /**
    * Whether a segment can follow the log loaded so far. Kafka's log cleaner leaves offset gaps between segments, and so does
    * a power failure that loses the unsynced tail of one segment but not the next segment. A gap after a scanned segment is
-   * therefore accepted only where the log has no unsynced write of Milena's, and that segment's index shows no lost batch.
+   * therefore accepted only if a marker records it, or if the log has no unsynced write of Milena's there and that segment's
+   * index shows no lost batch.
    */
   #mayFollow({ baseOffset }: LogSegment): boolean {
     if (baseOffset <= this.#end) return baseOffset === this.#end;
     if (this.#scanned.at(-1) !== this.#segments.active) return true;
+    if (this.#segmentGaps.has({ from: this.#end, to: baseOffset })) return true;
     const wasIndexed = this.#lastIndexedOffset >= this.#end && this.#lastIndexedOffset < baseOffset;
-    // An append leaves an empty segment before a gap that no segment can span.
-    const isTooWide = this.#segments.active.size === 0 && baseOffset - this.#end > INT32_MAX + 1;
-    if (!isTooWide && (baseOffset > this.#closedSegmentsDurableUpTo() || wasIndexed)) return false;
+    if (baseOffset > this.#closedSegmentsDurableUpTo() || wasIndexed) return false;
     this.#lastGapEnd = baseOffset;
     return true;
   }
@@ -312,9 +316,11 @@ class LogLoader {
     this.#scanned.push(segment);
     let validBytes = 0;
     let end = segment.baseOffset;
+    let lastGapEnd = ZERO_OFFSET;
     for (const { header, position } of scanValidBatches(segment.file, segment.baseOffset)) {
       if (recoveryRules?.accepts(header, { offset: end, epoch: this.#epoch }) === false) break;
       if (hasMovedUp(segment, { header, position }, this.#surroundings(end, next))) break;
+      if (header.baseOffset > end) lastGapEnd = header.nextOffset;
       segment.indexBatch(header, position, config.indexIntervalBytes);
       if (takesEpochs) this.#epochRebuilder.add(header);
       validBytes = position + header.sizeInBytes;
@@ -322,6 +328,8 @@ class LogLoader {
       this.#epoch = header.partitionLeaderEpoch;
     }
     this.#end = end;
+    // A power failure may have lost the marker, and a truncation may remove the batch that has confirmed a gap.
+    this.#gapMarker.raiseTo(lastGapEnd);
     const invalidBytes = segment.size - validBytes;
     if (invalidBytes === 0) return true;
     rejectUnsupported(segment, validBytes, { isDurable: cleanShutdown || end < this.#recoveryPoint, next });
@@ -388,6 +396,7 @@ class LogLoader {
       this.#epochs.assign(this.#epochAtStart, start);
     const producers = new ProducerState(this.#mirrorMarker);
     snapshots.removeWhere((at) => at > this.#end);
+    this.#segmentGaps.removeStale(this.#segments);
     const unindexed = this.#scanned.filter((segment) => this.#segments.all.includes(segment));
     rewriteAfterFailedSync(
       disk,
@@ -406,6 +415,7 @@ class LogLoader {
       snapshots,
       unsyncedMarker: this.#marker,
       gapMarker: this.#gapMarker,
+      segmentGaps: this.#segmentGaps,
       startMarker: this.#startMarker,
       mirrorMarker: this.#mirrorMarker,
       rebuilt,

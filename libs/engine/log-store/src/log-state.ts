@@ -11,6 +11,7 @@ import type { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import type { LogStartMarker } from './checkpoints/log-start-marker';
 import type { MirrorMarker } from './checkpoints/mirror-marker';
 import type { OffsetMarker } from './checkpoints/offset-marker';
+import type { SegmentGaps } from './checkpoints/segment-gaps';
 import type { StaleStateMarker } from './checkpoints/stale-state-marker';
 import type { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import type { RemoteReader } from './remote-reads/remote-reader';
@@ -27,6 +28,8 @@ export interface LogState {
   readonly purgeMarker: OffsetMarker;
   /** Covers every offset gap that compaction or replication has left, so that recovery accepts it (`hasMovedUp`). */
   readonly gapMarker: OffsetMarker;
+  /** The offset gaps between segments, so that recovery accepts them (`#mayFollow`). */
+  readonly segmentGaps: SegmentGaps;
   readonly startMarker: LogStartMarker;
   readonly mirrorMarker: MirrorMarker;
   readonly staleState: StaleStateMarker;
@@ -38,6 +41,11 @@ export interface LogState {
   /** Below the first segment if the log is tiered. Change it with `setLogStartOffset`. */
   logStartOffset: Offset;
   logEndOffset: Offset;
+  /**
+   * The offset after the last batch of the active segment, or its base offset if it is empty. It is below the log end offset
+   * after a truncation inside an offset gap.
+   */
+  writtenEndOffset: Offset;
   /** The first offset that has not been compacted. Below it, each key occurs at most once. */
   firstDirtyOffset: Offset;
   /** Number of times the log was truncated. Compaction uses it to detect a concurrent truncation. */

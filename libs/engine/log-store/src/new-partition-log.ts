@@ -5,6 +5,7 @@ import { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import { LogStartMarker } from './checkpoints/log-start-marker';
 import { MirrorMarker } from './checkpoints/mirror-marker';
 import { OffsetMarker } from './checkpoints/offset-marker';
+import { SegmentGaps } from './checkpoints/segment-gaps';
 import { parentDirectory } from './checkpoints/small-file';
 import { StaleStateMarker } from './checkpoints/stale-state-marker';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
@@ -38,6 +39,7 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     unsyncedMarker: new UnsyncedMarker(options, []),
     purgeMarker: new OffsetMarker(options, 'purged', []),
     gapMarker: new OffsetMarker(options, 'gaps', []),
+    segmentGaps: new SegmentGaps(options, []),
     startMarker: new LogStartMarker(options, []),
     mirrorMarker,
     staleState: new StaleStateMarker(disk, dir),
@@ -45,6 +47,7 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     recovery: { scannedSegments: 0, truncatedBytes: 0, lostDurableData: false },
     logStartOffset: ZERO_OFFSET,
     logEndOffset: ZERO_OFFSET,
+    writtenEndOffset: ZERO_OFFSET,
     firstDirtyOffset: ZERO_OFFSET,
     truncations: 0,
     isRestarting: false,

@@ -55,6 +55,7 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
     flusher,
     purgeMarker: new OffsetMarker(options, 'purged', disk.list(dir)),
     staleState: StaleStateMarker.read(disk, dir),
+    writtenEndOffset: loaded.logEndOffset,
     firstDirtyOffset: minOffset(options.firstDirtyOffset ?? ZERO_OFFSET, loaded.logEndOffset),
     truncations: 0,
     isRestarting: false,

@@ -15,6 +15,7 @@ export function createPartitionDirectory({ options, metadata, startMarker, mirro
 /** Adds an empty active segment at `base`. */
 export function addSegment(log: LogState, base: Offset): void {
   log.segments.push(createSegment(log, base));
+  log.writtenEndOffset = base;
   log.flusher.directoryChanged();
 }
 
@@ -51,6 +52,7 @@ export function rollLog(log: LogState, { deletesAll = false } = {}): void {
   const { active } = log.segments;
   if (active.baseOffset === log.logEndOffset) return;
   log.unsyncedMarker.lowerTo(minOffset(log.flusher.recoveryPoint, active.baseOffset));
+  log.segmentGaps.add({ from: log.writtenEndOffset, to: log.logEndOffset });
   if (!deletesAll) active.deactivate();
   log.flusher.rolled(active);
   if (!deletesAll || log.producers.size > 0) log.snapshots.write(log.logEndOffset, log.producers);

@@ -17,6 +17,7 @@ export function removeSegments(log: LogState, removed: readonly LogSegment[]): v
   if (removed.length === 0) return;
   failLogOnError(log, () => {
     for (const segment of removed) segment.markDeleted();
+    log.segmentGaps.removeStale(log.segments);
   });
   for (const segment of removed) {
     segment.remove().catch((error: unknown) => {
@@ -42,11 +43,16 @@ export function truncateTo(log: LogState, to: Offset): boolean {
 function endOfBatchesBelow({ segments, logStartOffset }: LogState, to: Offset): Offset {
   const start = minOffset(logStartOffset, to);
   for (const segment of segments.all.filter(({ baseOffset }) => baseOffset < to).reverse()) {
-    const cut = segment.find(to)?.position ?? segment.size;
-    const last = cut === 0 ? undefined : [...scanHeaders(segment.file, segment.batchStartBefore(cut - 1), cut)].at(-1);
-    if (last !== undefined) return maxOffset(start, last.header.nextOffset);
+    const end = endOfBatchAt(segment, segment.find(to)?.position ?? segment.size);
+    if (end !== undefined) return maxOffset(start, end);
   }
   return start;
+}
+
+/** Returns the offset after the batch that ends at the file position `position`, or undefined for position 0. */
+function endOfBatchAt(segment: LogSegment, position: number): Offset | undefined {
+  if (position === 0) return undefined;
+  return [...scanHeaders(segment.file, segment.batchStartBefore(position - 1), position)].at(-1)?.header.nextOffset;
 }
 
 /** Implements `PartitionLog.truncateFullyAndStartAt`: removes all data and starts an empty log at `startOffset`. */
@@ -92,6 +98,7 @@ function truncateSegments(log: LogState, to: Offset): boolean {
   const end = cut === undefined ? to : minOffset(to, cut.header.baseOffset);
   if (cut !== undefined) active.truncate(cut.position, end);
   settle(log, end);
+  log.writtenEndOffset = endOfBatchAt(active, active.size) ?? active.baseOffset;
   log.snapshots.removeWhere((at) => at > end);
   // A marker that is mirrored, or whose producer has expired, leaves no producer state. Without it, its transaction is open again.
   const { size, mayHaveDropped } = log.producers;

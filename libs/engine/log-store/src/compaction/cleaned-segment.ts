@@ -1,3 +1,4 @@
+import type { Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { readBatchHeader } from '@milena/record-batch';
 import { LogSegment, type SegmentBatch } from '../segments/log-segment';
@@ -27,6 +28,7 @@ export class CleanedSegment {
   #batches: SegmentBatch[] = [];
   #waitingBytes = 0;
   #isClosed = false;
+  #endOffset: Offset;
 
   /** `like` is the first of the segments to replace. Throws DiskError. */
   constructor(
@@ -36,6 +38,12 @@ export class CleanedSegment {
   ) {
     this.#discard();
     this.#segment = new LogSegment(disk, like.dir, like.baseOffset, like.createdAt, CLEANED);
+    this.#endOffset = like.baseOffset;
+  }
+
+  /** The offset after the last batch, or the base offset if there is none. */
+  get endOffset(): Offset {
+    return this.#endOffset;
   }
 
   get size(): number {
@@ -44,8 +52,10 @@ export class CleanedSegment {
 
   /** Appends a copy of a batch. */
   append(batch: Buffer): void {
+    const header = readBatchHeader(batch);
     this.#waiting.push(Buffer.from(batch));
-    this.#batches.push(readBatchHeader(batch));
+    this.#batches.push(header);
+    this.#endOffset = header.nextOffset;
     this.#waitingBytes += batch.length;
     if (this.#waitingBytes >= WRITE_BYTES) this.#write();
   }

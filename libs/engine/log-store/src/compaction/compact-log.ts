@@ -59,12 +59,10 @@ export async function compactLog(
           // The log may have changed between the last check of `cleanSegments` and this continuation.
           run.check(group);
           log.purgeMarker.raiseTo(filter.purgeOffset);
-          log.gapMarker.raiseTo(
-            log.segments.endOf(
-              log.segments.all.findLastIndex((each) => group.includes(each)),
-              log.logEndOffset,
-            ),
-          );
+          const last = log.segments.all.findLastIndex((each) => group.includes(each));
+          const end = log.segments.endOf(last, log.logEndOffset);
+          log.gapMarker.raiseTo(end);
+          log.segmentGaps.add({ from: cleaned.endOffset, to: end });
         } catch (error) {
           await cleaned.abandon();
           throw error;

@@ -25,6 +25,7 @@ export function swapIn(log: LogState, replaced: readonly LogSegment[]): void {
     log.superseded.add(replaced);
     renameFiles(disk, dir, baseOffset, SWAP, '');
     log.segments.replace(replaced, new LogSegment(disk, dir, baseOffset, createdAt));
+    log.segmentGaps.removeStale(log.segments);
   });
   log.flusher.directoryChanged();
 }

@@ -1,6 +1,6 @@
-import { NO_TIMESTAMP } from '@milena/model';
+import { NO_TIMESTAMP, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import type { BatchView } from '@milena/record-batch';
+import type { BatchHeader, BatchView } from '@milena/record-batch';
 import { LogSegment, type SegmentBatch } from '../segments/log-segment';
 import { failLogOnError } from '../truncate-log';
 import type { CorruptRange } from './corrupt-range';
@@ -54,6 +54,7 @@ export async function rewriteSegment(
     await disk.fsyncDirectory(dir);
     reader.check();
     if (!log.segments.isClosed(segment)) throw new ScanInterrupted('the segment became the active one');
+    log.segmentGaps.add({ from: writer.endOffset, to: reader.end });
   } catch (error) {
     discard();
     throw error;
@@ -93,6 +94,8 @@ class SegmentWriter {
   readonly target: LogSegment;
   /** The corrupt ranges that were copied unchanged, at their new positions. */
   readonly remaining: CorruptRange[] = [];
+  /** The offset after what was written. A compacted copy may end below the batches that it replaces. */
+  endOffset: Offset;
   #buffers: Buffer[] = [];
   #batches: SegmentBatch[] = [];
   #bufferedBytes = 0;
@@ -100,6 +103,7 @@ class SegmentWriter {
   constructor(private readonly reader: SegmentReader) {
     const { dir, baseOffset, createdAt } = reader.segment;
     this.target = new LogSegment(reader.log.options.disk, dir, baseOffset, createdAt, REPAIRED);
+    this.endOffset = baseOffset;
   }
 
   /** Writes the content of the new segment. Resolves to the corrupt ranges that it no longer has. */
@@ -140,6 +144,7 @@ class SegmentWriter {
 
   async #retain(range: CorruptRange): Promise<void> {
     this.remaining.push({ ...range, position: this.target.size + this.#bufferedBytes });
+    this.endOffset = range.upTo;
     this.#write();
     for (let done = 0; done < range.bytes; done += CHUNK_BYTES) {
       const bytes = await this.reader.bytes(range.position + done, Math.min(CHUNK_BYTES, range.bytes - done));
@@ -150,9 +155,10 @@ class SegmentWriter {
     }
   }
 
-  #add(bytes: Buffer, batch: SegmentBatch): void {
+  #add(bytes: Buffer, batch: BatchHeader): void {
     this.#buffers.push(bytes);
     this.#batches.push(batch);
+    this.endOffset = batch.nextOffset;
     this.#bufferedBytes += bytes.length;
     if (this.#bufferedBytes >= CHUNK_BYTES) this.#write();
   }
