@@ -27,6 +27,8 @@ async function restartOneByOne(cluster, ids) {
     cluster.signal('controller', id, 'SIGTERM');
     await cluster.exited('controller', id, 20_000);
     cluster.restart('controller', id);
+    // The leader still reports the lag of the stopped process, which would pass for a voter that has caught up.
+    await cluster.isReady('controller', id, 60_000);
   }
   await untilQuorum('all voters to be level', cluster, ids, level(ids));
 }
