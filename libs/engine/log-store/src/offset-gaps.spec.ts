@@ -153,13 +153,14 @@ describe('after a truncation inside an offset gap', () => {
   });
 });
 
-it('a truncation at the end of a batch leaves no marker', () => {
+it('a log without gaps has no marker after a truncation and a recovery', () => {
   const disk = createMemoryDisk();
   const log = open(disk);
   append(log, 0, 2, 4);
   log.truncateTo(at(4));
   append(log, 4);
-  expect(markersOf(disk)).toEqual([]);
+  afterKill(disk);
+  expect(disk.list(DIR).filter((name) => /^(gaps|skipped)-/.test(name))).toEqual([]);
 });
 
 it('a killed process retains a batch that follows a truncation inside a gap in the same segment', () => {
