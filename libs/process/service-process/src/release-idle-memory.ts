@@ -18,8 +18,8 @@ type Collect = (options: {
 
 /**
  * Returns heap memory to the operating system after a burst of load. V8 does not collect while nothing is allocated, so
- * an idle process would hold its peak heap forever. When the process is idle and its heap is much larger than after the
- * last release, this forces one full GC. The pause is tens of milliseconds, because heaps with much live data are
+ * an idle process would hold its peak heap forever. When the process is idle and its heap has been much larger than after
+ * the last release, this forces one full GC. The pause is tens of milliseconds, because heaps with much live data are
  * skipped. The timer does not keep the process alive.
  */
 export function releaseIdleMemory(

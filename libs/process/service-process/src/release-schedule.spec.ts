@@ -34,10 +34,19 @@ describe('the schedule for releasing idle memory', () => {
     expect(releases(100, 400, alternating)).toEqual([5, 45, 85]);
   });
 
-  it('skips a busy process, a small gain, and a heap whose pause would be long', () => {
+  it('releases once after a burst whose heap V8 has already shrunk', () => {
     const schedule = new ReleaseSchedule(REST);
-    expect(schedule.isDue({ nowMs: 0, utilization: BUSY, ...LARGE })).toBe(false);
+    const shrunk = { utilization: IDLE, heapBytes: REST, oldBytes: REST };
+    schedule.isDue({ nowMs: 0, utilization: BUSY, ...LARGE });
+    expect(schedule.isDue({ nowMs: LOOK_MS, ...shrunk })).toBe(true);
+    schedule.released({ nowMs: LOOK_MS, pauseMs: 50, heapBytes: REST });
+    expect(schedule.isDue({ nowMs: 3_600_000, ...shrunk })).toBe(false);
+  });
+
+  it('skips a small gain, a busy process, and a heap whose pause would be long', () => {
+    const schedule = new ReleaseSchedule(REST);
     expect(schedule.isDue({ nowMs: 0, utilization: IDLE, heapBytes: REST + MIB, oldBytes: REST })).toBe(false);
+    expect(schedule.isDue({ nowMs: 0, utilization: BUSY, ...LARGE })).toBe(false);
     expect(schedule.isDue({ nowMs: 0, utilization: IDLE, ...LARGE, oldBytes: 500 * MIB })).toBe(false);
     expect(schedule.isDue({ nowMs: 0, utilization: IDLE, ...LARGE })).toBe(true);
   });

@@ -33,6 +33,8 @@ export class ReleaseSchedule {
   #notBeforeMs = -Infinity;
   #quietWaitMs = QUIET_WAIT_MS;
   #quietUntilMs = -Infinity;
+  /** The largest heap since the last release. V8 may shrink the heap itself, but then returns less memory than a release. */
+  #peakBytes = 0;
 
   constructor(
     /** The heap size at start-up or after the last release. */
@@ -41,18 +43,20 @@ export class ReleaseSchedule {
 
   /** Whether to force a GC now. */
   isDue({ nowMs, utilization, heapBytes, oldBytes }: HeapSample): boolean {
+    this.#peakBytes = Math.max(this.#peakBytes, heapBytes);
     if (utilization >= IDLE_UTILIZATION) {
       this.#quietWaitMs = QUIET_WAIT_MS;
       this.#quietUntilMs = -Infinity;
       return false;
     }
     if (nowMs < this.#notBeforeMs || nowMs < this.#quietUntilMs) return false;
-    return heapBytes > this.restBytes + EXCESS_BYTES && oldBytes <= OLD_BYTES_MAX;
+    return this.#peakBytes > this.restBytes + EXCESS_BYTES && oldBytes <= OLD_BYTES_MAX;
   }
 
   /** Records a forced GC that has just finished. */
   released({ nowMs, pauseMs, heapBytes }: { nowMs: number; pauseMs: number; heapBytes: number }): void {
     this.restBytes = heapBytes;
+    this.#peakBytes = heapBytes;
     this.#notBeforeMs = nowMs + INTERVAL_PER_PAUSE * pauseMs;
     this.#quietUntilMs = nowMs + this.#quietWaitMs;
     this.#quietWaitMs = Math.min(QUIET_WAIT_MS_MAX, 2 * this.#quietWaitMs);
