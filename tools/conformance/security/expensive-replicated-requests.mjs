@@ -3,7 +3,6 @@ import { startCluster } from '../harness/cluster.mjs';
 import { createStallMeter, slowdown, stallTable } from '../harness/event-loop-stalls.mjs';
 import { replicatedRequests } from '../harness/expensive-requests/replicated-requests.mjs';
 import { expect } from '../harness/process.mjs';
-import { ACCEPTED_STALLS_MS } from '../harness/request-costs/accepted-stalls.mjs';
 import { kafkaConnection } from '../harness/request-costs/kafka-connection.mjs';
 
 export const title =
@@ -25,8 +24,7 @@ const set = [
   'super.users=User:ANONYMOUS',
 ];
 
-/** Sends the requests to a new cluster, and returns the longest stall and the limit of each. */
-async function measureStalls() {
+export async function run(note) {
   const protocol = await loadSource('libs/format/kafka-protocol/src/index.ts');
   const meter = createStallMeter();
   const cluster = await startCluster({ controllers: 1, brokers: 2, set, env: meter.env });
@@ -35,30 +33,16 @@ async function measureStalls() {
     const connection = await kafkaConnection(cluster.listener('broker', leader, 'PLAINTEXT'));
     const rows = [];
     for (const request of replicatedRequests({ protocol, connection, leader, follower })) {
-      // Most requests change the cluster for the next ones, so they cannot be repeated on it.
+      // Most requests change the cluster for the next ones, so they cannot be repeated.
       const measured = await meter.measure(cluster, { ...request, tries: 1 });
-      const limitMs = Math.max(STALL_MS_MAX, ACCEPTED_STALLS_MS[request.api] ?? 0) * slowdown();
-      rows.push({ ...request, ...measured, limitMs });
+      rows.push({ ...request, ...measured, limitMs: STALL_MS_MAX * slowdown() });
     }
+    for (const line of stallTable(rows).split('\n')) note(line);
     connection.close();
-    return rows;
+    const tooLong = rows.filter(({ stallMs, limitMs }) => stallMs > limitMs);
+    expect(tooLong.length === 0, `requests hold an event loop for too long:\n${stallTable(tooLong)}`);
   } finally {
     await cluster.stop();
     meter.close();
   }
-}
-
-const isTooLong = ({ stallMs, limitMs }) => stallMs > limitMs;
-
-export async function run(note) {
-  let rows = await measureStalls();
-  // A major garbage collection can fall into any request, so a stall must repeat to count, as in the other cases.
-  if (rows.some(isTooLong)) {
-    note(`measuring again, because of:\n${stallTable(rows.filter(isTooLong))}`);
-    const again = await measureStalls();
-    rows = rows.map((row, index) => (isTooLong(row) ? again[index] : row));
-  }
-  for (const line of stallTable(rows).split('\n')) note(line);
-  const tooLong = rows.filter(isTooLong);
-  expect(tooLong.length === 0, `requests hold an event loop for too long:\n${stallTable(tooLong)}`);
 }
