@@ -316,11 +316,11 @@ class LogLoader {
     this.#scanned.push(segment);
     let validBytes = 0;
     let end = segment.baseOffset;
-    let lastGapEnd = ZERO_OFFSET;
+    let gapsEnd = ZERO_OFFSET;
     for (const { header, position } of scanValidBatches(segment.file, segment.baseOffset)) {
       if (recoveryRules?.accepts(header, { offset: end, epoch: this.#epoch }) === false) break;
       if (hasMovedUp(segment, { header, position }, this.#surroundings(end, next))) break;
-      if (header.baseOffset > end) lastGapEnd = header.nextOffset;
+      if (header.baseOffset > end) gapsEnd = header.nextOffset;
       segment.indexBatch(header, position, config.indexIntervalBytes);
       if (takesEpochs) this.#epochRebuilder.add(header);
       validBytes = position + header.sizeInBytes;
@@ -329,7 +329,7 @@ class LogLoader {
     }
     this.#end = end;
     // A power failure may have lost the marker, and a truncation may remove the batch that has confirmed a gap.
-    this.#gapMarker.raiseTo(lastGapEnd);
+    this.#gapMarker.raiseTo(gapsEnd);
     const invalidBytes = segment.size - validBytes;
     if (invalidBytes === 0) return true;
     rejectUnsupported(segment, validBytes, { isDurable: cleanShutdown || end < this.#recoveryPoint, next });
