@@ -15,6 +15,11 @@ import { isAlive, processesIn, resourcesOf, signalAll } from './processes.mjs';
 const STOP_TIMEOUT_MS = 45_000;
 /** The default of `broker.node.id.step`. */
 const NODE_ID_STEP = 1000;
+/**
+ * Real controllers have their own cores. Here the active one responds to 18 nodes that share two cores with it. At the
+ * same priority it needs a tenth of a core, but waits for it so long that cluster health reports a saturated event loop.
+ */
+const CONTROLLER_PRIORITY = ['nice', '-n', '-5'];
 
 export class Node {
   /** @type {import('node:child_process').ChildProcess | undefined} */
@@ -62,7 +67,8 @@ export class Node {
   start() {
     if (this.isRunning) return;
     const { argv, env } = this.#system.commandOf(this);
-    const [program, ...args] = onHost(this.host, ...argv);
+    const priority = this.role === 'controller' ? CONTROLLER_PRIORITY : [];
+    const [program, ...args] = onHost(this.host, ...priority, ...argv);
     const clock = { LD_PRELOAD: clockOffsetLibrary, CLOCK_OFFSET_FILE: join(this.directory, 'clock') };
     const child = spawn(program, args, { cwd: this.directory, env: { PATH: process.env.PATH, ...clock, ...env } });
     let lastLine = '';
