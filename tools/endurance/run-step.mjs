@@ -1,5 +1,5 @@
 // Runs one step of the schedule, and waits until the cluster and the clients have recovered from it.
-import { ACKS_1_TOPIC } from './clients/workload.mjs';
+import { ACKS_1_TOPIC, PAUSE_MS, QUIET_PAUSE_MS } from './clients/workload.mjs';
 import { EVENTS, isolatedBrokerIds, partitionsAtRisk } from './events/events.mjs';
 import { DISTURBANCES } from './history.mjs';
 import { describeEvent } from './schedule.mjs';
@@ -21,7 +21,7 @@ import { sleepSeconds, waitFor } from './wait-for.mjs';
  * @typedef {object} Run
  * @property {import('./cluster/cluster.mjs').Cluster} cluster
  * @property {import('./history.mjs').History} history
- * @property {{ flows: string[] }} clients
+ * @property {{ flows: string[], send: (command: string) => void }} clients
  * @property {Period[]} timeline
  * @property {(line: string) => void} print
  */
@@ -149,7 +149,8 @@ async function deleteStrayDirectories({ cluster, history, print }) {
 
 /** @param {Run} run */
 async function runQuietPeriod(run, seconds) {
-  const { cluster, history } = run;
+  const { cluster, history, clients } = run;
+  clients.send(`pause-ms ${QUIET_PAUSE_MS}`);
   await deleteStrayDirectories(run);
   await waitFor(() => {
     const recent = DISTURBANCES.flatMap((type) => history.of(type).slice(-1)).find(
@@ -166,6 +167,7 @@ async function runQuietPeriod(run, seconds) {
     for (const node of cluster.nodes)
       history.add({ type: 'sample', client: node.name, at: Date.now(), role: node.role, ...node.measure() });
   });
+  clients.send(`pause-ms ${PAUSE_MS}`);
 }
 
 /**

@@ -1,7 +1,7 @@
 """Runs the librdkafka clients of workload.mjs, each in a thread: clients.py WORKLOAD.json.
 
-They behave like the Java clients, print their history, and read the command "stop-writing" from stdin. All timeouts but
-message.timeout.ms are the defaults.
+They behave like the Java clients, print their history, and read the commands "pause-ms N" and "stop-writing" from stdin.
+All timeouts but message.timeout.ms are the defaults.
 """
 import faulthandler
 import json
@@ -21,7 +21,7 @@ from send_offsets import blocked_producers, send_offsets
 
 workload = json.loads(Path(sys.argv[1]).read_text())
 stopped_writing = threading.Event()
-ROUND_SECONDS = 0.5
+pause_seconds = workload["pauseMs"] / 1000
 RECORDS_PER_ROUND = 6
 FAILURES = (KafkaException, BufferError, TimeoutError)
 LETTERS = random.randbytes(1_000_000).hex().encode()
@@ -127,7 +127,7 @@ class Client:
                 self.round()
             except FAILURES as error:
                 record("error", self.name, message=str(error))
-                time.sleep(ROUND_SECONDS)
+                time.sleep(pause_seconds)
 
 
 class ProducerClient(Client):
@@ -148,7 +148,7 @@ class ProducerClient(Client):
         for _ in range(RECORDS_PER_ROUND):
             self.sequence += 1
             self.send(self.sequence - 1)
-        ends = time.monotonic() + ROUND_SECONDS
+        ends = time.monotonic() + pause_seconds
         while time.monotonic() < ends:
             self.producer.poll(max(0.001, ends - time.monotonic()))
 
@@ -190,7 +190,7 @@ class ConsumerClient(Client):
         _, offsets = self.poll()
         if offsets:
             self.committed(self.consumer.commit(offsets=offsets, asynchronous=False))
-        time.sleep(ROUND_SECONDS)
+        time.sleep(pause_seconds)
 
 
 class PipelineClient(Client):
@@ -210,7 +210,7 @@ class PipelineClient(Client):
             messages, offsets = self.poll()
             if messages:
                 self.copy(messages, offsets)
-            time.sleep(ROUND_SECONDS)
+            time.sleep(pause_seconds)
         except FAILURES:
             self.producer = None
             raise
@@ -252,6 +252,8 @@ for definition in workload["clients"]:
         # Dozens of TLS and SCRAM handshakes at once would time out on two cores.
         time.sleep(1)
 for command in sys.stdin:
+    if command.startswith("pause-ms "):
+        pause_seconds = int(command.split()[1]) / 1000
     if command.strip() == "stop-writing":
         stopped_writing.set()
 os._exit(0)

@@ -9,7 +9,7 @@ import { javaClassPath } from '../prerequisites.mjs';
 import { callGateway, GATEWAY_FLOW } from './call-gateway.mjs';
 import { produceValidated, VALIDATED_FLOW } from './produce-validated.mjs';
 import { registerSchemas } from './register-schemas.mjs';
-import { CLIENTS, COMMITTING_GROUPS, flowsOf, TOPICS } from './workload.mjs';
+import { CLIENTS, COMMITTING_GROUPS, flowsOf, PAUSE_MS, TOPICS } from './workload.mjs';
 
 /**
  * Real clients have their own cores. Here they would take the CPU from the nodes just when these need it: after a fault,
@@ -56,6 +56,7 @@ function writeWorkload(cluster, name, clients) {
     zookeeper: shim === undefined ? undefined : `${shim.host.address}:2181`,
     topics: TOPICS,
     groups: COMMITTING_GROUPS,
+    pauseMs: PAUSE_MS,
     clients,
   };
   writeFileSync(path, JSON.stringify(workload));
@@ -97,7 +98,7 @@ export function startClients({ cluster, history, logs }) {
     ],
     auditSchemas: schemas.audit,
     producerCount: clients.filter(({ kind }) => kind === 'producer').length,
-    /** @param {'stop-writing' | 'audit'} command */
+    /** @param {`pause-ms ${number}` | 'stop-writing' | 'audit'} command */
     send: (command) => programs.forEach(({ stdin }) => stdin.write(`${command}\n`)),
     /** Makes the programs log the stack of every thread. */
     logStacks: () => programs.forEach((program) => program.kill('SIGQUIT')),

@@ -6,6 +6,11 @@ const SMALL_SEGMENTS = { 'segment.bytes': 2 * MiB, 'segment.ms': 30_000, 'file.d
 /** For a topic that retains all records. Each segment has open files, whose growth would look like a leak. */
 const FEW_SEGMENTS = { 'segment.bytes': 2 * MiB };
 
+/** How long each client pauses between two rounds of its work. At this pace, the run uses all of two cores. */
+export const PAUSE_MS = 500;
+/** The pause in a quiet period. Nodes that have no core to spare are not quiet: cluster health reports their event loops. */
+export const QUIET_PAUSE_MS = 2_000;
+
 /** The topic with `acks=1`. It has fewer partitions than a machine has brokers, so that some brokers allow fast fencing. */
 export const ACKS_1_TOPIC = 'app.metrics';
 export const COMPACTED_TOPIC = 'app.table';

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Runs the Java clients of workload.mjs, each in a thread: {@code Clients WORKLOAD.json}. It prints their history, and reads
- * the commands "stop-writing" and "audit" from stdin.
+ * the commands "pause-ms N", "stop-writing" and "audit" from stdin.
  */
 public class Clients {
     /** A client. An exception ends one round, and the next round follows after a pause. */
@@ -18,9 +18,11 @@ public class Clients {
 
     static JsonNode workload;
     static volatile boolean isWriting = true;
+    private static volatile long pauseMs;
 
     public static void main(String[] args) throws Exception {
         workload = new ObjectMapper().readTree(new File(args[0]));
+        pauseMs = workload.get("pauseMs").asLong();
         for (JsonNode definition : workload.get("clients")) {
             String name = definition.get("name").asText();
             if (!definition.get("library").asText().equals("java")) continue;
@@ -30,6 +32,7 @@ public class Clients {
         }
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in));
         for (String command = commands.readLine(); command != null; command = commands.readLine()) {
+            if (command.startsWith("pause-ms ")) pauseMs = Long.parseLong(command.split(" ")[1]);
             if (command.equals("stop-writing")) isWriting = false;
             if (command.equals("audit")) Audit.run();
         }
@@ -58,7 +61,7 @@ public class Clients {
                 } catch (Exception error) {
                     History.error(name, error);
                 }
-                sleep(500);
+                sleep(pauseMs);
             }
         }, name).start();
     }
