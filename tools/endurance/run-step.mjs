@@ -21,7 +21,7 @@ import { sleepSeconds, waitFor } from './wait-for.mjs';
  * @typedef {object} Run
  * @property {import('./cluster/cluster.mjs').Cluster} cluster
  * @property {import('./history.mjs').History} history
- * @property {{ flows: string[], send: (command: string) => void }} clients
+ * @property {{ flows: string[], setPause: (ms: number) => void }} clients
  * @property {Period[]} timeline
  * @property {(line: string) => void} print
  */
@@ -150,7 +150,7 @@ async function deleteStrayDirectories({ cluster, history, print }) {
 /** @param {Run} run */
 async function runQuietPeriod(run, seconds) {
   const { cluster, history, clients } = run;
-  clients.send(`pause-ms ${QUIET_PAUSE_MS}`);
+  clients.setPause(QUIET_PAUSE_MS);
   await deleteStrayDirectories(run);
   await waitFor(() => {
     const recent = DISTURBANCES.flatMap((type) => history.of(type).slice(-1)).find(
@@ -167,7 +167,7 @@ async function runQuietPeriod(run, seconds) {
     for (const node of cluster.nodes)
       history.add({ type: 'sample', client: node.name, at: Date.now(), role: node.role, ...node.measure() });
   });
-  clients.send(`pause-ms ${PAUSE_MS}`);
+  clients.setPause(PAUSE_MS);
 }
 
 /**

@@ -3,15 +3,14 @@ import { Agent } from 'node:https';
 import { setTimeout as delay } from 'node:timers/promises';
 import { SchemaLedger } from '../../conformance/harness/schema-ledger.mjs';
 
-const PAUSE_MS = 1_000;
-
 /**
  * Starts one client for each instance. `flows` are those of history.mjs in which they make progress, and `audit` stops them
  * and checks all instances against all responses.
  * @param {import('../cluster/cluster.mjs').Cluster} cluster
  * @param {import('../history.mjs').History} history
+ * @param {() => number} intervalMs The current time between the starts of two rounds.
  */
-export function registerSchemas(cluster, history) {
+export function registerSchemas(cluster, history, intervalMs) {
   const agent = new Agent({ keepAlive: true });
   const nodes = cluster.withRole('registry');
   const instances = nodes.map(({ host }) => async (method, path, json) => {
@@ -36,7 +35,7 @@ export function registerSchemas(cluster, history) {
         history.report('error', names[index], error.message);
       }
       // The clients begin their rounds together, so that their writes conflict.
-      await delay(PAUSE_MS - (Date.now() % PAUSE_MS));
+      await delay(intervalMs() - (Date.now() % intervalMs()));
     }
   });
   return {

@@ -89,7 +89,10 @@ export function startClients({ cluster, history, logs }) {
     });
   const programs = [start('java-clients', JAVA_CLIENTS), start('librdkafka-clients', LIBRDKAFKA_CLIENTS)];
   const stops = hasGateway ? [callGateway(cluster, history), produceValidated(cluster, history)] : [];
-  const schemas = registerSchemas(cluster, history);
+  let pauseMs = PAUSE_MS;
+  const schemas = registerSchemas(cluster, history, () => 2 * pauseMs);
+  /** @param {`pause-ms ${number}` | 'stop-writing' | 'audit'} command */
+  const send = (command) => programs.forEach(({ stdin }) => stdin.write(`${command}\n`));
   return {
     flows: [
       ...new Set(clients.flatMap(flowsOf)),
@@ -98,8 +101,12 @@ export function startClients({ cluster, history, logs }) {
     ],
     auditSchemas: schemas.audit,
     producerCount: clients.filter(({ kind }) => kind === 'producer').length,
-    /** @param {`pause-ms ${number}` | 'stop-writing' | 'audit'} command */
-    send: (command) => programs.forEach(({ stdin }) => stdin.write(`${command}\n`)),
+    send,
+    /** Sets the pause between two rounds of the client programs. The writers of schemas change their pace with it. */
+    setPause(ms) {
+      pauseMs = ms;
+      send(`pause-ms ${ms}`);
+    },
     /** Makes the programs log the stack of every thread. */
     logStacks: () => programs.forEach((program) => program.kill('SIGQUIT')),
     stop() {

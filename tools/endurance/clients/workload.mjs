@@ -6,7 +6,7 @@ const SMALL_SEGMENTS = { 'segment.bytes': 2 * MiB, 'segment.ms': 30_000, 'file.d
 /** For a topic that retains all records. Each segment has open files, whose growth would look like a leak. */
 const FEW_SEGMENTS = { 'segment.bytes': 2 * MiB };
 
-/** How long each client pauses between two rounds of its work. At this pace, the run uses all of two cores. */
+/** How long each Java or librdkafka client pauses between two rounds of its work. At this pace, the run uses all of two cores. */
 export const PAUSE_MS = 500;
 /** The pause in a quiet period. Nodes that have no core to spare are not quiet: cluster health reports their event loops. */
 export const QUIET_PAUSE_MS = 2_000;
