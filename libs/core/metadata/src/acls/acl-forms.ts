@@ -10,6 +10,7 @@ export type NumberedAcl = Omit<Acl, AclEnumField> & Readonly<Record<AclEnumField
 
 type GivenAcl = Omit<Acl, AclEnumField> & Readonly<Record<AclEnumField, number | string>>;
 
+const ENUM_FIELDS = Object.keys(ACL_CODES) as readonly AclEnumField[];
 /** Maximum combined length of an ACL's resource name, principal and host. */
 const CHARACTERS_MAX = 2_000;
 const IPV4_MAPPED_PREFIX = '0,0,0,0,0,0,0,0,0,0,255,255';
@@ -40,17 +41,26 @@ export function parseKafkaAcl(given: NumberedAcl): Result<Acl> {
 
 function aclOf(given: GivenAcl, codes: AclCodes): Result<Acl> {
   const { resourceName, principal, host } = given;
-  const acl: Record<string, string> = { resourceName, principal, host };
-  for (const [field, words] of Object.entries(codes)) {
-    const value = given[field as AclEnumField];
-    const text = typeof value === 'string' ? value.toUpperCase().replaceAll('-', '_') : value;
-    const [word] = Object.entries<number>(words).find((entry) => entry.includes(text)) ?? [];
-    if (word === undefined)
-      return failure('INVALID_REQUEST', `${field} must be one of ${Object.keys(words).join(', ')}`);
-    acl[field] = word;
-  }
+  const acl = {
+    resourceName,
+    principal,
+    host,
+    resourceType: enumName(codes.resourceType, given.resourceType),
+    patternType: enumName(codes.patternType, given.patternType),
+    operation: enumName(codes.operation, given.operation),
+    permissionType: enumName(codes.permissionType, given.permissionType),
+  };
+  const unknown = ENUM_FIELDS.find((field) => acl[field] === undefined);
+  if (unknown !== undefined)
+    return failure('INVALID_REQUEST', `${unknown} must be one of ${Object.keys(codes[unknown]).join(', ')}`);
   const problem = problemOf(acl as Acl);
   return problem === undefined ? success(acl as Acl) : failure('INVALID_REQUEST', problem);
+}
+
+/** Finds an enum name by its code or by any spelling. Every node calls this four times for each ACL that it replays. */
+function enumName(codes: Readonly<Record<string, number>>, given: number | string): string | undefined {
+  const spelled = typeof given === 'string' ? given.toUpperCase().replaceAll('-', '_') : undefined;
+  return Object.keys(codes).find((name) => name === spelled || codes[name] === given);
 }
 
 /** Parses an ACL from a metadata record or from another node. Throws MalformedInput if it is invalid. */
