@@ -114,7 +114,7 @@ export const CLIENT_RECORD_TYPES: RecordTypes<ClientRecord, ClientDraft> = {
     ),
     replay: (draft, record) => {
       const { type: _type, ...credential } = record;
-      draft.scramCredentials = draft.scramCredentials.set(scramCredentialKey(credential), credential);
+      draft.scramCredentials = draft.scramCredentials.asMutable().set(scramCredentialKey(credential), credential);
       draft.clientRecords.push(record);
     },
   },
@@ -147,7 +147,7 @@ export const CLIENT_RECORD_TYPES: RecordTypes<ClientRecord, ClientDraft> = {
     replay: (draft, record) => {
       const { type: _type, ...acl } = record;
       const key = aclKey(acl);
-      draft.acls = draft.acls.set(key, acl);
+      draft.acls = draft.acls.asMutable().set(key, acl);
       draft.mirroredAcls = draft.mirroredAcls.delete(key);
       draft.clientRecords.push(record);
     },
@@ -161,7 +161,7 @@ export const CLIENT_RECORD_TYPES: RecordTypes<ClientRecord, ClientDraft> = {
     ),
     replay: (draft, record) => {
       const key = aclKey(record);
-      draft.acls = draft.acls.delete(key);
+      draft.acls = draft.acls.asMutable().delete(key);
       draft.mirroredAcls = draft.mirroredAcls.delete(key);
       draft.clientRecords.push(record);
     },

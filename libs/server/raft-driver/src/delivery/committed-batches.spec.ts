@@ -17,7 +17,7 @@ function firstChunkLength(sizes: readonly number[]): number {
 
 describe('a chunk of committed batches', () => {
   it('has a bounded number of records, however small they are', () => {
-    expect(firstChunkLength([1000, 1000, 1000])).toBe(2);
+    expect(firstChunkLength([500, 500, 500])).toBe(2);
   });
 
   it('has one batch that exceeds the bound by itself', () => {

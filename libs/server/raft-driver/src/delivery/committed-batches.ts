@@ -10,8 +10,11 @@ import type { RaftTracing } from '../tracing/raft-tracing';
  * Bytes of the log that are delivered to one listener before yielding to the event loop: about 2,000 partition records.
  */
 const CHUNK_BYTES = 256 * 1024;
-/** Records in a chunk of several batches. A leader change is a small record, but costs a broker more than most. */
-const CHUNK_RECORDS = 2_000;
+/**
+ * Records in a chunk of several batches. A leader change is a small record, but costs a broker more than most. One turn of
+ * the event loop can deliver two chunks, after a timer and after a fetch response, and garbage collection can triple its time.
+ */
+const CHUNK_RECORDS = 1_000;
 
 /** A committed batch of the log, decoded once and shared by all listeners. */
 export class DeliveredBatch {
