@@ -39,11 +39,12 @@ export function SubjectLink({
   return <Link href={subjectPath(id, 'subject', version === undefined ? {} : { version: `${version}` })}>{id}</Link>;
 }
 
-/** Links a resource name such as `topics/orders/partitions/0`, `brokers/1` or `nodes/101`. Other names stay text. */
+/** Links a resource name such as `topics/orders/partitions/0` or `brokers/1`. Other names stay text. */
 export function ResourceLink({ name }: { readonly name: string }): ReactNode {
   const [collection, id = '', , partition] = name.split('/');
   if (collection === 'brokers') return <Link href={`/brokers/${encodeURIComponent(id)}`}>Broker {id}</Link>;
-  if (collection === 'nodes') return <Link href="/quorum">Node {id}</Link>;
+  // The name of a node does not tell its role, and a gateway or a schema registry has no page.
+  if (collection === 'nodes') return <span>Node {id}</span>;
   if (collection === 'mirrorLinks') return <Link href={`/mirrors/${encodeURIComponent(id)}`}>Link {id}</Link>;
   if (collection !== 'topics') return name;
   return <Link href={`/topics/${encodeURIComponent(id)}`}>{partition === undefined ? id : `${id}-${partition}`}</Link>;
