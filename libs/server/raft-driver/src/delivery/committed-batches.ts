@@ -12,7 +12,7 @@ import type { RaftTracing } from '../tracing/raft-tracing';
 const CHUNK_BYTES = 256 * 1024;
 /**
  * Records in a chunk of several batches. A leader change is a small record, but costs a broker more than most. One turn of
- * the event loop can deliver two chunks, after a timer and after a fetch response, and garbage collection can triple its time.
+ * the event loop can deliver two chunks: one after a timer, and one after a fetch response.
  */
 const CHUNK_RECORDS = 1_000;
 
