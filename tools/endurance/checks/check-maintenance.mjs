@@ -3,8 +3,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { COMPACTED_TOPIC, LARGE_TOPIC } from '../clients/workload.mjs';
 
-/** In a shorter run, the logs may not have grown enough. Retention needs six minutes at the full pace of the clients. */
-const RUN_MS_MIN = 10 * 60_000;
+/** In a shorter run, the logs may not have grown enough. */
+const RUN_MS_MIN = 8 * 60_000;
 const SNAPSHOT_AFTER_BOOTSTRAP = /^0*[1-9]\d*-\d+\.checkpoint$/;
 
 /**
