@@ -66,6 +66,8 @@ public class Settings {
         settings.put("request.timeout.ms", "2000");
         settings.put("default.api.timeout.ms", "5000");
         settings.put("socket.connection.setup.timeout.ms", "3000");
+        // By default, Admin learns of a broker that has returned only after five minutes. It may be the last one by then.
+        settings.put("metadata.max.age.ms", "2000");
         return settings;
     }
 
