@@ -5,7 +5,7 @@ import { runStages } from './run-stages.mjs';
 import { fullStages, gateStages, REPORTS } from './stages.mjs';
 
 const USAGE = `Usage:
-  .ci/run [STAGE...]          the gate (at most 45 minutes on two cores), or some of its stages
+  .ci/run [STAGE...]          the gate (45 to 60 minutes on two cores), or some of its stages
   .ci/run full [PART...]      every test, or some parts; each part takes about an hour or less
   .ci/run [full] --list       print the commands and conformance cases instead of running them
   .ci/run [full] --parts      print the names of the stages or parts as a JSON array

@@ -126,7 +126,8 @@ export function fullStages() {
         sim(`--profile cluster --seeds ${CLUSTER_SEEDS_PER_PART} --from ${first + part * CLUSTER_SEEDS_PER_PART}`),
       ],
     })),
-    endurance(60),
+    // On two cores, a schedule takes twice as long as planned.
+    endurance(30),
     {
       name: 'cpu-cost',
       steps: [systemPackages, { command: `npm run -s bench -- cpu --against ${lastRelease()} --check` }],

@@ -16,7 +16,7 @@ const USAGE = `Usage: npm run endurance -- [options]
 
 Runs real clients against a secured cluster while faults happen, and checks their histories. Needs root.
 
-  --minutes N      planned length of the schedule (default: 10); slow recoveries make the run longer
+  --minutes N      planned length of the schedule (default: 10); on two cores, a run takes twice as long
   --seed S         selects the schedule (default: random)
   --system NAME    milena (default), or kafka for Apache Kafka 4.4
   --only KIND      only events of this kind; may be repeated
