@@ -60,6 +60,22 @@ describe('the backup of a cluster', () => {
     expect(cluster.uploads('metadata').at(-1)).toBe(newest);
   });
 
+  it.each(['metadata', 'schemas'])('is not failing while a former writer of %s catches up', async (part) => {
+    const cluster = await new BackupFixture().startWithTopic([1]);
+    await cluster.appendSchemas(['a', '1']);
+    await cluster.backUp(1);
+    const later = cluster.uploads(part)[0]!.replace(/\d{15}-\d{15}(-\d{14})$/, '000000000009999-000000000000099$1');
+    cluster.objectService.objects.set(`${STORE_URL}/${later}`, Buffer.alloc(1));
+    cluster.kill(1);
+    await cluster.start(1);
+    await cluster.time.advance(30_000);
+    expect(cluster.backup(1).status.error).toBe('');
+
+    // A broker that stays behind belongs to a cluster that was reset.
+    await cluster.time.advance(60_000);
+    expect(cluster.backup(1).status.error).toContain(later);
+  });
+
   it.each(['schemas', 'offsets'])('is not replaced by %s whose partition has lost records', async (part) => {
     const cluster = await new BackupFixture().startWithTopic([1]);
     await cluster.commit('billing', 1);

@@ -1,6 +1,6 @@
 import type { Plain } from '@milena/cluster-protocol';
 import { emptyImage, type MetadataDelta, type MetadataImage } from '@milena/metadata';
-import { failure, success, type Result } from '@milena/model';
+import { failure, success, type ErrorName, type Result } from '@milena/model';
 import { OBJECT_KEYS_MAX, type Timer } from '@milena/platform';
 import type { BackupStatus } from '@milena/proto/broker/broker_backup';
 import { isRestoredInPlace, type BackupContext } from '../backup-context';
@@ -20,8 +20,13 @@ import { obsoleteBackups } from './obsolete-backups';
 
 /** How often the writer looks for changes that do not wait for the interval, and repeats what has failed. */
 const CHECK_INTERVAL_MS = 5_000;
-/** A part that is still loading after this many checks is an error. */
-const LOADING_CHECKS_MAX = 12;
+/**
+ * The failures that normally end by themselves: a part is still loading, or a broker that was paused or restarted has
+ * not learned yet that another one has become the writer.
+ */
+const TRANSIENT_ERRORS: readonly ErrorName[] = ['COORDINATOR_LOAD_IN_PROGRESS', 'FENCED_LEADER_EPOCH'];
+/** A transient failure is reported when it has lasted for this many checks. */
+const TRANSIENT_CHECKS_MAX = 12;
 
 /** The last successful upload of a part. */
 interface Upload {
@@ -49,7 +54,7 @@ export class BackupWriter {
   /** The image that the replicas and coordinators have applied. */
   #image = emptyImage;
   #metadataChanges = 0;
-  #loadingChecks = 0;
+  #transientChecks = 0;
   #error = '';
   /** The keys of the pins of all parts, as of this broker's last listing. */
   #pins = new Set<string>();
@@ -136,19 +141,19 @@ export class BackupWriter {
     if (parts.length === 0) this.#pins.clear();
     // The report of a pin ends when an operator deletes it.
     if (this.#pins.size > 0) await (round.listing = this.#list());
-    let loading: string | undefined;
+    let transient: string | undefined;
     let error: string | undefined;
     for (const part of parts) {
       const outcome = await this.#backUp(part, round);
       if (signal.aborted) return;
       if (outcome.ok) continue;
-      if (outcome.error.code === 'COORDINATOR_LOAD_IN_PROGRESS') loading = outcome.error.message;
+      if (TRANSIENT_ERRORS.includes(outcome.error.code)) transient = outcome.error.message;
       else error ??= outcome.error.message;
       // The other parts would each wait for the same timeout.
       if (outcome.error.code === 'KAFKA_STORAGE_ERROR') break;
     }
-    this.#loadingChecks = loading === undefined ? 0 : this.#loadingChecks + 1;
-    error ??= isForced || this.#loadingChecks > LOADING_CHECKS_MAX ? loading : undefined;
+    this.#transientChecks = transient === undefined ? 0 : this.#transientChecks + 1;
+    error ??= isForced || this.#transientChecks > TRANSIENT_CHECKS_MAX ? transient : undefined;
     if (error !== undefined) this.#metrics.errors.add(1);
     if (error !== undefined && this.#error === '') platform.logger.warn('failed to upload backup', { error });
     if (error === undefined && this.#error !== '') platform.logger.info('uploading backups again');
@@ -204,7 +209,7 @@ export class BackupWriter {
       this.#pins.add(pinKey(newest));
     }
     const message = `The partition of the backup's part ${part} has lost records: it ends at offset ${position}, and its backup at ${newest.position}. The upload ${backupKey(newest)} is retained. Restore it into a new cluster, or give it up by deleting the objects below ${store.url}/backup/${part}/.`;
-    return failure('INVALID_UPDATE_VERSION', message);
+    return failure(isSuperseded ? 'FENCED_LEADER_EPOCH' : 'INVALID_UPDATE_VERSION', message);
   }
 
   /** Lists the uploads, and notes their pins. */
@@ -240,7 +245,7 @@ export class BackupWriter {
       const deleted = await store.delete([backupKey(written)], signal);
       if (!deleted.ok) return storeFailure(deleted.error);
       const message = `${store.url}/${backupKey(newest)} has newer metadata than this broker, and a restore would use it. If the cluster was reset to an earlier state, delete the objects below ${store.url}/backup/ and restart the brokers.`;
-      return failure('INVALID_UPDATE_VERSION', message);
+      return failure('FENCED_LEADER_EPOCH', message);
     }
     const own = { generation: written.generation, parts: backupParts(this.#image, this.#schemasTopic) };
     const keys = obsoleteBackups(listing.value, own).slice(0, OBJECT_KEYS_MAX).map(backupKey);
