@@ -79,6 +79,8 @@ export async function startClusterFor(side, { setup, brokers }, security) {
   while (tlsPorts.length < brokers) tlsPorts.push(await reservePort());
   const set = (keys) => ({
     ...settings(Math.min(3, brokers)),
+    // The warm-up saturates two cores with twelve brokers, and a broker that is fenced early would end the run.
+    ...(setup === 'three machines' ? { 'broker.fast.fencing.timeout.ms': '8000' } : {}),
     ...security.stores,
     ...tlsKeys(side, keys, `${host}:${tlsPorts[keys['node.id'] - 1]}`),
   });
