@@ -71,8 +71,9 @@ async function withNodes(cluster, events) {
   });
 }
 
-/** Waits until every client has completed work that it began after `since`, in epoch milliseconds. @param {Run} run */
-export function waitForClients({ history, clients }, since = Date.now()) {
+/** Waits until every client has completed work that it began after this call. @param {Run} run */
+export function waitForClients({ history, clients }) {
+  const since = Date.now();
   return waitFor(() => {
     const behind = history.behind(clients.flows, since);
     return behind.length === 0
@@ -123,9 +124,7 @@ async function runEvents(run, planned) {
       }),
     );
     period.healedAt = Date.now();
-    // The clients get their time after the cluster's: on two cores, a restart of all nodes takes most of a minute.
-    await cluster.waitUntilHealthy();
-    await waitForClients(run, period.healedAt);
+    await Promise.all([waitForClients(run), cluster.waitUntilHealthy()]);
     print(`  recovered after ${((Date.now() - period.healedAt) / 1000).toFixed(1)} s`);
   });
   await electPreferredLeaders(run);

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 /**
- * The time for each stage of the recovery from a fault: a node, the ISRs, and then the clients. With their default timeouts,
+ * The time within which the cluster and every client must recover once a fault has ended. With their default timeouts,
  * clients notice a dead connection after 30 s (Java) or 60 s (librdkafka), and groups a dead member after 45 s.
  */
 export const RECOVERY_TIMEOUT_MS = 120_000;
