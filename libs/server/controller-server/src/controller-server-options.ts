@@ -61,6 +61,7 @@ export const CONTROLLER_LIMITS = {
   recoveryDelayMs: 100,
   /** Interval between comparisons while partitions stay offline. */
   recoveryRetryMs: 1_000,
+  /** Timeout of the first DescribeReplicaLogs request for an offline partition. */
   recoveryCallTimeoutMs: 2_000,
   /**
    * Maximum number of znode changes in flight. It is far below the capacity of the log and of the cache of recent

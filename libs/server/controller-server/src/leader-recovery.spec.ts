@@ -6,6 +6,7 @@ import {
   type Plain,
 } from '@milena/cluster-protocol';
 import { offset, success } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { ReplicaLog } from '@milena/proto/broker/broker_admin';
 import { id, SESSION_TIMEOUT_MS, TestCluster, topicRequest } from './testing/test-cluster';
 
@@ -14,9 +15,14 @@ const AWAITING = 'kafka_controller_kafkacontroller_offlinepartitionsawaitingbrok
 const OPERATOR = { principal: 'User:alice', validateOnly: false, timeoutMs: 1000 };
 
 /**
- * A topic `orders` that broker 3 led before a power failure. Brokers 1 and 2 are back, with the log end offsets `ends`.
+ * A topic `orders` that broker 3 led before a power failure. Brokers 1 and 2 are back, with the log end offsets `ends`,
+ * which they report after `delayMs`.
  */
-async function afterPowerFailure(flushMessages: string, ends: Readonly<Record<number, number>>): Promise<TestCluster> {
+async function afterPowerFailure(
+  flushMessages: string,
+  ends: Readonly<Record<number, number>>,
+  delayMs = 0,
+): Promise<TestCluster> {
   const cluster = new TestCluster();
   cluster.quorum.elect(101);
   await cluster.time.advance(10);
@@ -30,14 +36,15 @@ async function afterPowerFailure(flushMessages: string, ends: Readonly<Record<nu
   await cluster.call(101, createTopicsRpc, { ...topicRequest('orders'), topics: [topic] });
   for (const { process } of cluster.brokers.values()) process.crash();
   await cluster.time.advance(SESSION_TIMEOUT_MS + 500);
-  for (const brokerId of [1, 2]) await restart(cluster, brokerId, ends[brokerId] ?? 0);
+  for (const brokerId of [1, 2]) await restart(cluster, brokerId, ends[brokerId] ?? 0, delayMs);
   return cluster;
 }
 
-/** Starts a broker after an unclean shutdown, with a log that ends at `endOffset`. */
-async function restart(cluster: TestCluster, brokerId: number, endOffset: number): Promise<void> {
+/** Starts a broker after an unclean shutdown, with a log that ends at `endOffset`. It reports that after `delayMs`. */
+async function restart(cluster: TestCluster, brokerId: number, endOffset: number, delayMs = 0): Promise<void> {
   await cluster.startBroker(101, brokerId, { incarnationId: id(50 + brokerId) });
-  cluster.brokers.get(brokerId)!.port.unary(brokerAdminRpcs.describeReplicaLogs.method, (bytes) => {
+  cluster.brokers.get(brokerId)!.port.unary(brokerAdminRpcs.describeReplicaLogs.method, async (bytes) => {
+    if (delayMs > 0) await sleep(cluster.time.timers, delayMs);
     const { partitions } = brokerAdminRpcs.describeReplicaLogs.decodeRequest(bytes);
     const logs = partitions.map((topicPartition): Plain<ReplicaLog> => ({
       topicPartition,
@@ -49,7 +56,7 @@ async function restart(cluster: TestCluster, brokerId: number, endOffset: number
       isLeader: false,
       lastEpoch: 0,
     }));
-    return Promise.resolve(success(brokerAdminRpcs.describeReplicaLogs.encodeResponse({ logs })));
+    return success(brokerAdminRpcs.describeReplicaLogs.encodeResponse({ logs }));
   });
 }
 
@@ -91,6 +98,13 @@ describe('with unclean.leader.election.enable=false', () => {
     expect(stateOf(cluster)).toMatchObject({ leader: -1 });
     await beat(cluster, 5, [1, 2, 3]);
     expect(stateOf(cluster)).toMatchObject({ leader: 3, leaderRecoveryState: 'RECOVERING' });
+  });
+
+  it('elects the longest log although its broker needs almost a session timeout for each response', async () => {
+    const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 }, SESSION_TIMEOUT_MS - 500);
+    await restart(cluster, 3, 40);
+    await beat(cluster, 12, [1, 2, 3]);
+    expect(stateOf(cluster)).toMatchObject({ leader: 2, leaderRecoveryState: 'RECOVERING' });
   });
 
   it('waits for a replica that is down although the last known leader is back, and names it', async () => {

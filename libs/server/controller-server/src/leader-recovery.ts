@@ -67,11 +67,15 @@ export class LeaderRecovery {
     const comparisons = this.#comparisons();
     const nowMs = this.controller.nowMs();
     const names = comparisons.map(topicPartitionName);
+    const isRetry = names.some((name) => this.#comparedSinceMs.has(name));
     this.#comparedSinceMs = new Map(names.map((name) => [name, this.#comparedSinceMs.get(name) ?? nowMs]));
     if (comparisons.length > 0) {
       this.#isRunning = true;
-      const reported = await requestReplicaLogs(this.controller, comparisons);
-      const { recoveredAtOnceMax } = CONTROLLER_LIMITS;
+      const { recoveredAtOnceMax, recoveryCallTimeoutMs } = CONTROLLER_LIMITS;
+      // A broker that has just started is slow, because all clients connect at once. It may have the longest log, so a retry
+      // waits as long for its response as a session waits for its heartbeat.
+      const timeoutMs = Math.max(recoveryCallTimeoutMs, isRetry ? this.controller.sessions.sessionTimeoutMs : 0);
+      const reported = await requestReplicaLogs(this.controller, comparisons, timeoutMs);
       for (let from = 0; from < comparisons.length && generation === this.#generation; from += recoveredAtOnceMax) {
         await this.#elect(comparisons.slice(from, from + recoveredAtOnceMax), reported);
       }

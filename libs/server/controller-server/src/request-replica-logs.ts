@@ -17,17 +17,18 @@ export interface LogComparison extends TopicPartition {
  */
 export type ReportedLogs = (image: MetadataImage, partition: TopicPartition) => readonly ReplicaLogEnd[];
 
-/** Sends DescribeReplicaLogs to the brokers of `comparisons`. A broker that does not respond in time reports no logs. */
+/** Sends DescribeReplicaLogs to the brokers of `comparisons`. A broker that does not respond within `timeoutMs` reports no logs. */
 export async function requestReplicaLogs(
   controller: ActingController,
   comparisons: readonly LogComparison[],
+  timeoutMs: number = CONTROLLER_LIMITS.recoveryCallTimeoutMs,
 ): Promise<ReportedLogs> {
   const then = controller.latestImage;
   const brokerIds = new Set(comparisons.flatMap((comparison) => comparison.brokerIds));
   const reported = new Map<string, readonly ReplicaLogEnd[]>();
   const request = async (brokerId: number): Promise<void> => {
     const partitions = comparisons.filter((comparison) => comparison.brokerIds.includes(brokerId));
-    for (const log of await logsOfBroker(controller, brokerId, partitions)) {
+    for (const log of await logsOfBroker(controller, brokerId, { partitions, timeoutMs })) {
       const { topicPartition, lastEpoch, logEndOffset: endOffset, epochStarts } = log;
       if (lastEpoch === undefined) continue;
       const name = topicPartitionName(topicPartition);
@@ -49,13 +50,13 @@ export async function requestReplicaLogs(
 async function logsOfBroker(
   { latestImage, options: { connector, config } }: ActingController,
   brokerId: number,
-  partitions: readonly TopicPartition[],
+  { partitions, timeoutMs }: { readonly partitions: readonly TopicPartition[]; readonly timeoutMs: number },
 ): Promise<readonly Plain<ReplicaLog>[]> {
   const listenerName = config.server.string('inter.broker.listener.name');
   const broker = latestImage.broker(brokerId);
   const listener = broker && interBrokerListener(broker, listenerName);
   if (listener === undefined) return [];
-  const { recoveredAtOnceMax, recoveryCallTimeoutMs: timeoutMs } = CONTROLLER_LIMITS;
+  const { recoveredAtOnceMax } = CONTROLLER_LIMITS;
   const channel = connector.connect({ host: listener.host, port: listener.port }, 'recovery');
   const logs: Plain<ReplicaLog>[] = [];
   for (let from = 0; from < partitions.length; from += recoveredAtOnceMax) {
