@@ -15,6 +15,7 @@ export type { ReplicaEpochEndRequest, ReplicaEpochEndResponse } from './epoch-en
 export { LeaderEpochCache, type EpochEntry } from './leader-epoch-cache';
 export { validateMarker, type TransactionMarker } from './validate-marker';
 export {
+  addSequence,
   ALL_EPOCHS_MIRRORED,
   firstSequence,
   MIRROR_COORDINATOR_EPOCH,

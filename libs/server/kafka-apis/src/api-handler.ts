@@ -8,6 +8,7 @@ import type { ClientThrottle } from './client-quotas/client-throttle';
 import type { DisconnectedMembers } from './groups/disconnected-members';
 import type { ApiPorts } from './api-ports';
 import type { FetchSessions } from './records/fetch-sessions';
+import type { RejectedBatches } from './records/rejected-batches';
 import type { RequestSpan } from './request-span';
 import type { SaslSession } from './security/sasl-session';
 import type { TopicAutoCreation } from './topics/topic-auto-creation';
@@ -61,6 +62,7 @@ export interface RequestContext extends NodeRequestContext {
   readonly topicAutoCreation: TopicAutoCreation;
   readonly clientTelemetry: ClientTelemetry;
   readonly fetchSessions: FetchSessions;
+  readonly rejectedBatches: RejectedBatches;
   readonly disconnectedMembers: DisconnectedMembers;
 }
 

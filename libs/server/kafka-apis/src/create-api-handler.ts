@@ -6,6 +6,7 @@ import { API_HANDLERS } from './api-handlers';
 import type { ApiPorts } from './api-ports';
 import { createApiDispatcher } from './create-api-dispatcher';
 import { FetchSessions } from './records/fetch-sessions';
+import { RejectedBatches } from './records/rejected-batches';
 import { createTopicAutoCreation } from './topics/topic-auto-creation';
 
 /**
@@ -24,6 +25,7 @@ export function createApiHandler(broker: BrokerContext, ports: ApiPorts): Reques
       broker.platform,
       broker.config.server.number('max.incremental.fetch.session.cache.slots'),
     ),
+    rejectedBatches: new RejectedBatches(),
     disconnectedMembers: new DisconnectedMembers(
       broker.platform.timers,
       broker.config.server.number('group.disconnected.member.timeout.ms'),

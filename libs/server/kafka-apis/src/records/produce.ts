@@ -40,7 +40,7 @@ export const produceApi: ApiHandler<typeof produce> = {
   api: produce,
   overlaps: true,
   async handle(request, context) {
-    const { broker, apiVersion, connection, trace, turn, throttle } = context;
+    const { broker, apiVersion, connection, trace, turn, throttle, rejectedBatches } = context;
     const { entries, rejections } = entriesOf(request, broker.image(), apiVersion);
     const acks = request.acks === CONDITIONAL_ACKS ? -1 : (request.acks as RequiredAcks);
     const timeoutMs = Math.max(0, request.timeoutMs);
@@ -49,7 +49,8 @@ export const produceApi: ApiHandler<typeof produce> = {
     const transaction = transactionalId === null ? undefined : { transactionalId, addsPartitions };
     const onWork = (ms: number, isWasted: boolean): void => throttle.chargeWorkTime(context, ms, isWasted);
     const append = { acks, timeoutMs, entries, transaction, trace, onWaiting: turn.passOn, onWork };
-    const appended = entries.length === 0 ? [] : await appendInParts(broker, append);
+    const results = entries.length === 0 ? [] : await appendInParts(broker, append);
+    const appended = results.map((outcome, index) => rejectedBatches.revise(connection, entries[index], outcome));
     let next = 0;
     const outcomes = rejections.map((rejection) => rejection ?? appended[next++] ?? NO_OUTCOME);
     context.span?.describe(producedAttributes(acks, appended));
