@@ -30,7 +30,8 @@ let schemaWorkerBuild;
 
 /**
  * The text of main.js. Old versions of Node must be able to parse it. SIGHUP must not stop a service even while it
- * loads, and Node resets a disposition that nohup or a shell has set.
+ * loads, and Node resets a disposition that nohup or a shell has set. A service writes its compile cache at once, because
+ * Node would write it only at a clean exit, and a fast start matters most after a crash.
  */
 const mainScript = (name) => `'use strict';
 function fail(problem) {
@@ -45,7 +46,7 @@ setFlagsFromString('--semi-space-growth-factor=1');
 setFlagsFromString('--heap-growing-percent=100');
 setFlagsFromString('--no-parallel-scavenge');
 setFlagsFromString('--no-concurrent-array-buffer-sweeping');
-const { enableCompileCache } = require('node:module');
+const { enableCompileCache, flushCompileCache } = require('node:module');
 const { join } = require('node:path');
 enableCompileCache(join(__dirname, '.compile-cache'));
 try {
@@ -54,6 +55,7 @@ try {
   if (error.code !== 'MODULE_NOT_FOUND') throw error;
   fail('the installation is incomplete: ' + error.message.split('\\n')[0] + '. Use a release archive (npm run release).');
 }
+${SERVICES.includes(name) ? 'flushCompileCache();' : ''}
 `;
 
 /** Writes atomically: Jest's workers build at the same time, and one may start a bundle while another is still writing it. */
