@@ -13,23 +13,21 @@ export const covers = ['libs/server/kafka-apis/src/records/rejected-batches.ts']
 
 const topic = 'retries';
 const rounds = 8;
-const recordsPerRound = 1_000;
-/** Small batches and short pauses keep several rejected batches in flight almost all the time. */
-const settings = [
-  'enable.idempotence=true',
-  'batch.num.messages=1',
-  'sticky.partitioning.linger.ms=0',
-  'retry.backoff.ms=1',
-  'debug=eos',
-];
+const recordsPerRound = 10;
+const padding = 'x'.repeat(10_000);
+/** The broker then pauses for about 50 ms after each batch, so the error almost always ends between two of them. */
+const quota = 'producer_byte_rate=200000';
+const settings = ['enable.idempotence=true', 'batch.num.messages=1', 'retry.backoff.ms=1', 'debug=eos'];
 
 export async function run(note, { startCluster }) {
-  const cluster = await startCluster({ controllers: 1, brokers: 2 });
+  const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1 });
   try {
     const { bootstrap } = cluster;
+    const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
     const setMinIsr = (value) =>
       milenaJson('config', 'set', 'topic', topic, `min.insync.replicas=${value}`, '-b', bootstrap);
-    await milenaJson('topic', 'create', topic, '--partitions=50', '--replication-factor=2', '-b', bootstrap);
+    await milenaJson('topic', 'create', topic, '--partitions=1', '--replication-factor=2', '-b', bootstrap);
+    await milenaJson('quota', 'set', '--client-id', 'rdkafka', quota, '--admin-server', gateway);
     const stopped = cluster.ids('broker').at(-1);
     cluster.signal('broker', stopped, 'SIGTERM');
     await cluster.exited('broker', stopped, 30_000);
@@ -39,7 +37,7 @@ export async function run(note, { startCluster }) {
     const write = async () => {
       for (let round = 0; round < rounds; round += 1) {
         await setMinIsr(2);
-        stdin.write(Array.from({ length: recordsPerRound }, (_, index) => `${round}-${index}\n`).join(''));
+        stdin.write(Array.from({ length: recordsPerRound }, (_, index) => `${round}-${index}-${padding}\n`).join(''));
         await delay(300);
         await setMinIsr(1);
         await delay(300);
