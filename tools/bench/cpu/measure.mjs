@@ -3,6 +3,8 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { logsOfLatestClusters } from '../../conformance/harness/cluster.mjs';
+import { withDetails } from '../../conformance/harness/process.mjs';
 import { makeSecurityDirectory } from '../../conformance/harness/secured/security-directory.mjs';
 import { note } from '../compare/rounds.mjs';
 import { apacheKafka, startClusterFor } from './clusters.mjs';
@@ -105,7 +107,8 @@ async function measureSubjects(subjects, { rounds, kafkaWarmUpSeconds, profileDi
 }
 
 /**
- * Starts new clusters for workloads that have the same setup, and measures them. Throws on any error in a response.
+ * Starts new clusters for workloads that have the same setup, and measures them. Throws on any error in a response,
+ * with the recent logs of Milena's nodes.
  * @param {import('./workloads.mjs').Workload[]} workloads
  * @param {Options} options
  */
@@ -124,6 +127,8 @@ export async function measureSetup(workloads, options) {
       }
     }
     return await measureSubjects(subjects, options);
+  } catch (error) {
+    throw withDetails(error, logsOfLatestClusters().join('\n'));
   } finally {
     await Promise.all([...clusters.values()].map((cluster) => cluster.stop()));
     security.remove();
