@@ -61,8 +61,8 @@ export const CONTROLLER_LIMITS = {
   recoveryDelayMs: 100,
   /** Interval between comparisons while partitions stay offline. */
   recoveryRetryMs: 1_000,
-  /** Timeout of the first DescribeReplicaLogs request for an offline partition. */
-  recoveryCallTimeoutMs: 2_000,
+  /** How long a comparison of logs waits for the response to a DescribeReplicaLogs request. */
+  recoveryWaitMs: 2_000,
   /**
    * Maximum number of znode changes in flight. It is far below the capacity of the log and of the cache of recent
    * calls, so that other writers are never blocked. A shim's call has up to 128 changes; a rejected call pauses all of

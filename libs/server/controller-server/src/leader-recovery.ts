@@ -5,7 +5,7 @@ import type { Timer } from '@milena/platform';
 import { CONTROLLER_LIMITS } from './controller-server-options';
 import type { ActingController } from './acting-controller';
 import { OfflinePartitionsLog } from './offline-partitions-log';
-import { requestReplicaLogs, type LogComparison, type ReportedLogs } from './request-replica-logs';
+import { ReplicaLogReports, type LogComparison } from './replica-log-reports';
 import { eventTrace } from './tracing/event-trace';
 
 const NAMES_MAX = 10;
@@ -17,6 +17,7 @@ const NAMES_MAX = 10;
  */
 export class LeaderRecovery {
   readonly #offlineLog = new OfflinePartitionsLog();
+  readonly #reports: ReplicaLogReports;
   /** Since when the logs of each partition have been requested without an election, by partition name. */
   #comparedSinceMs = new Map<string, number>();
   #next: { readonly timer: Timer; readonly dueMs: number } | undefined;
@@ -25,7 +26,9 @@ export class LeaderRecovery {
   #generation = 0;
   #elections = 0;
 
-  constructor(private readonly controller: ActingController) {}
+  constructor(private readonly controller: ActingController) {
+    this.#reports = new ReplicaLogReports(controller);
+  }
 
   /** The number of leaders that this node has elected by comparing logs. */
   get elections(): number {
@@ -39,6 +42,7 @@ export class LeaderRecovery {
   stop(): void {
     this.#generation += 1;
     this.#comparedSinceMs.clear();
+    this.#reports.clear();
     this.#next?.timer.cancel();
     this.#next = undefined;
   }
@@ -67,17 +71,14 @@ export class LeaderRecovery {
     const comparisons = this.#comparisons();
     const nowMs = this.controller.nowMs();
     const names = comparisons.map(topicPartitionName);
-    const isRetry = names.some((name) => this.#comparedSinceMs.has(name));
     this.#comparedSinceMs = new Map(names.map((name) => [name, this.#comparedSinceMs.get(name) ?? nowMs]));
-    if (comparisons.length > 0) {
+    if (comparisons.length === 0) this.#reports.clear();
+    else {
       this.#isRunning = true;
-      const { recoveredAtOnceMax, recoveryCallTimeoutMs } = CONTROLLER_LIMITS;
-      // A broker that has just started is slow, because all clients connect at once. It may have the longest log, so a retry
-      // waits as long for its response as a session waits for its heartbeat.
-      const timeoutMs = Math.max(recoveryCallTimeoutMs, isRetry ? this.controller.sessions.sessionTimeoutMs : 0);
-      const reported = await requestReplicaLogs(this.controller, comparisons, timeoutMs);
+      await this.#reports.request(comparisons);
+      const { recoveredAtOnceMax } = CONTROLLER_LIMITS;
       for (let from = 0; from < comparisons.length && generation === this.#generation; from += recoveredAtOnceMax) {
-        await this.#elect(comparisons.slice(from, from + recoveredAtOnceMax), reported);
+        await this.#elect(comparisons.slice(from, from + recoveredAtOnceMax));
       }
       this.#isRunning = false;
       if (generation !== this.#generation) return;
@@ -105,7 +106,7 @@ export class LeaderRecovery {
     return nowMs - sinceMs >= 2 * this.controller.sessions.sessionTimeoutMs;
   }
 
-  async #elect(comparisons: readonly LogComparison[], reported: ReportedLogs): Promise<void> {
+  async #elect(comparisons: readonly LogComparison[]): Promise<void> {
     const controller = this.controller;
     const names: string[] = [];
     const event = eventTrace(controller.options.platform.tracer, { name: 'leader recovery' });
@@ -117,7 +118,7 @@ export class LeaderRecovery {
           const topic = image.topicByName(name);
           const state = topic?.partition(partitionId);
           if (topic === undefined || state === undefined) return [];
-          const logs = reported(image, comparison);
+          const logs = this.#reports.logsOf(image, comparison);
           const isOverdue = this.#isOverdue(comparison);
           const record = recoverLeader({ topicId: topic.id, partitionId, state }, { logs, isOverdue }, rulesOf(name));
           if (record === undefined) return [];

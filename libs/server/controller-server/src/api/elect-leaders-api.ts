@@ -3,7 +3,7 @@ import { electLeaders, type ElectLeadersRequest, type PartitionOutcomes } from '
 import { isActiveBroker, type MetadataImage } from '@milena/metadata';
 import { NO_NODE, topicPartitionName } from '@milena/model';
 import { submitInParts } from '../admin/submit-in-parts';
-import { requestReplicaLogs, type LogComparison } from '../request-replica-logs';
+import { ReplicaLogReports, type LogComparison } from '../replica-log-reports';
 import type { ControllerApi } from './controller-api';
 import { logPartitionOutcomes } from './log-partition-outcomes';
 
@@ -13,9 +13,10 @@ export const electLeadersApi: ControllerApi<ElectLeadersRequest, PartitionOutcom
   async handle(controller, request, origin) {
     const { defaults } = controller;
     const comparisons = controller.isActive ? comparisonsFor(controller.latestImage, request) : [];
-    const reported = comparisons.length === 0 ? undefined : await requestReplicaLogs(controller, comparisons);
+    const reports = new ReplicaLogReports(controller);
+    if (comparisons.length > 0) await reports.request(comparisons);
     const decideOn = (image: MetadataImage) =>
-      electLeaders(image, request, { defaults, logsOf: (partition) => reported?.(image, partition) ?? [] });
+      electLeaders(image, request, { defaults, logsOf: (partition) => reports.logsOf(image, partition) });
     const result = await submitInParts(controller, decideOn, {
       operation: 'elect leaders',
       timeoutMs: request.timeoutMs,
