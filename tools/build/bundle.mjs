@@ -30,8 +30,8 @@ let schemaWorkerBuild;
 
 /**
  * The text of main.js. Old versions of Node must be able to parse it. SIGHUP must not stop a service even while it
- * loads, and Node resets a disposition that nohup or a shell has set. A service writes its compile cache at once, because
- * Node would write it only at a clean exit, and a fast start matters most after a crash.
+ * loads, and Node resets a disposition that nohup or a shell has set. A service writes its compile cache at startup,
+ * because Node writes none if the process is killed. A read-only installation, as under systemd or in Docker, has no cache.
  */
 const mainScript = (name) => `'use strict';
 function fail(problem) {
