@@ -4,7 +4,7 @@ import { milenaJson } from '../harness/cluster.mjs';
 import { expect, run as runCommand } from '../harness/process.mjs';
 
 export const title =
-  'librdkafka keeps its producer epoch, and so its idempotence, when an error ends between two batches in flight';
+  'librdkafka keeps its producer epoch if the broker returns NOT_ENOUGH_REPLICAS for one batch and could accept the next';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum'];
 export const tier = 'rotation';
@@ -15,9 +15,9 @@ const topic = 'retries';
 const rounds = 8;
 const recordsPerRound = 10;
 const padding = 'x'.repeat(10_000);
-/** The broker then pauses for about 50 ms after each batch, so the error almost always ends between two of them. */
+/** The broker then pauses for about 50 ms after each batch, so min.insync.replicas usually changes between two of them. */
 const quota = 'producer_byte_rate=200000';
-const settings = ['enable.idempotence=true', 'batch.num.messages=1', 'retry.backoff.ms=1', 'debug=eos'];
+const settings = ['enable.idempotence=true', 'batch.num.messages=1', 'retry.backoff.ms=1', 'debug=eos,msg'];
 
 export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1 });
@@ -37,7 +37,11 @@ export async function run(note, { startCluster }) {
     const write = async () => {
       for (let round = 0; round < rounds; round += 1) {
         await setMinIsr(2);
-        stdin.write(Array.from({ length: recordsPerRound }, (_, index) => `${round}-${index}-${padding}\n`).join(''));
+        stdin.write(
+          Array.from({ length: recordsPerRound }, (_, index) => `${round * recordsPerRound + index}-${padding}\n`).join(
+            '',
+          ),
+        );
         await delay(300);
         await setMinIsr(1);
         await delay(300);
@@ -47,13 +51,12 @@ export async function run(note, { startCluster }) {
     const [{ stderr }] = await Promise.all([produced, write()]);
     const bumps = stderr.match(/failed due to skipped sequence numbers/g)?.length ?? 0;
     expect(bumps === 0, `librdkafka bumped its epoch for ${bumps} batches`);
-    const values = (await readAll(bootstrap, topic)).map(([, , value]) => value);
-    const distinct = new Set(values).size;
-    note(`${values.length} records through ${rounds} changes of min.insync.replicas`);
-    expect(
-      values.length === rounds * recordsPerRound && distinct === values.length,
-      `${values.length} records, ${distinct} distinct`,
-    );
+    const rejections = stderr.match(/Not enough in-sync replicas/g)?.length ?? 0;
+    expect(rejections > 0, 'the broker rejected no batch');
+    const read = (await readAll(bootstrap, topic)).map(([, , value]) => Number.parseInt(value));
+    const isInOrder = read.length === rounds * recordsPerRound && read.every((number, index) => number === index);
+    expect(isInOrder, `the topic has the records ${read.join(', ')}`);
+    note(`${read.length} records in order, after ${rejections} rejections`);
   } finally {
     await cluster.stop();
   }

@@ -3,7 +3,7 @@ import { isInternalTopic, type MetadataImage } from '@milena/metadata';
 import { errorCode, failure, success, type ErrorName, type Result } from '@milena/model';
 import { checkProducedFrame, declaredCompression, declaresTransaction } from '@milena/record-batch';
 import type { AppendEntry, AppendOutcome, RequiredAcks } from '@milena/replica-manager';
-import type { ApiHandler } from '../api-handler';
+import type { ApiHandler, RequestContext } from '../api-handler';
 import { CloseConnection } from '../close-connection';
 import { appendInParts } from './append-in-parts';
 import { LeaderHints } from './leader-hints';
@@ -28,6 +28,8 @@ const ADDS_PARTITIONS_SINCE = 12;
 const TOPIC_IDS_SINCE = 13;
 /** Produce never returns PRODUCER_FENCED: it returns INVALID_PRODUCER_EPOCH, which makes the producer abort. */
 const KNOWN_ERRORS = { fencedSince: Infinity, abortableSince: 11 };
+const EARLIER_BATCH_REJECTED =
+  'An earlier batch of this producer was rejected with this error. Retry the batches in order.';
 const NO_OUTCOME = errorOutcome(
   failure('UNKNOWN_SERVER_ERROR', 'the replica manager returned no result for the partition'),
 );
@@ -40,7 +42,7 @@ export const produceApi: ApiHandler<typeof produce> = {
   api: produce,
   overlaps: true,
   async handle(request, context) {
-    const { broker, apiVersion, connection, trace, turn, throttle, rejectedBatches } = context;
+    const { broker, apiVersion, trace, turn, throttle } = context;
     const { entries, rejections } = entriesOf(request, broker.image(), apiVersion);
     const acks = request.acks === CONDITIONAL_ACKS ? -1 : (request.acks as RequiredAcks);
     const timeoutMs = Math.max(0, request.timeoutMs);
@@ -49,13 +51,12 @@ export const produceApi: ApiHandler<typeof produce> = {
     const transaction = transactionalId === null ? undefined : { transactionalId, addsPartitions };
     const onWork = (ms: number, isWasted: boolean): void => throttle.chargeWorkTime(context, ms, isWasted);
     const append = { acks, timeoutMs, entries, transaction, trace, onWaiting: turn.passOn, onWork };
-    const results = entries.length === 0 ? [] : await appendInParts(broker, append);
-    const appended = results.map((outcome, index) => rejectedBatches.revise(connection, entries[index], outcome));
+    const appended = entries.length === 0 ? [] : await appendInParts(broker, append);
     let next = 0;
     const outcomes = rejections.map((rejection) => rejection ?? appended[next++] ?? NO_OUTCOME);
     context.span?.describe(producedAttributes(acks, appended));
     if (acks === 0) return closeOnError(outcomes);
-    return response(request, outcomes, apiVersion, new LeaderHints(broker.image(), connection.listenerName));
+    return response(request, outcomes, context);
   },
 };
 
@@ -139,18 +140,21 @@ function closeOnError(outcomes: readonly Outcome[]): undefined {
 function response(
   request: ProduceRequest,
   outcomes: readonly Outcome[],
-  version: number,
-  hints: LeaderHints,
+  { broker, apiVersion, connection, rejectedBatches }: RequestContext,
 ): ResponseInputOf<typeof produce> {
+  const hints = new LeaderHints(broker.image(), connection.listenerName);
   let next = 0;
   const responses = request.topicData.map(({ name, topicId, partitionData }) => ({
     name,
     topicId,
-    partitionResponses: partitionData.map(({ index }): PartitionResponse => {
+    partitionResponses: partitionData.map(({ index, records }): PartitionResponse => {
       const outcome = outcomes[next++] ?? NO_OUTCOME;
+      const own = forVersion(outcome.error, apiVersion);
+      const error =
+        own === 'NONE' ? own : rejectedBatches.noteRejected(connection, { name, topicId, index, records }, own);
       return {
         index,
-        errorCode: errorCode(forVersion(outcome.error, version)),
+        errorCode: errorCode(error),
         baseOffset: outcome.baseOffset,
         logAppendTimeMs: outcome.appendTimestamp,
         logStartOffset: outcome.logStartOffset,
@@ -159,7 +163,7 @@ function response(
             batchIndex,
             batchIndexErrorMessage: position < RECORD_MESSAGES_MAX ? message : null,
           })) ?? [],
-        errorMessage: outcome.message ?? null,
+        errorMessage: error === own ? (outcome.message ?? null) : EARLIER_BATCH_REJECTED,
         currentLeader: hints.for(outcome),
       };
     }),
