@@ -46,6 +46,32 @@ describe('fast fencing', () => {
     expect([run(58_900, 1), run(100, 1)]).toEqual([[], [1]]);
   });
 
+  it('gives a broker three times the longest recent gap between its heartbeats, and the others the usual timeout', () => {
+    const { run } = setUp(5);
+    for (const gapMs of [1_500, 1_000]) {
+      run(gapMs - TICK_MS, 1);
+      run(TICK_MS);
+    }
+    expect([run(1_900, 1, 2), run(100, 1, 2), run(2_400, 1), run(100, 1)]).toEqual([[], [2], [], [1]]);
+  });
+
+  it('forgets each gap after the backoff', () => {
+    const { run } = setUp();
+    run(1_800, 1);
+    run(30_000);
+    run(900, 1);
+    run(30_000);
+    expect([run(2_900, 1), run(100, 1)]).toEqual([[], [1]]);
+  });
+
+  it('does not extend the wait for a broker with late heartbeats that loses its connection', () => {
+    const { run, loseConnection } = setUp();
+    run(1_500, 1);
+    run(TICK_MS);
+    loseConnection(1);
+    expect(run(200, 1)).toEqual([1]);
+  });
+
   it('does not count a pause of the controller as silence', () => {
     const { scenario, run } = setUp();
     scenario.nowMs += 8_000;
@@ -203,6 +229,7 @@ describe('the consent of a new leader', () => {
     heartbeat(2, { metadataOffset: offsetBefore });
     expect(run(3_000, 1, 2)).toEqual([]);
     heartbeat(2);
-    expect(run(3_000, 1, 2)).toEqual([2]);
+    // That heartbeat was 3 s late, which extends the timeout.
+    expect(run(9_000, 1, 2)).toEqual([2]);
   });
 });

@@ -14,11 +14,13 @@ import { MIN_ISR_KEY, minInsyncReplicasOf } from '../partitions/partition-rules'
 const REMAINING_ISR_MIN = 2;
 /** A lost connection divides `broker.fast.fencing.timeout.ms` by this. */
 export const LOST_CONNECTION_DIVISOR = 10;
+/** A broker is silent only after this multiple of the longest recent gap between its heartbeats. */
+const GAP_MULTIPLE = 3;
 
 export interface FastFencingOptions {
   /** `broker.fast.fencing.timeout.ms`; 0 disables fast fencing. */
   readonly timeoutMs: number;
-  /** `broker.fast.fencing.backoff.ms` */
+  /** `broker.fast.fencing.backoff.ms`, which is also how long a gap between heartbeats counts as recent. */
   readonly backoffMs: number;
   /** Interval at which the caller calls `tick`. */
   readonly tickMs: number;
@@ -59,6 +61,8 @@ interface HeartbeatHistory {
   /** When the broker's connection was lost, if there has been no sign of life since. */
   lostMs: number | undefined;
   fencedMs: number;
+  /** The gaps between heartbeats that may extend the timeout, longest first, and when each ended. */
+  longGaps: readonly { readonly gapMs: number; readonly endMs: number }[];
 }
 
 /**
@@ -95,13 +99,18 @@ export class FastFencing {
     const history = this.#historyOf(broker) ?? this.#beginHistory(broker);
     history.heartbeatMs = this.#runningAt(nowMs);
     history.lostMs = undefined;
+    const gapMs = previousMs === undefined ? undefined : history.heartbeatMs - previousMs;
+    if (gapMs !== undefined && gapMs * GAP_MULTIPLE > this.options.timeoutMs) {
+      const longer = this.#recentGaps(history).filter((earlier) => earlier.gapMs > gapMs);
+      history.longGaps = [...longer, { gapMs, endMs: history.heartbeatMs }];
+    }
     if (heartbeat.sequence > history.sequence) {
       const counts = heartbeat.hasConsented && heartbeat.metadataOffset >= history.consentOffsetMin;
       history.sequence = heartbeat.sequence;
       history.consentEndMs = counts ? Infinity : -Infinity;
       history.minInsyncReplicas = heartbeat.minInsyncReplicas;
     }
-    return previousMs === undefined ? undefined : history.heartbeatMs - previousMs;
+    return gapMs;
   }
 
   /**
@@ -173,10 +182,19 @@ export class FastFencing {
     return silent;
   }
 
-  #elapsedTimeout({ heartbeatMs, lostMs }: HeartbeatHistory): SilentBroker['cause'] | undefined {
+  #elapsedTimeout(history: HeartbeatHistory): SilentBroker['cause'] | undefined {
+    const { heartbeatMs, lostMs } = history;
     const { timeoutMs } = this.options;
     if (this.#runningMs - (lostMs ?? Infinity) >= timeoutMs / LOST_CONNECTION_DIVISOR) return 'connection lost';
-    return this.#runningMs - heartbeatMs >= timeoutMs ? 'missed heartbeats' : undefined;
+    const silentMs = this.#runningMs - heartbeatMs;
+    if (silentMs < timeoutMs) return undefined;
+    // Late heartbeats are a sign of overload, to which the leader and ISR changes of a needless fencing would add.
+    const isUnusual = this.#recentGaps(history).every(({ gapMs }) => silentMs >= gapMs * GAP_MULTIPLE);
+    return isUnusual ? 'missed heartbeats' : undefined;
+  }
+
+  #recentGaps({ longGaps }: HeartbeatHistory): HeartbeatHistory['longGaps'] {
+    return longGaps.filter(({ endMs }) => this.#runningMs - endMs < this.options.backoffMs);
   }
 
   /** A broker's silence counts from the start of this epoch at the earliest. */
@@ -237,6 +255,7 @@ export class FastFencing {
       minInsyncReplicas: 1,
       lostMs: undefined,
       fencedMs: -Infinity,
+      longGaps: [],
     };
     this.#brokers.set(id, history);
     return history;

@@ -9,7 +9,7 @@ export const REPLICATION_KEYS = {
     unit: 'milliseconds',
     scope: 'both',
     update: 'read-only',
-    doc: 'Minimum time in milliseconds between two fast fencings of one broker process. In between, the broker has the full broker.session.timeout.ms, so that a broker that stalls repeatedly does not keep leaving and joining the ISRs.',
+    doc: 'Minimum time in milliseconds between two fast fencings of one broker process. In between, the broker has the full broker.session.timeout.ms, so that a broker that stalls repeatedly does not keep leaving and joining the ISRs. A late heartbeat extends broker.fast.fencing.timeout.ms for this long.',
   },
   'broker.fast.fencing.timeout.ms': {
     type: 'int',
@@ -18,7 +18,7 @@ export const REPLICATION_KEYS = {
     unit: 'milliseconds',
     scope: 'both',
     update: 'read-only',
-    doc: 'Time in milliseconds without a heartbeat after which the controller fences a broker, if that loses no acknowledged record and leaves at least two members, and min.insync.replicas, in each of its ISRs. After a reset connection the controller waits a tenth of this time. Other brokers, such as those that receive writes with acks=1, are fenced after broker.session.timeout.ms. 0 disables fast fencing.',
+    doc: 'Time in milliseconds without a heartbeat after which the controller fences a broker, if that loses no acknowledged record and leaves at least two members, and min.insync.replicas, in each of its ISRs. A broker whose heartbeats were recently late gets three times its longest gap instead. After a reset connection the controller waits a tenth of this time. Other brokers, such as those that receive writes with acks=1, are fenced after broker.session.timeout.ms. 0 disables fast fencing.',
   },
   'broker.heartbeat.interval.ms': {
     type: 'int',
