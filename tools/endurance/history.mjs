@@ -89,6 +89,17 @@ export class History {
     return entries;
   }
 
+  /** Returns the entries from `time` on, as a history for the checks. */
+  since(time) {
+    const recent = new History(() => {});
+    for (const [type, entries] of this.#byType)
+      recent.#byType.set(
+        type,
+        entries.filter(({ at }) => at >= time),
+      );
+    return recent;
+  }
+
   /** The flows that have not yet completed any work that began after `time`. */
   behind(flows, time) {
     return flows.filter((flow) => (this.#caughtUpTo.get(flow) ?? 0) <= time);

@@ -22,7 +22,7 @@ import { deniedConnections } from '../conformance/harness/hosts/network.mjs';
 import { clock } from './report/chart.mjs';
 import { reportPage } from './report/report-page.mjs';
 import { runStep, waitForClients } from './run-step.mjs';
-import { sleepSeconds, waitFor } from './wait-for.mjs';
+import { RECOVERY_TIMEOUT_MS, sleepSeconds, waitFor } from './wait-for.mjs';
 
 const options = JSON.parse(process.argv[2]);
 const { release, steps, directory, out } = options;
@@ -80,11 +80,15 @@ async function checkDeployment({ nodes }, exporters) {
   return problems.map((message) => ({ message }));
 }
 
-/** Stops at the first lost or duplicated record, so that the logs end with the step that has caused it. */
+/**
+ * Stops at the first lost or duplicated record, so that the logs end with the step that has caused it. Only `conclude` checks
+ * the whole history: after two hours that takes many seconds, in which this process serves neither clients nor the store.
+ */
 async function runSchedule(run) {
   for (const [index, step] of steps.entries()) {
+    const checkedFrom = Date.now() - RECOVERY_TIMEOUT_MS;
     await runStep(run, step);
-    const [finding] = checkRecords(history, timeline).findings;
+    const [finding] = checkRecords(history.since(checkedFrom), timeline).findings;
     if (finding !== undefined)
       return [{ ...finding, message: `stopped after step ${index + 1} of ${steps.length}: ${finding.message}` }];
   }
