@@ -171,6 +171,11 @@ describe('GetClusterHealth', () => {
     ]);
   });
 
+  it('tries once more before it reports a controller as missing from which it fetches metadata', async () => {
+    expect(codes(await health({ quorumOutageMs: 3_500 }))).toEqual([]);
+    expect(codes(await health({ quorumOutageMs: 10_000 }))).toEqual(['NO_ACTIVE_CONTROLLER']);
+  });
+
   it('responds before the gateway has ever reached a controller', async () => {
     expect(codes(await healthOf(new GatewayFixture()))).toEqual(['GATEWAY_NOT_CAUGHT_UP']);
   });

@@ -23,7 +23,7 @@ export async function checkHealth(context: GatewayContext, call: AdminCall): Pro
   const metadata = context.metadata();
   if (!metadata.ok) return healthOf([GATEWAY_NOT_CAUGHT_UP]);
   const { image } = metadata.value;
-  const [reports, { nodes }, quorum, ofMigration, survey, storage, backups, ofMirrors] = await Promise.all([
+  const [reports, { nodes }, described, ofMigration, survey, storage, backups, ofMirrors] = await Promise.all([
     queryBrokers(context, image, call),
     context.nodes.list(call, { skipsFencedBrokers: true }),
     describeQuorum(context, call),
@@ -33,6 +33,8 @@ export async function checkHealth(context: GatewayContext, call: AdminCall): Pro
     queryTieredBrokers(context, image, { rpc: brokerBackupRpcs.getBackupStatus, request: {} }, call),
     mirrorFindings(context, image, call),
   ]);
+  // On a busy machine, the gateway may have been too slow for the first request while it handled all the others.
+  const quorum = described ?? (await describeQuorum(context, call));
   const ofQuorum =
     quorum === undefined
       ? [noActiveController(image, nodes, context.leader().foreignQuorum)]

@@ -31,6 +31,8 @@ interface Health {
 
 /** What differs from a healthy cluster of brokers 1 and 2 with the topic `orders`, led by broker 1. */
 export interface Scenario {
+  /** For how long DescribeQuorum requests fail, although the gateway's fetches succeed. */
+  readonly quorumOutageMs?: number;
   readonly records?: readonly MetadataRecord[];
   /** The brokers that respond, with what differs from the defaults. */
   readonly brokers?: Readonly<Record<number, Partial<Plain<GetReplicationConfigResponse>>>>;
@@ -104,11 +106,12 @@ export async function cluster(scenario: Scenario = {}): Promise<GatewayFixture> 
   const registered = [1, 2].map((id) => ({ ...broker(id), ...(scenario.storage?.[id] && { hasRemoteStorage: true }) }));
   fixture.log.commit([...registered, ...controllers, ...topic('orders', 1, [1]), ...records]);
   await fixture.pollReadiness(2);
-  fixture.server(
-    'controller',
-    9093,
-    served(describeQuorumRpc, () => success(quorumOf(scenario) as never)),
-  );
+  const respondsFromMs = fixture.time.clock.monotonicMs() + (scenario.quorumOutageMs ?? 0);
+  const quorumResponse = () =>
+    fixture.time.clock.monotonicMs() < respondsFromMs
+      ? failure('REQUEST_TIMED_OUT', 'too slow')
+      : success(quorumOf(scenario) as never);
+  fixture.server('controller', 9093, served(describeQuorumRpc, quorumResponse));
   const getNode = ({ nodeId }: Plain<CallNodeRequest>) => {
     if (nodes[nodeId] === undefined) return failure('RESOURCE_NOT_FOUND', 'not here');
     const identity = { nodeId, roles: [roleOf(nodeId)], version: '1.9.0', startTimeMs: 0, hostname: 'host' };
