@@ -224,12 +224,12 @@ describe('the consent of a new leader', () => {
   });
 
   it('is void until it consents knowing that it leads, if it may have inherited records written with acks=1', () => {
-    const { run, heartbeat, offsetBefore } = succeed({ hasConsented: false });
-    expect(run(3_000, 1, 2)).toEqual([]);
-    heartbeat(2, { metadataOffset: offsetBefore });
-    expect(run(3_000, 1, 2)).toEqual([]);
-    heartbeat(2);
-    // That heartbeat was 3 s late, which extends the timeout.
-    expect(run(9_000, 1, 2)).toEqual([2]);
+    expect(succeed({ hasConsented: false }).run(3_000, 1, 2)).toEqual([]);
+    const unaware = succeed({ hasConsented: false });
+    unaware.heartbeat(2, { metadataOffset: unaware.offsetBefore });
+    expect(unaware.run(3_000, 1, 2)).toEqual([]);
+    const aware = succeed({ hasConsented: false });
+    aware.heartbeat(2);
+    expect(aware.run(3_000, 1, 2)).toEqual([2]);
   });
 });
