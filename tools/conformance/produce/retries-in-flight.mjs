@@ -6,7 +6,7 @@ import { expect, run as runCommand } from '../harness/process.mjs';
 export const title =
   'librdkafka keeps its producer epoch if the broker returns NOT_ENOUGH_REPLICAS for one batch and could accept the next';
 export const needs = ['kcat'];
-export const clusterKinds = ['quorum'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/server/kafka-apis/src/records/rejected-batches.ts'];
