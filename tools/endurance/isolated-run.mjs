@@ -40,16 +40,6 @@ const logs = {
   },
 };
 
-/** The audit reads about 3,000 records per second, so its time grows with the run. Throws if it stops making progress. */
-async function waitForAuditReads() {
-  const isDone = () => history.of('audited').length > 0;
-  const lastRead = () => history.of('read').findLast(({ group }) => group === 'audit');
-  while (!isDone()) {
-    const before = lastRead();
-    await waitFor(() => (isDone() || lastRead() !== before ? undefined : 'the audit has read no further record'));
-  }
-}
-
 /** Lets the clients finish, reads all topics and schemas again, and compares the replicas. */
 async function audit({ cluster, clients, links }) {
   print('audit');
@@ -61,7 +51,7 @@ async function audit({ cluster, clients, links }) {
   // If records do not arrive, `checkRecords` reports them.
   await waitFor(() => checkDelivery(history)[0]?.message).catch(() => {});
   clients.send('audit');
-  await waitForAuditReads();
+  await waitFor(() => (history.of('audited').length === 0 ? 'the audit has not read all topics' : undefined));
   // One instance of the schema registry must rebuild its state from the topic, and the other one has followed it.
   for (const node of cluster.withRole('registry').slice(0, 1)) {
     await node.stop('SIGKILL');
