@@ -3,6 +3,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
@@ -10,12 +12,24 @@ import org.apache.kafka.common.TopicPartition;
 class Audit {
     private static final String NAME = "audit";
 
+    /**
+     * Each topic has its own consumer. A Fetch response has at most one segment of a tiered partition, which has hundreds of
+     * small ones. In a shared consumer, each of them would wait for the megabytes of another topic in the same response.
+     */
     static void run() {
-        List<TopicPartition> partitions = new ArrayList<>();
+        List<CompletableFuture<Void>> reads = new ArrayList<>();
         Clients.workload.get("topics").fieldNames().forEachRemaining(topic -> {
-            for (int index = 0; index < Clients.partitionCount(topic); index++) partitions.add(new TopicPartition(topic, index));
+            Executor ownThread = task -> new Thread(task, NAME + "-" + topic).start();
+            reads.add(CompletableFuture.runAsync(() -> read(topic), ownThread));
         });
-        Properties settings = Settings.consumer(NAME);
+        reads.forEach(CompletableFuture::join);
+        History.print(History.entry("audited", NAME));
+    }
+
+    private static void read(String topic) {
+        List<TopicPartition> partitions = new ArrayList<>();
+        for (int index = 0; index < Clients.partitionCount(topic); index++) partitions.add(new TopicPartition(topic, index));
+        Properties settings = Settings.consumer(NAME + "-" + topic);
         settings.put("max.poll.records", "5000");
         try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings)) {
             consumer.assign(partitions);
@@ -25,10 +39,9 @@ class Audit {
             }
             // After the reads, because retention may have deleted a segment during them.
             consumer.beginningOffsets(partitions).forEach((partition, offset) ->
-                    History.print(History.entry("log-start", NAME, partition.topic(), partition.partition(), offset)));
+                    History.print(History.entry("log-start", NAME, topic, partition.partition(), offset)));
         } catch (RuntimeException error) {
-            History.violation(NAME, "failed to read the topics: " + error);
+            History.violation(NAME, "failed to read " + topic + ": " + error);
         }
-        History.print(History.entry("audited", NAME));
     }
 }
