@@ -16,7 +16,10 @@ export interface GrpcConnectorOptions {
   readonly keepAliveMs?: number;
   /** The connection is closed if a keep-alive ping gets no response within this time. Default: 5 s. */
   readonly keepAliveTimeoutMs?: number;
-  /** How long a stream waits for the server to accept it. Default: 5 s. */
+  /**
+   * How long a stream waits for the server to accept it. Default: 10 s, as Kafka's `socket.connection.setup.timeout.ms`.
+   * A follower that gives up sooner makes a busy leader repeat the TLS handshake.
+   */
   readonly connectTimeoutMs?: number;
   /**
    * Maximum size of a message from a server. Default: 128 MiB, because one record batch may exceed every fetch limit.
@@ -52,7 +55,7 @@ function channelOptions(options: GrpcConnectorOptions): ChannelOptions {
 export function createGrpcConnector(
   options: GrpcConnectorOptions = { tls: undefined, tracer: undefined, meter: undefined },
 ): Connector {
-  const { tracer = noTracer, meter = noMeter, connectTimeoutMs = 5000, maxQueuedBytes = 64 * MIB } = options;
+  const { tracer = noTracer, meter = noMeter, connectTimeoutMs = 10_000, maxQueuedBytes = 64 * MIB } = options;
   const settings = {
     tls: options.tls,
     channelOptions: channelOptions(options),
