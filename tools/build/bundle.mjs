@@ -28,6 +28,11 @@ let consoleBuild;
 /** @type {ReturnType<typeof buildSchemaWorker> | undefined} */
 let schemaWorkerBuild;
 
+/** The built-in modules that every program loads. V8 rejects Node's code cache for them once a heap flag has changed. */
+const BUILT_INS = 'child_process crypto dns fs/promises http2 https module os stream/promises tls worker_threads zlib';
+/** By then, a service has also loaded the packages that it loads on first use, such as the AWS SDK. */
+const SECOND_CACHE_WRITE_MS = 30_000;
+
 /**
  * The text of main.js. Old versions of Node must be able to parse it. SIGHUP must not stop a service even while it
  * loads, and Node resets a disposition that nohup or a shell has set. A service writes its compile cache at startup,
@@ -41,6 +46,7 @@ function fail(problem) {
 if (parseInt(process.versions.node, 10) < 24)
   fail('Node 24 or later is required, but this is Node ' + process.versions.node + '. The release archives include Node.');
 ${SERVICES.includes(name) ? "process.on('SIGHUP', () => {});" : ''}
+for (const name of '${BUILT_INS}'.split(' ')) require('node:' + name);
 const { setFlagsFromString } = require('node:v8');
 setFlagsFromString('--semi-space-growth-factor=1');
 setFlagsFromString('--heap-growing-percent=100');
@@ -55,7 +61,7 @@ try {
   if (error.code !== 'MODULE_NOT_FOUND') throw error;
   fail('the installation is incomplete: ' + error.message.split('\\n')[0] + '. Use a release archive (npm run release).');
 }
-${SERVICES.includes(name) ? 'flushCompileCache();' : ''}
+${SERVICES.includes(name) ? `flushCompileCache();\nsetTimeout(flushCompileCache, ${SECOND_CACHE_WRITE_MS}).unref();` : ''}
 `;
 
 /** Writes atomically: Jest's workers build at the same time, and one may start a bundle while another is still writing it. */
