@@ -15,8 +15,11 @@ export async function cutOff({ cluster, node, how, direction = 'both ways', peer
 
 export async function cut(event) {
   const end = await cutOff(event);
+  const since = performance.now();
   await sleepSeconds(event.seconds);
   await end();
+  // What a cut may lose depends on its length, and a busy runner is late.
+  event.note(`the cut lasted ${((performance.now() - since) / 1000).toFixed(1)} s`);
 }
 
 export async function delay({ node, seconds }) {

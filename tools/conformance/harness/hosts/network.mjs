@@ -10,6 +10,8 @@ import { readPortTable } from './port-table.mjs';
 /** The address of the runner. No fault applies to it, except a delay on the other host's link. */
 export const OPERATOR_ADDRESS = '10.77.0.254';
 
+const CUT_MS_MAX = 3_600_000;
+
 /** What a host does with the TCP packets that a cut keeps from it. */
 const VERDICTS = {
   drop: 'drop',
@@ -31,6 +33,20 @@ function runOn(host, command, options) {
 }
 
 const nft = (host, script) => runOn(host, ['nft', '--file', '-'], { input: script });
+
+/**
+ * Starts nft, and returns the function that makes it run `script`. On busy cores, a runner with a large heap needs up to
+ * 200 ms to start a process, so starting one for each host at the end of a cut would prolong the cut by seconds.
+ */
+function prepareNft(host, script) {
+  const { promise: stdin, resolve: input } = Promise.withResolvers();
+  const exited = runOn(host, ['nft', '--file', '-'], { input, timeoutMs: CUT_MS_MAX });
+  return async () => {
+    (await stdin).end(script);
+    await exited;
+  };
+}
+
 const addressesOf = (hosts) => `{ ${hosts.map(({ address }) => address).join(', ')} }`;
 
 function firewallOf(host, hosts) {
@@ -99,8 +115,9 @@ export async function cutLinks({ senders, receivers, how }) {
   const table = `ip cut_${crypto.randomUUID().slice(0, 8)}`;
   const rule = `ip saddr ${addressesOf(senders)} ip protocol tcp ${VERDICTS[how]}`;
   const script = `table ${table} {\n chain input {\n type filter hook input priority -10;\n ${rule}\n }\n}`;
+  const ends = receivers.map((host) => prepareNft(host, `delete table ${table}`));
   await Promise.all(receivers.map((host) => nft(host, script)));
-  return () => Promise.all(receivers.map((host) => nft(host, `delete table ${table}`)));
+  return () => Promise.all(ends.map((end) => end()));
 }
 
 /**
