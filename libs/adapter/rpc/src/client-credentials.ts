@@ -43,13 +43,19 @@ async function secured(plain: Socket, target: CallTarget, tls: ClientTls): Promi
  * Creates the channel credentials for one peer; plaintext without `tls`. They prevent a closed client from connecting:
  * after a refused connection, grpc-js 1.14 retries once a second later, even if the client is closed, and never closes
  * that connection. A restarted peer would otherwise get one leaked connection for each call that it missed.
+ * `onAccepted` is called when the peer has accepted a TCP connection, before the handshakes of TLS and HTTP/2.
  */
-export function clientCredentials(target: CallTarget, tls: ClientTls | undefined): ChannelCredentials {
+export function clientCredentials(
+  target: CallTarget,
+  tls: ClientTls | undefined,
+  onAccepted: (plain: Socket) => void,
+): ChannelCredentials {
   const _createSecureConnector: ChannelCredentials['_createSecureConnector'] = () => {
     let isClosed = false;
     let shaking: Socket | undefined;
     return {
       async connect(plain) {
+        onAccepted(plain);
         shaking = plain;
         const socket = tls === undefined ? plain : await secured(plain, target, tls);
         shaking = undefined;

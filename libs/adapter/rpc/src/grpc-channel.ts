@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { Client, connectivityState, Metadata, type ChannelOptions } from '@grpc/grpc-js';
 import { endpointText, type Endpoint } from '@milena/model';
 import type {
@@ -50,12 +51,17 @@ function originMetadata({ trace, callId, metadataOffset }: CallOptions): Metadat
  * the next call creates a new client, which resolves the peer's name again. This lets the caller decide when to retry.
  * grpc-js itself would fail calls with the old error until its reconnect backoff expires, keep waiting for a hanging
  * connection attempt, or connect to a stale address (it resolves at most every 30 s).
+ *
+ * Once the peer has begun to respond, the handshakes get `connectTimeoutMs` as in Kafka, whatever the timeout of the
+ * call. They take several round trips, so short calls such as heartbeats would otherwise never reach a slow peer.
  */
 export class GrpcChannel implements Channel {
   readonly #cancels = new Set<() => void>();
   #client: Client | undefined;
   /** The URI that the connections of `#client` require in the server's certificate. */
   #serverUri: string | undefined;
+  /** The TCP connection of `#client` until its first response, and the monotonic time at which its handshakes are overdue. */
+  #handshake: { readonly socket: Socket; readonly dueMs: number } | undefined;
   #closed = false;
 
   constructor(
@@ -86,7 +92,8 @@ export class GrpcChannel implements Channel {
         if (over) return;
         over = true;
         this.#cancels.delete(cancel);
-        if (!outcome.ok) this.#dropIfBroken(client, outcome.error);
+        if (outcome.ok || outcome.error.reason === 'status') this.#responded(client);
+        else this.#dropIfBroken(client, outcome.error);
         resolve(outcome);
       };
       const metadata = originMetadata(options);
@@ -142,16 +149,25 @@ export class GrpcChannel implements Channel {
       setImmediate(() => handlers.onClosed(client));
       return { send() {}, end() {}, cancel() {}, lend: undefined };
     }
+    const onMessage = (message: Uint8Array): void => {
+      this.#responded(client);
+      handlers.onMessage(message);
+    };
     const onClosed = (failure: ChannelFailure | undefined): void => {
       if (failure !== undefined) this.#dropIfBroken(client, failure);
       handlers.onClosed(failure);
     };
     const call = client.makeBidiStreamRequest(method, serializeBytes, deserializeBytes, new Metadata());
-    return openClientStream(call, { ...handlers, onClosed }, settings);
+    return openClientStream(call, { ...handlers, onMessage, onClosed }, settings);
   }
 
   get isConnected(): boolean {
     return this.#client?.getChannel().getConnectivityState(false) === connectivityState.READY;
+  }
+
+  get isConnecting(): boolean {
+    const handshake = this.#handshake;
+    return handshake !== undefined && handshake.socket.bytesRead > 0 && performance.now() < handshake.dueMs;
   }
 
   close(): void {
@@ -164,13 +180,21 @@ export class GrpcChannel implements Channel {
   /** Returns the client to use, or a failure if the channel is closed or grpc-js cannot parse the endpoint's host. */
   #currentClient(method: string): Client | ChannelFailure {
     if (this.#closed) return CANCELLED;
-    const { tls, channelOptions } = this.settings;
+    const { tls, channelOptions, connectTimeoutMs } = this.settings;
     const serverUri = tls?.serverUri?.(method, this.endpoint);
-    if (this.#client !== undefined && (isIdle(this.#client) || serverUri !== this.#serverUri)) this.#drop(this.#client);
+    if (this.#client !== undefined && (this.#hasFailed(this.#client) || serverUri !== this.#serverUri))
+      this.#drop(this.#client);
     this.#serverUri = serverUri;
     const target = { endpoint: this.endpoint, method };
+    const onAccepted = (socket: Socket): void => {
+      this.#handshake = { socket, dueMs: performance.now() + connectTimeoutMs };
+    };
     try {
-      this.#client ??= new Client(endpointText(this.endpoint), clientCredentials(target, tls), channelOptions);
+      this.#client ??= new Client(
+        endpointText(this.endpoint),
+        clientCredentials(target, tls, onAccepted),
+        channelOptions,
+      );
       return this.#client;
     } catch (error) {
       // The host may come from a peer. A malformed host is treated like one that does not resolve.
@@ -195,20 +219,28 @@ export class GrpcChannel implements Channel {
    */
   #dropIfBroken(client: Client | ChannelFailure, { reason }: ChannelFailure): void {
     if (!(client instanceof Client)) return;
-    const isBroken = reason === 'refused' || reason === 'reset' || (reason === 'timeout' && !this.isConnected);
-    if (isBroken) this.#drop(client);
+    const hangs = reason === 'timeout' && !this.isConnected && !this.isConnecting;
+    if (reason === 'refused' || reason === 'reset' || hangs) this.#drop(client);
+  }
+
+  #responded(client: Client | ChannelFailure): void {
+    if (client === this.#client) this.#handshake = undefined;
+  }
+
+  /**
+   * Whether the client lost its connection between calls, or its handshakes have failed or are overdue. Once a client
+   * has made a call, it becomes idle only by losing its connection.
+   */
+  #hasFailed(client: Client): boolean {
+    const state = client.getChannel().getConnectivityState(false);
+    if (state !== connectivityState.CONNECTING) return state !== connectivityState.READY;
+    return performance.now() >= (this.#handshake?.dueMs ?? Infinity);
   }
 
   #drop(client: Client): void {
     if (client !== this.#client) return;
     this.#client = undefined;
+    this.#handshake = undefined;
     client.close();
   }
-}
-
-/**
- * Whether the client lost its connection between calls. Once it has made a call, that is the only way to become idle.
- */
-function isIdle(client: Client): boolean {
-  return client.getChannel().getConnectivityState(false) === connectivityState.IDLE;
 }

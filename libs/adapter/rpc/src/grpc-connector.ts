@@ -17,8 +17,8 @@ export interface GrpcConnectorOptions {
   /** The connection is closed if a keep-alive ping gets no response within this time. Default: 5 s. */
   readonly keepAliveTimeoutMs?: number;
   /**
-   * How long a stream waits for the server to accept it. Default: 10 s, as Kafka's `socket.connection.setup.timeout.ms`.
-   * A follower that gives up sooner makes a busy leader repeat the TLS handshake.
+   * How long a stream waits for the server to accept it, and how long the handshakes of a connection may take. Default:
+   * 10 s, as Kafka's `socket.connection.setup.timeout.ms`. A client that gives up sooner makes a busy server repeat them.
    */
   readonly connectTimeoutMs?: number;
   /**

@@ -71,6 +71,12 @@ export interface Channel {
   openStream(method: string, handlers: StreamHandlers): ChannelStream;
   /** Whether the channel has a working connection. Reading it does not trigger a connect. */
   readonly isConnected: boolean;
+  /**
+   * Whether the peer has begun the handshakes of a connection that has carried no response yet, and is still within the
+   * connector's timeout. A timeout of a call does not show that such a connection is broken, so the caller should keep
+   * the channel. Absent if the channel has no handshakes.
+   */
+  readonly isConnecting?: boolean;
   /** Cancels all in-flight calls and streams, and closes the connection. */
   close(): void;
 }

@@ -10,6 +10,7 @@ interface Connection {
 /**
  * Caches one connection per endpoint for unary calls of one purpose. A failed connection is never reused: the next call
  * reconnects, which finds a restarted peer or a changed address. The failed one is closed when its last call completes.
+ * A connection that is still in its handshakes has not failed; see `Channel.isConnecting`.
  */
 export interface ChannelCache {
   unary(endpoint: Endpoint, method: string, request: Uint8Array, options: CallOptions): Promise<UnaryOutcome>;
@@ -63,7 +64,8 @@ export function createChannelCache(options: {
       const outcome = await connection.channel.unary(method, request, callOptions);
       connection.inFlight--;
       const key = endpointText(endpoint);
-      if (!outcome.ok && outcome.error.reason !== 'status' && connections.get(key) === connection) drop(key);
+      const hasFailed = !outcome.ok && outcome.error.reason !== 'status' && connection.channel.isConnecting !== true;
+      if (hasFailed && connections.get(key) === connection) drop(key);
       closeWhenUnused(connection);
       return outcome;
     },

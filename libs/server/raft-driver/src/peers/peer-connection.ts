@@ -33,7 +33,8 @@ export interface PeerConnectionOptions {
 /**
  * The connection to one quorum node, opened on the first request. It carries unary calls and one long-lived Fetch
  * stream. A connection that was refused, reset or timed out is closed and re-created by the next request, so that the
- * peer's name is resolved again and the dead connection's reconnect backoff does not apply.
+ * peer's name is resolved again and the dead connection's reconnect backoff does not apply. A connection that is still in
+ * its handshakes is kept; see `Channel.isConnecting`.
  */
 export class PeerConnection {
   /** NO_NODE while only the address is known. */
@@ -90,7 +91,7 @@ export class PeerConnection {
   }
 
   #disconnect(failed: Channel): void {
-    if (this.#channel !== failed) return;
+    if (this.#channel !== failed || failed.isConnecting === true) return;
     this.#channel = undefined;
     failed.close();
   }

@@ -49,3 +49,21 @@ it('keeps only the most recently used connections, and never closes one that is 
   client.close();
   expect(open()).toBe(0);
 });
+
+it.each([
+  ['keeps a connection that is still in its handshakes', true, 1],
+  ['closes any other connection', false, 0],
+])('after a timeout, %s', async (_name, isConnecting, expectedOpen) => {
+  const { connector, open } = nowhere();
+  const unary: Channel['unary'] = () => Promise.resolve({ ok: false, error: { reason: 'timeout', message: '' } });
+  const client = createRaftClient({
+    connector: { connect: (...target) => ({ ...connector.connect(...target), unary, isConnecting }) },
+    timers: createVirtualTime().timers,
+    logger: silentLogger,
+    handlers: { onResponse: () => {}, onFailure: () => {}, onPeerSuspected: () => {} },
+  });
+  const endpoint = { host: 'slow', port: 9093 };
+  client.send({ nodeId: 1, endpoint, correlationId: 1, request: { type: 'describeQuorum' }, timeoutMs: 1000 });
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(open()).toBe(expectedOpen);
+});

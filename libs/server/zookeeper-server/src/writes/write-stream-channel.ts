@@ -43,6 +43,10 @@ class WriteStreamChannel implements Channel {
     return this.channel.isConnected;
   }
 
+  get isConnecting(): boolean {
+    return this.channel.isConnecting === true;
+  }
+
   unary(method: string, request: Uint8Array, options: CallOptions): Promise<UnaryOutcome> {
     return method === writeZnodesRpc.method
       ? this.#write(request, options)

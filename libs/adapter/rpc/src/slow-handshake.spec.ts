@@ -1,0 +1,72 @@
+import { once } from 'node:events';
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+import { success } from '@milena/model';
+import type { Channel, UnaryOutcome } from '@milena/platform';
+import { createGrpcConnector } from './grpc-connector';
+import { createGrpcServer } from './grpc-server';
+import { BARE_SERVER } from './testing/bare-server';
+import { waitUntil } from './testing/wait-until';
+
+const PING = '/milena.test.v1.TestService/Ping';
+
+describe('a peer that begins the handshake, but is slow to complete it', () => {
+  const cleanups: (() => unknown)[] = [];
+  afterEach(async () => {
+    for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
+  });
+
+  const ping = (channel: Channel, timeoutMs: number): Promise<UnaryOutcome> =>
+    channel.unary(PING, Buffer.alloc(0), { timeoutMs });
+
+  /** Lets a call time out on a first connection, which carries only one byte of the server's until `release`. */
+  async function timeOutInHandshake(connectTimeoutMs: number) {
+    const server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0 });
+    server.unary(PING, () => Promise.resolve(success(Buffer.alloc(0))));
+    const endpoint = await server.start();
+    const accepted: Socket[] = [];
+    let release = (): void => {};
+    const relay = createServer((incoming) => {
+      const outgoing = incoming.on('error', () => {}).pipe(connect(endpoint).on('error', () => {}));
+      if (accepted.push(incoming) > 1) return void outgoing.pipe(incoming);
+      outgoing.once('readable', () => incoming.write(outgoing.read(1) as Buffer));
+      release = () => void outgoing.pipe(incoming);
+    });
+    await once(relay.listen(0, endpoint.host), 'listening');
+    const connector = createGrpcConnector({ tls: undefined, tracer: undefined, meter: undefined, connectTimeoutMs });
+    const channel = connector.connect({ ...endpoint, port: (relay.address() as AddressInfo).port }, 'test');
+    cleanups.push(
+      () => server.stop(),
+      () => relay.close(),
+      () => accepted.forEach((socket) => socket.destroy()),
+      () => channel.close(),
+    );
+    const outcome = await ping(channel, 1_000);
+    return { channel, outcome, accepted, release };
+  }
+
+  it('is reached over the same connection by a later call', async () => {
+    const { channel, outcome, accepted, release } = await timeOutInHandshake(60_000);
+    expect(outcome).toMatchObject({ error: { reason: 'timeout' } });
+    expect(channel.isConnecting).toBe(true);
+    const next = ping(channel, 5_000);
+    release();
+    expect((await next).ok).toBe(true);
+    expect(accepted).toHaveLength(1);
+    expect(channel.isConnecting).toBe(false);
+  });
+
+  it('gets a new connection once the handshake is overdue', async () => {
+    const { channel, accepted } = await timeOutInHandshake(1_500);
+    await waitUntil(() => channel.isConnecting === false);
+    expect((await ping(channel, 5_000)).ok).toBe(true);
+    expect(accepted).toHaveLength(2);
+  });
+
+  it('gets a new connection if the handshake has failed between two calls', async () => {
+    const { channel, accepted } = await timeOutInHandshake(60_000);
+    await Promise.all(accepted.map((socket) => once(socket.resume().end(), 'close')));
+    await delay(100);
+    expect((await ping(channel, 5_000)).ok).toBe(true);
+  });
+});
