@@ -51,6 +51,8 @@ function connectionReason({ code, details, metadata }: StatusObject): ChannelFai
       // A status with response headers comes from a proxy. Its text may quote ECONNREFUSED from the proxy's last
       // attempt, which does not prove that no earlier attempt was executed.
       if (metadata.get('content-type').length > 0) return 'reset';
+      // The call was still waiting for a connection when its channel gave up on the attempt.
+      if (details.includes('Channel closed before call started')) return 'timeout';
       // A refused stream was not processed (RFC 9113, section 8.7): the peer is stopping or at its limit of concurrent
       // calls.
       return details.includes('Stream refused by server') ? 'refused' : socketFailureReason(details);

@@ -55,6 +55,8 @@ export function clientCredentials(
     let shaking: Socket | undefined;
     return {
       async connect(plain) {
+        // grpc-js closes the socket after this error.
+        if (isClosed) throw new Error('the client is closed');
         onAccepted(plain);
         shaking = plain;
         const socket = tls === undefined ? plain : await secured(plain, target, tls);

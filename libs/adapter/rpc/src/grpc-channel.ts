@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net';
 import { Client, connectivityState, Metadata, type ChannelOptions } from '@grpc/grpc-js';
 import { endpointText, type Endpoint } from '@milena/model';
 import type {
@@ -15,6 +14,7 @@ import { clientCredentials, type ClientTls } from './client-credentials';
 import { openClientStream, type ClientStreamSettings } from './client-stream';
 import type { GrpcOnlyPeers } from './framed/grpc-only-peers';
 import { openFramedStream } from './framed/open-framed-stream';
+import { Handshakes } from './handshakes';
 import { CALL_ID_KEY } from './incoming-call-id';
 import { METADATA_OFFSET_KEY } from './incoming-metadata-offset';
 import { deserializeBytes, serializeBytes } from './pass-through';
@@ -60,8 +60,8 @@ export class GrpcChannel implements Channel {
   #client: Client | undefined;
   /** The URI that the connections of `#client` require in the server's certificate. */
   #serverUri: string | undefined;
-  /** The TCP connection of `#client` until its first response, and the monotonic time at which its handshakes are overdue. */
-  #handshake: { readonly socket: Socket; readonly dueMs: number } | undefined;
+  /** The handshakes of `#client`, until its first response. */
+  #handshakes: Handshakes | undefined;
   #closed = false;
 
   constructor(
@@ -166,40 +166,42 @@ export class GrpcChannel implements Channel {
   }
 
   get isConnecting(): boolean {
-    const handshake = this.#handshake;
-    return handshake !== undefined && handshake.socket.bytesRead > 0 && performance.now() < handshake.dueMs;
+    return this.#handshakes?.areInProgress === true;
   }
 
   close(): void {
     this.#closed = true;
     for (const cancel of [...this.#cancels]) cancel();
-    this.#client?.close();
-    this.#client = undefined;
+    if (this.#client !== undefined) this.#drop(this.#client);
   }
 
   /** Returns the client to use, or a failure if the channel is closed or grpc-js cannot parse the endpoint's host. */
   #currentClient(method: string): Client | ChannelFailure {
     if (this.#closed) return CANCELLED;
-    const { tls, channelOptions, connectTimeoutMs } = this.settings;
-    const serverUri = tls?.serverUri?.(method, this.endpoint);
-    if (this.#client !== undefined && (this.#hasFailed(this.#client) || serverUri !== this.#serverUri))
+    const serverUri = this.settings.tls?.serverUri?.(method, this.endpoint);
+    if (this.#client !== undefined && (hasFailed(this.#client) || serverUri !== this.#serverUri))
       this.#drop(this.#client);
     this.#serverUri = serverUri;
-    const target = { endpoint: this.endpoint, method };
-    const onAccepted = (socket: Socket): void => {
-      this.#handshake = { socket, dueMs: performance.now() + connectTimeoutMs };
-    };
     try {
-      this.#client ??= new Client(
-        endpointText(this.endpoint),
-        clientCredentials(target, tls, onAccepted),
-        channelOptions,
-      );
+      this.#client ??= this.#createClient(method);
       return this.#client;
     } catch (error) {
       // The host may come from a peer. A malformed host is treated like one that does not resolve.
       return { reason: 'timeout', message: error instanceof Error ? error.message : String(error) };
     }
+  }
+
+  #createClient(method: string): Client {
+    const { tls, channelOptions, connectTimeoutMs } = this.settings;
+    const handshakes = new Handshakes(connectTimeoutMs, () => {
+      if (!this.isConnected) this.#drop(client);
+    });
+    const credentials = clientCredentials({ endpoint: this.endpoint, method }, tls, (socket) =>
+      handshakes.accepted(socket),
+    );
+    const client = new Client(endpointText(this.endpoint), credentials, channelOptions);
+    this.#handshakes = handshakes;
+    return client;
   }
 
   #observe(method: string, traced: boolean, options?: CallOptions): ReturnType<ObserveCall> {
@@ -224,23 +226,32 @@ export class GrpcChannel implements Channel {
   }
 
   #responded(client: Client | ChannelFailure): void {
-    if (client === this.#client) this.#handshake = undefined;
-  }
-
-  /**
-   * Whether the client lost its connection between calls, or its handshakes have failed or are overdue. Once a client
-   * has made a call, it becomes idle only by losing its connection.
-   */
-  #hasFailed(client: Client): boolean {
-    const state = client.getChannel().getConnectivityState(false);
-    if (state !== connectivityState.CONNECTING) return state !== connectivityState.READY;
-    return performance.now() >= (this.#handshake?.dueMs ?? Infinity);
+    if (client !== this.#client) return;
+    this.#handshakes?.end();
+    this.#handshakes = undefined;
   }
 
   #drop(client: Client): void {
     if (client !== this.#client) return;
+    const isPending = stateOf(client) === connectivityState.CONNECTING;
+    const handshakes = this.#handshakes;
     this.#client = undefined;
-    this.#handshake = undefined;
+    this.#handshakes = undefined;
     client.close();
+    if (isPending) handshakes?.abort();
+    else handshakes?.end();
   }
+}
+
+function stateOf(client: Client): connectivityState {
+  return client.getChannel().getConnectivityState(false);
+}
+
+/**
+ * Whether the client lost its connection, or its handshakes failed, between calls. Once it has made a call, it becomes
+ * idle only by losing its connection.
+ */
+function hasFailed(client: Client): boolean {
+  const state = stateOf(client);
+  return state === connectivityState.IDLE || state === connectivityState.TRANSIENT_FAILURE;
 }

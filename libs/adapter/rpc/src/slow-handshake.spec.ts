@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
 import { success } from '@milena/model';
 import type { Channel, UnaryOutcome } from '@milena/platform';
 import { createGrpcConnector } from './grpc-connector';
@@ -9,6 +8,7 @@ import { BARE_SERVER } from './testing/bare-server';
 import { waitUntil } from './testing/wait-until';
 
 const PING = '/milena.test.v1.TestService/Ping';
+const TLS_HANDSHAKE_RECORD = 22;
 
 describe('a peer that begins the handshake, but is slow to complete it', () => {
   const cleanups: (() => unknown)[] = [];
@@ -41,14 +41,14 @@ describe('a peer that begins the handshake, but is slow to complete it', () => {
       () => accepted.forEach((socket) => socket.destroy()),
       () => channel.close(),
     );
-    const outcome = await ping(channel, 1_000);
-    return { channel, outcome, accepted, release };
+    const waiting = ping(channel, 60_000);
+    await waitUntil(() => channel.isConnecting === true);
+    expect(await ping(channel, 10)).toMatchObject({ error: { reason: 'timeout' } });
+    return { channel, waiting, accepted, release };
   }
 
   it('is reached over the same connection by a later call', async () => {
-    const { channel, outcome, accepted, release } = await timeOutInHandshake(60_000);
-    expect(outcome).toMatchObject({ error: { reason: 'timeout' } });
-    expect(channel.isConnecting).toBe(true);
+    const { channel, accepted, release } = await timeOutInHandshake(60_000);
     const next = ping(channel, 5_000);
     release();
     expect((await next).ok).toBe(true);
@@ -56,17 +56,32 @@ describe('a peer that begins the handshake, but is slow to complete it', () => {
     expect(channel.isConnecting).toBe(false);
   });
 
-  it('gets a new connection once the handshake is overdue', async () => {
-    const { channel, accepted } = await timeOutInHandshake(1_500);
-    await waitUntil(() => channel.isConnecting === false);
+  it('loses the connection once the handshake is overdue, and gets a new one', async () => {
+    const { channel, waiting, accepted } = await timeOutInHandshake(1_500);
+    expect(await waiting).toMatchObject({ error: { reason: 'timeout' } });
+    await waitUntil(() => accepted[0]?.readableEnded === true);
     expect((await ping(channel, 5_000)).ok).toBe(true);
     expect(accepted).toHaveLength(2);
   });
 
-  it('gets a new connection if the handshake has failed between two calls', async () => {
-    const { channel, accepted } = await timeOutInHandshake(60_000);
-    await Promise.all(accepted.map((socket) => once(socket.resume().end(), 'close')));
-    await delay(100);
-    expect((await ping(channel, 5_000)).ok).toBe(true);
+  it('counts as connecting after the first byte of TLS', async () => {
+    const server = createServer((socket) =>
+      socket
+        .on('error', () => {})
+        .resume()
+        .write(Buffer.of(TLS_HANDSHAKE_RECORD)),
+    );
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const tls = { options: () => ({}), serverUri: undefined, onFailed() {} };
+    const connector = createGrpcConnector({ tls, tracer: undefined, meter: undefined });
+    const channel = connector.connect({ host: '127.0.0.1', port: (server.address() as AddressInfo).port }, 'test');
+    cleanups.push(
+      () => server.close(),
+      () => channel.close(),
+    );
+    void ping(channel, 60_000);
+    await waitUntil(() => channel.isConnecting === true);
+    await ping(channel, 10);
+    expect(channel.isConnecting).toBe(true);
   });
 });
