@@ -41,6 +41,8 @@ const nft = (host, script) => runOn(host, ['nft', '--file', '-'], { input: scrip
 function prepareNft(host, script) {
   const { promise: stdin, resolve: input } = Promise.withResolvers();
   const exited = runOn(host, ['nft', '--file', '-'], { input, timeoutMs: CUT_MS_MAX });
+  // The caller gets an early failure when it runs the script.
+  exited.catch(() => {});
   return async () => {
     (await stdin).end(script);
     await exited;
