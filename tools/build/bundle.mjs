@@ -29,23 +29,10 @@ let consoleBuild;
 let schemaWorkerBuild;
 
 /**
- * What a service runs before it sets V8's heap flags. SIGHUP must not stop it even while it loads, and Node resets a
- * disposition that nohup or a shell has set. Once a heap flag has changed, V8 rejects Node's code cache for the built-in
- * modules, which then take twice as long to load. The CLI needs too few of these modules to gain from loading them here.
+ * The text of main.js. Old versions of Node must be able to parse it. SIGHUP must not stop a service even while it
+ * loads, and Node resets a disposition that nohup or a shell has set. A service writes its compile cache at startup,
+ * because Node writes none if the process is killed. A read-only installation, as under systemd or in Docker, has no cache.
  */
-const SERVICE_PROLOGUE = `process.on('SIGHUP', () => {});
-for (const name of 'child_process crypto dns fs/promises http2 https os stream/promises tls worker_threads zlib'.split(' '))
-  require('node:' + name);`;
-
-/**
- * A service writes its compile cache at startup, because Node writes none if the process is killed. The second write adds
- * the packages that are loaded on first use, such as the AWS SDK. A read-only installation, as under systemd or in Docker,
- * has no cache.
- */
-const SERVICE_EPILOGUE = `flushCompileCache();
-setTimeout(flushCompileCache, 30000).unref();`;
-
-/** The text of main.js. Old versions of Node must be able to parse it. */
 const mainScript = (name) => `'use strict';
 function fail(problem) {
   console.error('${name}: ' + problem);
@@ -53,7 +40,7 @@ function fail(problem) {
 }
 if (parseInt(process.versions.node, 10) < 24)
   fail('Node 24 or later is required, but this is Node ' + process.versions.node + '. The release archives include Node.');
-${SERVICES.includes(name) ? SERVICE_PROLOGUE : ''}
+${SERVICES.includes(name) ? "process.on('SIGHUP', () => {});" : ''}
 const { setFlagsFromString } = require('node:v8');
 setFlagsFromString('--semi-space-growth-factor=1');
 setFlagsFromString('--heap-growing-percent=100');
@@ -68,7 +55,7 @@ try {
   if (error.code !== 'MODULE_NOT_FOUND') throw error;
   fail('the installation is incomplete: ' + error.message.split('\\n')[0] + '. Use a release archive (npm run release).');
 }
-${SERVICES.includes(name) ? SERVICE_EPILOGUE : ''}
+${SERVICES.includes(name) ? 'flushCompileCache();' : ''}
 `;
 
 /** Writes atomically: Jest's workers build at the same time, and one may start a bundle while another is still writing it. */
