@@ -60,6 +60,22 @@ describe('MetricRegistry', () => {
     expect(text).toBe(`# HELP log_size Bytes.\n# TYPE log_size gauge\n${lines.join('')}`);
   });
 
+  it('renders many small metrics in few turns of the event loop, because each turn of a busy broker is long', async () => {
+    const names = Array.from({ length: 1_000 }, (_, index) => `small_${index}_total`);
+    for (const name of names) registry.counter(name, 'Events.');
+    const render = createMetricsPage(registry);
+    await render(['unknown']);
+    let turns = 0;
+    let next = setImmediate(function countTurn() {
+      turns += 1;
+      next = setImmediate(countTurn);
+    });
+    const { families } = await render(names);
+    clearImmediate(next);
+    expect(families).toHaveLength(names.length);
+    expect(turns).toBeLessThan(names.length / 2);
+  });
+
   it('counts durations in cumulative buckets', async () => {
     const histogram = registry.histogram('call_seconds', 'Seconds.');
     for (const seconds of [0.0004, 0.003, 0.003, 60]) histogram.record(seconds);

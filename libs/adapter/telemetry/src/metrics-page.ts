@@ -18,6 +18,11 @@ const EVENT_LOOP_PRECISION_MS = 20;
 
 /** Samples that are rendered in one turn of the event loop: about 10 ms of work. */
 const SLICE_SAMPLES = 2_000;
+/**
+ * Small metrics share a turn of the event loop for this long. With one turn for each, the page of a busy broker would
+ * take so many seconds that its supervisor leaves it out.
+ */
+const SLICE_MS = 10;
 
 /**
  * Creates a function that renders a registry's metrics and the process metrics (`process_*`, `nodejs_*`) in the
@@ -41,7 +46,15 @@ export function createMetricsPage(registry: MetricRegistry): RenderMetrics {
     const texts: string[] = [];
     for (const { name } of ofProcess.getMetricsAsArray().filter(isWanted))
       texts.push(await ofProcess.getSingleMetricAsString(name));
-    for (const family of [...registry.families].filter(isWanted)) texts.push(await familyText(family));
+    let sliceEndsMs = 0;
+    for (const family of [...registry.families].filter(isWanted)) {
+      // Reading one metric may visit every partition, even if it has few samples.
+      if (performance.now() >= sliceEndsMs) {
+        await setImmediate();
+        sliceEndsMs = performance.now() + SLICE_MS;
+      }
+      texts.push(await familyText(family));
+    }
     return { contentType: ofProcess.contentType, families: texts.map((text) => `${text}\n`) };
   };
 }
@@ -50,8 +63,6 @@ export function createMetricsPage(registry: MetricRegistry): RenderMetrics {
 async function familyText(family: MetricFamily): Promise<string> {
   const { Registry: PrometheusRegistry } = await import('prom-client');
   const { name, help, type } = family;
-  // Reading one metric may visit every partition, even if it has few samples.
-  await setImmediate();
   const samples = family.scrape();
   const slices: string[] = [];
   for (let from = 0; from === 0 || from < samples.length; from += SLICE_SAMPLES) {
