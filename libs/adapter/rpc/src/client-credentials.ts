@@ -52,22 +52,23 @@ export function clientCredentials(
 ): ChannelCredentials {
   const _createSecureConnector: ChannelCredentials['_createSecureConnector'] = () => {
     let isClosed = false;
-    let shaking: Socket | undefined;
+    // grpc-js also destroys a connector while its client lives on, when another address of the peer has responded first.
+    let inHandshake: Socket | undefined;
     return {
       async connect(plain) {
         // grpc-js closes the socket after this error.
         if (isClosed) throw new Error('the client is closed');
         onAccepted(plain);
-        shaking = plain;
+        inHandshake = plain;
         const socket = tls === undefined ? plain : await secured(plain, target, tls);
-        shaking = undefined;
+        inHandshake = undefined;
         return { socket, secure: tls !== undefined };
       },
       getCallCredentials: () => CallCredentials.createEmpty(),
       waitForReady: () => (isClosed ? Promise.reject(new Error('the client is closed')) : Promise.resolve()),
       destroy() {
         isClosed = true;
-        shaking?.destroy();
+        inHandshake?.destroy();
       },
     };
   };

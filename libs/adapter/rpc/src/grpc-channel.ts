@@ -162,7 +162,7 @@ export class GrpcChannel implements Channel {
   }
 
   get isConnected(): boolean {
-    return this.#client?.getChannel().getConnectivityState(false) === connectivityState.READY;
+    return this.#client !== undefined && stateOf(this.#client) === connectivityState.READY;
   }
 
   get isConnecting(): boolean {

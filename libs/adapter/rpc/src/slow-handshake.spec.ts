@@ -20,7 +20,7 @@ describe('a peer that begins the handshake, but is slow to complete it', () => {
     channel.unary(PING, Buffer.alloc(0), { timeoutMs });
 
   /** Lets a call time out on a first connection, which carries only one byte of the server's until `release`. */
-  async function timeOutInHandshake(connectTimeoutMs: number) {
+  async function timeOutInHandshake(connectTimeoutMs: number, firstCallTimeoutMs = 60_000) {
     const server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0 });
     server.unary(PING, () => Promise.resolve(success(Buffer.alloc(0))));
     const endpoint = await server.start();
@@ -41,7 +41,7 @@ describe('a peer that begins the handshake, but is slow to complete it', () => {
       () => accepted.forEach((socket) => socket.destroy()),
       () => channel.close(),
     );
-    const waiting = ping(channel, 60_000);
+    const waiting = ping(channel, firstCallTimeoutMs);
     await waitUntil(() => channel.isConnecting === true);
     expect(await ping(channel, 10)).toMatchObject({ error: { reason: 'timeout' } });
     return { channel, waiting, accepted, release };
@@ -60,6 +60,16 @@ describe('a peer that begins the handshake, but is slow to complete it', () => {
     const { channel, waiting, accepted } = await timeOutInHandshake(1_500);
     expect(await waiting).toMatchObject({ error: { reason: 'timeout' } });
     await waitUntil(() => accepted[0]?.readableEnded === true);
+    expect((await ping(channel, 5_000)).ok).toBe(true);
+    expect(accepted).toHaveLength(2);
+  });
+
+  it('gets a new connection if the handshake fails while no call is in flight', async () => {
+    const { channel, waiting, accepted } = await timeOutInHandshake(60_000, 3_000);
+    await waiting;
+    expect(channel.isConnecting).toBe(true);
+    accepted[0]?.destroy();
+    await waitUntil(() => channel.isConnecting === false);
     expect((await ping(channel, 5_000)).ok).toBe(true);
     expect(accepted).toHaveLength(2);
   });
