@@ -15,6 +15,20 @@ describe('MetricRegistry', () => {
     return text.split('\n').filter((line) => line.startsWith(name) || line.includes(` ${name} `));
   }
 
+  /** Renders the metrics with these names, and counts the turns of the event loop that this takes. */
+  async function renderCountingTurns(names: string[]) {
+    const render = createMetricsPage(registry);
+    await render(['unknown']);
+    let turns = 0;
+    let next = setImmediate(function countTurn() {
+      turns += 1;
+      next = setImmediate(countTurn);
+    });
+    const { families } = await render(names);
+    clearImmediate(next);
+    return { families, turns };
+  }
+
   it('returns the same series for the same name and labels', async () => {
     registry.counter('requests_total', 'Requests.', { request: 'Produce' }).add(2);
     registry.counter('requests_total', 'Requests.', { request: 'Produce' }).add(3);
@@ -45,16 +59,8 @@ describe('MetricRegistry', () => {
       value: partition,
     }));
     registry.gauge('log_size', 'Bytes.', () => samples);
-    const render = createMetricsPage(registry);
-    await render(['unknown']);
-    let turns = 0;
-    let next = setImmediate(function countTurn() {
-      turns += 1;
-      next = setImmediate(countTurn);
-    });
-    const { families } = await render(['log_size']);
+    const { families, turns } = await renderCountingTurns(['log_size']);
     const text = families.join('\n');
-    clearImmediate(next);
     expect(turns).toBeGreaterThanOrEqual(4);
     const lines = samples.map(({ value }) => `log_size{partition="${value}"} ${value}\n`);
     expect(text).toBe(`# HELP log_size Bytes.\n# TYPE log_size gauge\n${lines.join('')}`);
@@ -63,15 +69,7 @@ describe('MetricRegistry', () => {
   it('renders many small metrics in few turns of the event loop, because each turn of a busy broker is long', async () => {
     const names = Array.from({ length: 1_000 }, (_, index) => `small_${index}_total`);
     for (const name of names) registry.counter(name, 'Events.');
-    const render = createMetricsPage(registry);
-    await render(['unknown']);
-    let turns = 0;
-    let next = setImmediate(function countTurn() {
-      turns += 1;
-      next = setImmediate(countTurn);
-    });
-    const { families } = await render(names);
-    clearImmediate(next);
+    const { families, turns } = await renderCountingTurns(names);
     expect(families).toHaveLength(names.length);
     expect(turns).toBeLessThan(names.length / 2);
   });
