@@ -1,5 +1,6 @@
 import { brokerAdminRpcs, type ZkBrokerAnnouncement } from '@milena/cluster-protocol';
 import type { RegisterBrokerRecord } from '@milena/metadata';
+import type { UnaryOutcome } from '@milena/platform';
 import type { MigrationFacts } from '@milena/zookeeper-controller';
 import type { MigrationDriverOptions } from './migration-driver-options';
 
@@ -49,10 +50,11 @@ export class BrokerReadiness {
     const listener = broker.listeners.find(({ name }) => name === server.string('inter.broker.listener.name'));
     if (listener === undefined) return false;
     const channel = connector.connect({ host: listener.host, port: listener.port }, 'control');
-    const request = brokerAdminRpcs.describeReplicaLogs.encodeRequest({ partitions: [] });
-    const outcome = await channel.unary(brokerAdminRpcs.describeReplicaLogs.method, request, {
-      timeoutMs: PROBE_TIMEOUT_MS,
-    });
+    const rpc = brokerAdminRpcs.describeReplicaLogs;
+    let outcome: UnaryOutcome;
+    do
+      outcome = await channel.unary(rpc.method, rpc.encodeRequest({ partitions: [] }), { timeoutMs: PROBE_TIMEOUT_MS });
+    while (!outcome.ok && channel.isConnecting === true);
     channel.close();
     if (!outcome.ok)
       platform.logger.warn('failed to reach a broker in ZooKeeper mode; the migration waits for it', {
