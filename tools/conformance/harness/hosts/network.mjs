@@ -2,7 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { run } from '../process.mjs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { expect, run } from '../process.mjs';
 import { readPortTable } from './port-table.mjs';
 
 /** @typedef {{ name: string, roles: string[], address: string, namespace: string }} Host */
@@ -11,6 +12,7 @@ import { readPortTable } from './port-table.mjs';
 export const OPERATOR_ADDRESS = '10.77.0.254';
 
 const CUT_MS_MAX = 3_600_000;
+const NFT_TIMEOUT_MS = 60_000;
 
 /** What a host does with the TCP packets that a cut keeps from it. */
 const VERDICTS = {
@@ -35,8 +37,8 @@ function runOn(host, command, options) {
 const nft = (host, script) => runOn(host, ['nft', '--file', '-'], { input: script });
 
 /**
- * Starts nft, and returns the function that makes it run `script`. On busy cores, a runner with a large heap needs up to
- * 200 ms to start a process, so starting one for each host at the end of a cut would prolong the cut by seconds.
+ * Starts nft, and returns the function that makes it run `script`. Starting a process blocks the runner, so starting
+ * one for each host at the end of a cut would prolong the cut on busy cores.
  */
 function prepareNft(host, script) {
   const { promise: stdin, resolve: input } = Promise.withResolvers();
@@ -45,7 +47,11 @@ function prepareNft(host, script) {
   exited.catch(() => {});
   return async () => {
     (await stdin).end(script);
-    await exited;
+    const overdue = delay(NFT_TIMEOUT_MS, 'overdue', { ref: false });
+    expect(
+      (await Promise.race([exited, overdue])) !== 'overdue',
+      `nft on ${host.name} has not run "${script}" in time`,
+    );
   };
 }
 
