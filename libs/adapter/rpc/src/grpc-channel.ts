@@ -19,6 +19,7 @@ import { CALL_ID_KEY } from './incoming-call-id';
 import { METADATA_OFFSET_KEY } from './incoming-metadata-offset';
 import { deserializeBytes, serializeBytes } from './pass-through';
 import type { RequestCounts } from './request-counts';
+import { startResponseTimeout } from './response-timeout';
 
 /**
  * Maximum call timeout: 24 days. Node fires a timer of more than 2^31 - 1 ms immediately. A gRPC server rounds the
@@ -38,8 +39,16 @@ export interface GrpcChannelSettings {
   readonly maxReceiveBytes: number;
 }
 
-function originMetadata({ trace, callId, metadataOffset }: CallOptions): Metadata {
+/** The value of `grpc-timeout`, which has at most eight digits (gRPC over HTTP/2). */
+function timeoutHeader(timeoutMs: number): string {
+  const wholeMs = Math.max(1, Math.ceil(timeoutMs));
+  return wholeMs < 1e8 ? `${wholeMs}m` : `${Math.ceil(wholeMs / 1000)}S`;
+}
+
+function callMetadata({ timeoutMs, trace, callId, metadataOffset }: CallOptions): Metadata {
   const metadata = new Metadata();
+  // The `deadline` option of grpc-js would set this header too, but also a timer; see `startResponseTimeout`.
+  metadata.set('grpc-timeout', timeoutHeader(timeoutMs));
   if (trace !== undefined) metadata.set('traceparent', trace.traceparent);
   if (callId !== undefined) metadata.set(CALL_ID_KEY, callId);
   if (metadataOffset !== undefined) metadata.set(METADATA_OFFSET_KEY, String(metadataOffset));
@@ -87,31 +96,25 @@ export class GrpcChannel implements Channel {
     const { timeoutMs } = options;
     return new Promise((resolve) => {
       const client = this.#currentClient(method);
-      let over = false;
+      if (!(client instanceof Client)) return resolve({ ok: false, error: client });
       const finish = (outcome: UnaryOutcome): void => {
-        if (over) return;
-        over = true;
-        this.#cancels.delete(cancel);
+        if (!this.#cancels.delete(cancel)) return;
+        cancelTimeout();
         if (outcome.ok || outcome.error.reason === 'status') this.#responded(client);
         else this.#dropIfBroken(client, outcome.error);
         resolve(outcome);
       };
-      const metadata = originMetadata(options);
-      const deadline = Date.now() + timeoutMs;
-      let cancelCall = (): void => {};
-      const cancel = (): void => {
-        finish({ ok: false, error: CANCELLED });
-        cancelCall();
+      const abort = (error: ChannelFailure): void => {
+        finish({ ok: false, error });
+        unary.cancel();
       };
-      if (!(client instanceof Client)) return finish({ ok: false, error: client });
-      this.#cancels.add(cancel);
+      const cancel = (): void => abort(CANCELLED);
       const unary = client.makeUnaryRequest(
         method,
         serializeBytes,
         deserializeBytes,
         request,
-        metadata,
-        { deadline },
+        callMetadata(options),
         (error, value) =>
           finish(
             error === null
@@ -119,7 +122,11 @@ export class GrpcChannel implements Channel {
               : { ok: false, error: channelFailure(error) },
           ),
       );
-      cancelCall = () => unary.cancel();
+      const cancelTimeout = startResponseTimeout(timeoutMs, () => {
+        const missing = this.isConnected ? 'response' : 'connection';
+        abort({ reason: 'timeout', message: `no ${missing} within ${Math.round(timeoutMs)} ms` });
+      });
+      this.#cancels.add(cancel);
     });
   }
 
@@ -219,13 +226,12 @@ export class GrpcChannel implements Channel {
    * Discards the client after a connection failure. A connection attempt that outlasts a call's timeout may never
    * succeed.
    */
-  #dropIfBroken(client: Client | ChannelFailure, { reason }: ChannelFailure): void {
-    if (!(client instanceof Client)) return;
+  #dropIfBroken(client: Client, { reason }: ChannelFailure): void {
     const hangs = reason === 'timeout' && !this.isConnected && !this.isConnecting;
     if (reason === 'refused' || reason === 'reset' || hangs) this.#drop(client);
   }
 
-  #responded(client: Client | ChannelFailure): void {
+  #responded(client: Client): void {
     if (client !== this.#client) return;
     this.#handshakes?.end();
     this.#handshakes = undefined;
