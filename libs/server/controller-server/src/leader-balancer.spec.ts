@@ -81,6 +81,19 @@ describe('the leader balancer', () => {
     expect(led(made)).toEqual([4, 0]);
   });
 
+  it.each([
+    ['more than half an interval before a check gets its leaderships back at that check', -1_000, [4, 0]],
+    ['less than half an interval before a check waits for the next one', 1_000, [0, 4]],
+  ])('a broker that is unfenced %s', async (_name, sinceHalfMs, afterFirstCheck) => {
+    const made = await cluster();
+    await made.time.advance(PERIOD_MS / 2 + sinceHalfMs);
+    await misplace(made, 4);
+    await made.time.advance(PERIOD_MS / 2 + 2_000);
+    expect(led(made)).toEqual(afterFirstCheck);
+    await made.time.advance(PERIOD_MS);
+    expect(led(made)).toEqual([4, 0]);
+  });
+
   it('ignores an imbalance that does not exceed the percentage', async () => {
     const made = await cluster();
     await misplace(made, 1);

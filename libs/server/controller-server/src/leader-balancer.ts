@@ -13,8 +13,16 @@ export interface LeaderBalancerSettings {
   readonly percentage: number;
 }
 
-/** Periodically checks for leader imbalance and runs preferred leader elections in small batches. */
+/**
+ * Periodically checks for leader imbalance and runs preferred leader elections in small batches.
+ *
+ * A check skips the brokers that were unfenced less than half an interval ago, because clients may still be recovering
+ * from the outage. A group that waits for the session of a lost member to expire would otherwise wait again from the
+ * beginning, when its coordinator moves. Kafka does not skip them.
+ */
 export class LeaderBalancer {
+  /** The time at which each broker was last unfenced. A check removes the entries that it does not skip. */
+  readonly #unfencedMs = new Map<number, number>();
   #timer: Timer | undefined;
   /** Incremented when this controller stops being active, which ends the check in progress. */
   #generation = 0;
@@ -34,6 +42,10 @@ export class LeaderBalancer {
     });
   }
 
+  noteUnfenced(brokerId: number): void {
+    if (this.settings.isEnabled) this.#unfencedMs.set(brokerId, this.controller.nowMs());
+  }
+
   stop(): void {
     this.#generation += 1;
     this.#timer?.cancel();
@@ -43,7 +55,9 @@ export class LeaderBalancer {
   async #rebalance(event: EventTrace | undefined): Promise<void> {
     const generation = this.#generation;
     const { controller } = this;
-    const leaders = new PreferredLeaders(controller.latestImage, this.settings.percentage);
+    for (const [brokerId, unfencedMs] of this.#unfencedMs)
+      if (controller.nowMs() - unfencedMs >= this.settings.intervalMs / 2) this.#unfencedMs.delete(brokerId);
+    const leaders = new PreferredLeaders(controller.latestImage, this.settings.percentage, this.#unfencedMs);
     let elections = 0;
     while (generation === this.#generation && !leaders.isDone) {
       const image = controller.latestImage;

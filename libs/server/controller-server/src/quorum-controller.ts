@@ -49,6 +49,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
   readonly sweeper: PartitionSweeper;
   readonly electionWait: ElectionWait;
   readonly recovery: LeaderRecovery;
+  readonly balancer: LeaderBalancer;
   readonly zookeeper: ZookeeperControlManager;
   readonly migration: MigrationControlManager;
   readonly balances = new BalanceDriver(this);
@@ -58,7 +59,6 @@ export class QuorumController implements ActingController, MetadataLogListener {
   readonly #replicated: ReplicatedState<MetadataImage, MetadataRecord>;
   readonly #idleRecords: NoOpRecordWriter;
   readonly #registrar: ControllerRegistrar;
-  readonly #balancer: LeaderBalancer;
   /** The number of registration requests in progress, by broker id. */
   readonly #replaced = new KeyCounts<number>();
   #stopped = false;
@@ -89,7 +89,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
       maxWaiting: CONTROLLER_LIMITS.parkedMax,
     });
     this.#registrar = new ControllerRegistrar(this, options);
-    this.#balancer = new LeaderBalancer(this, {
+    this.balancer = new LeaderBalancer(this, {
       isEnabled: server.boolean('auto.leader.rebalance.enable'),
       intervalMs: server.number('leader.imbalance.check.interval.seconds') * 1000,
       percentage: server.number('leader.imbalance.per.broker.percentage'),
@@ -367,7 +367,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
     if (secret.length > 0) this.submitInBackground('SCRAM secret', () => decide(secret, undefined));
     this.fencing.start(this.consentHandover.take(this.epoch));
     this.sweeper.begin(trace);
-    this.#balancer.start();
+    this.balancer.start();
     this.recovery.start();
     this.balances.start();
     this.linkChanges.start();
@@ -378,7 +378,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
     this.#isControlling = false;
     this.fencing.stop();
     this.sweeper.stop();
-    this.#balancer.stop();
+    this.balancer.stop();
     this.recovery.stop();
     this.balances.stop();
     this.linkChanges.stop();

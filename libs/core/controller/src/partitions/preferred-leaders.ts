@@ -29,10 +29,14 @@ export class PreferredLeaders {
   #partitions: Iterator<SweptPartition>;
   #phase: 'counting' | 'electing' | 'done' = 'counting';
 
-  /** @param percentage `leader.imbalance.per.broker.percentage` */
+  /**
+   * @param percentage `leader.imbalance.per.broker.percentage`
+   * @param skippedBrokerIds Brokers that get no leadership back in this pass.
+   */
   constructor(
     image: MetadataImage,
     readonly percentage: number,
+    private readonly skippedBrokerIds: Pick<ReadonlySet<number>, 'has'> = new Set(),
   ) {
     this.#image = image;
     this.#partitions = allPartitions(image)[Symbol.iterator]();
@@ -74,7 +78,7 @@ export class PreferredLeaders {
 
   #count(state: PartitionState, rules: PartitionRules): void {
     const [preferred] = state.replicas;
-    if (preferred === undefined) return;
+    if (preferred === undefined || this.skippedBrokerIds.has(preferred)) return;
     const balance = this.#balances.get(preferred) ?? { preferred: 0, misplaced: 0 };
     balance.preferred += 1;
     if (isMisplaced(state, rules)) balance.misplaced += 1;

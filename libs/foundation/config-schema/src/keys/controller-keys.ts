@@ -39,6 +39,7 @@ export const CONTROLLER_KEYS = {
     scope: 'controller',
     update: 'read-only',
     doc: 'Interval in seconds at which the controller checks for partitions that are not led by their preferred replica. Applies if auto.leader.rebalance.enable is true.',
+    differs: 'A check skips the brokers that were unfenced less than half an interval ago.',
   },
   'leader.imbalance.per.broker.percentage': {
     type: 'int',

@@ -121,4 +121,5 @@ function noteChange(controller: QuorumController, before: BrokerRegistration): v
   if (after.fenced === before.fenced) return;
   logger.info(after.fenced ? 'fenced a broker at its own request' : 'unfenced a broker', facts);
   if (after.fenced) controller.sessions.end(after.id);
+  else controller.balancer.noteUnfenced(after.id);
 }
