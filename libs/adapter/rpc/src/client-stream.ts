@@ -3,6 +3,7 @@ import { MalformedInput } from '@milena/bytes';
 import type { ChannelFailure, ChannelStream, Counter, StreamHandlers } from '@milena/platform';
 import { CANCELLED, channelFailure } from './channel-failure';
 import { rethrowOutside } from './pass-through';
+import { startResponseTimeout } from './response-timeout';
 import { SendQueue } from './send-queue';
 
 export interface ClientStreamSettings {
@@ -19,7 +20,7 @@ class ClientStream implements ChannelStream {
   readonly lend = undefined;
   readonly #queue: SendQueue;
   readonly #requests: Counter;
-  readonly #connectTimer: NodeJS.Timeout;
+  readonly #cancelConnectTimeout: () => void;
   #over = false;
   #sending = true;
   #status: StatusObject | undefined;
@@ -33,8 +34,8 @@ class ClientStream implements ChannelStream {
     this.#requests = requests;
     this.#queue = new SendQueue(call, maxQueuedBytes);
     const late: ChannelFailure = { reason: 'timeout', message: `failed to connect within ${connectTimeoutMs} ms` };
-    this.#connectTimer = setTimeout(() => this.#abort(late), connectTimeoutMs);
-    call.on('metadata', () => clearTimeout(this.#connectTimer));
+    this.#cancelConnectTimeout = startResponseTimeout(connectTimeoutMs, () => this.#abort(late));
+    call.on('metadata', this.#cancelConnectTimeout);
     call.on('data', (message: Uint8Array) => this.#receive(message));
     call.on('end', () => {
       this.#drained = true;
@@ -97,7 +98,7 @@ class ClientStream implements ChannelStream {
   #stop(): void {
     this.#over = true;
     this.#sending = false;
-    clearTimeout(this.#connectTimer);
+    this.#cancelConnectTimeout();
   }
 }
 

@@ -3,6 +3,7 @@ import type { Endpoint } from '@milena/model';
 import type { ChannelStream, StreamHandlers } from '@milena/platform';
 import { connectSecurely, type ClientTls } from '../client-credentials';
 import type { ClientStreamSettings } from '../client-stream';
+import { startResponseTimeout } from '../response-timeout';
 import { FrameReader, type FrameEvents } from './frame-reader';
 import { FramedStream } from './framed-stream';
 import type { GrpcOnlyPeers } from './grpc-only-peers';
@@ -34,7 +35,7 @@ function connectTo({ endpoint, method, tls }: FramedCall, onread: OnReadOpts): S
 export function openFramedStream(call: FramedCall, handlers: StreamHandlers): ChannelStream {
   const { method, connectTimeoutMs, requests } = call;
   const events: FrameEvents = {
-    onPreface: () => clearTimeout(late),
+    onPreface: () => cancelTimeout(),
     onFrame: (message) => stream.receive(message),
     onEnd() {
       stream.close();
@@ -58,8 +59,8 @@ export function openFramedStream(call: FramedCall, handlers: StreamHandlers): Ch
   const socket = connectTo(call, onread);
   const stream = new FramedStream(socket, handlers, call.maxQueuedBytes);
   const message = `failed to connect within ${connectTimeoutMs} ms`;
-  const late = setTimeout(() => stream.fail({ reason: 'timeout', message }), connectTimeoutMs);
-  socket.on('close', () => clearTimeout(late));
+  const cancelTimeout = startResponseTimeout(connectTimeoutMs, () => stream.fail({ reason: 'timeout', message }));
+  socket.on('close', cancelTimeout);
   stream.send(Buffer.from(method));
   return {
     send(request) {
