@@ -301,9 +301,10 @@ class Pump implements RaftPump {
 
   #callPeers(): RaftClient {
     const { driver, log } = this.#options;
-    const { timers, logger } = driver.platform;
+    const { clock, timers, logger } = driver.platform;
     return createRaftClient({
       connector: driver.connector,
+      clock,
       timers,
       logger,
       handlers: {

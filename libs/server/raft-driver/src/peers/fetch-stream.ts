@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { raftFetchRpc } from '@milena/cluster-protocol';
 import { invariant } from '@milena/model';
-import type { Channel, ChannelFailureReason, Timer, Timers } from '@milena/platform';
+import { DeadlineTimer, type Channel, type ChannelFailureReason, type Clock, type Timers } from '@milena/platform';
 import type { FetchResponse, OutgoingRequest } from '@milena/raft';
 
 /** The client side of a Fetch stream, with at most one request in flight. */
@@ -16,6 +16,7 @@ export interface FetchStream {
 /** Options of a FetchStream. The callbacks never run synchronously inside a method of the stream. */
 export interface FetchStreamOptions {
   readonly channel: Channel;
+  readonly clock: Clock;
   readonly timers: Timers;
   onResponse(request: OutgoingRequest, response: FetchResponse): void;
   /** Called once when the stream closes. After `end`, it is called only if a request was in flight. */
@@ -23,14 +24,22 @@ export interface FetchStreamOptions {
 }
 
 /** Opens a Fetch stream. It stays open between requests; an idle long poll costs one message each way per wait. */
-export function createFetchStream({ channel, timers, onResponse, onClosed }: FetchStreamOptions): FetchStream {
-  let awaited: { readonly request: OutgoingRequest; readonly timer: Timer } | undefined;
+export function createFetchStream({ channel, clock, timers, onResponse, onClosed }: FetchStreamOptions): FetchStream {
+  let awaited: { readonly request: OutgoingRequest; readonly deadlineMs: number } | undefined;
   let state: 'open' | 'ending' | 'closed' = 'open';
+  // A node that is starved of CPU must read a response that has arrived, or it would reconnect and never catch up.
+  const responseTimer = new DeadlineTimer({
+    clock,
+    timers,
+    nextMs: () => awaited?.deadlineMs,
+    onDue() {
+      if (clock.monotonicMs() >= (awaited?.deadlineMs ?? Infinity)) abandon('timeout', 'the Fetch request timed out');
+    },
+  });
 
   function takeAwaited(): OutgoingRequest | undefined {
     const taken = awaited;
     awaited = undefined;
-    taken?.timer.cancel();
     return taken?.request;
   }
 
@@ -38,6 +47,7 @@ export function createFetchStream({ channel, timers, onResponse, onClosed }: Fet
     if (state === 'closed') return;
     const isReported = state === 'open' || awaited !== undefined;
     state = 'closed';
+    responseTimer.close();
     const inFlight = takeAwaited();
     if (isReported) onClosed(inFlight, reason, message);
   }
@@ -76,8 +86,8 @@ export function createFetchStream({ channel, timers, onResponse, onClosed }: Fet
         type: request.request.type,
       });
       invariant(awaited === undefined, 'a Fetch stream must have at most one request in flight');
-      const timer = timers.after(request.timeoutMs, () => abandon('timeout', 'the Fetch request timed out'));
-      awaited = { request, timer };
+      awaited = { request, deadlineMs: clock.monotonicMs() + request.timeoutMs };
+      responseTimer.schedule();
       stream.send(raftFetchRpc.encodeRequest(request.request));
     },
     end() {

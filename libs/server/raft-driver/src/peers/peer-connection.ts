@@ -5,6 +5,7 @@ import {
   type Channel,
   type ChannelFailure,
   type ChannelFailureReason,
+  type Clock,
   type Connector,
   type Logger,
   type Span,
@@ -25,6 +26,7 @@ type Response =
 export interface PeerConnectionOptions {
   readonly endpoint: Endpoint;
   readonly connector: Connector;
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
   readonly handlers: RaftClientHandlers;
@@ -138,9 +140,10 @@ export class PeerConnection {
 
   #openFetchStream(): FetchStream {
     const channel = this.#connect();
-    const { timers, handlers } = this.options;
+    const { clock, timers, handlers } = this.options;
     const opened = createFetchStream({
       channel,
+      clock,
       timers,
       onResponse: handlers.onResponse,
       onClosed: (inFlight, reason, message) => {

@@ -3,6 +3,8 @@ import { createVirtualTime } from '@milena/platform/testing';
 import type { OutgoingRequest } from '@milena/raft';
 import { createRaftClient } from './raft-client';
 
+const { clock, timers } = createVirtualTime();
+
 /** A connector whose endpoints have no server. It counts the open channels. */
 function nowhere(): { readonly connector: Connector; open(): number } {
   let open = 0;
@@ -23,7 +25,8 @@ it('keeps only the most recently used connections, and never closes one that is 
   const failed: number[] = [];
   const client = createRaftClient({
     connector,
-    timers: createVirtualTime().timers,
+    clock,
+    timers,
     logger: silentLogger,
     handlers: {
       onResponse: () => {},
@@ -58,7 +61,8 @@ it.each([
   const unary: Channel['unary'] = () => Promise.resolve({ ok: false, error: { reason: 'timeout', message: '' } });
   const client = createRaftClient({
     connector: { connect: (...target) => ({ ...connector.connect(...target), unary, isConnecting }) },
-    timers: createVirtualTime().timers,
+    clock,
+    timers,
     logger: silentLogger,
     handlers: { onResponse: () => {}, onFailure: () => {}, onPeerSuspected: () => {} },
   });

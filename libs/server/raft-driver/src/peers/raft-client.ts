@@ -1,5 +1,5 @@
 import { endpointText, NO_NODE, type Endpoint, type Uuid } from '@milena/model';
-import type { Connector, Logger, Span, Timers } from '@milena/platform';
+import type { Clock, Connector, Logger, Span, Timers } from '@milena/platform';
 import type { OutgoingRequest, Voter } from '@milena/raft';
 import { PeerConnection } from './peer-connection';
 import type { RaftClientHandlers } from './raft-client-handlers';
@@ -22,11 +22,12 @@ const PEERS_MAX = 64;
 /** Creates a RaftClient. It opens one connection per voter or bootstrap endpoint, on demand. */
 export function createRaftClient(options: {
   readonly connector: Connector;
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
   readonly handlers: RaftClientHandlers;
 }): RaftClient {
-  const { connector, timers, logger, handlers } = options;
+  const { connector, clock, timers, logger, handlers } = options;
   const peers = new Map<string, PeerConnection>();
   let fetchesFrom: PeerConnection | undefined;
 
@@ -34,7 +35,7 @@ export function createRaftClient(options: {
     const key = endpointText(endpoint);
     const known = peers.get(key);
     if (known === undefined) evictIdlePeer();
-    const peer = known ?? new PeerConnection({ endpoint, connector, timers, logger, handlers });
+    const peer = known ?? new PeerConnection({ endpoint, connector, clock, timers, logger, handlers });
     // Re-insert, so that the map is ordered from least to most recently used.
     peers.delete(key);
     peers.set(key, peer);
