@@ -70,6 +70,8 @@ describe('a peer that begins the handshake, but is slow to complete it', () => {
     expect(channel.isConnecting).toBe(true);
     accepted[0]?.destroy();
     await waitUntil(() => channel.isConnecting === false);
+    // grpc-js reports the failure in the next turn of the event loop. A call before that shares it.
+    await new Promise((resolve) => setImmediate(resolve));
     expect((await ping(channel, 5_000)).ok).toBe(true);
     expect(accepted).toHaveLength(2);
   });
