@@ -52,7 +52,7 @@ export function clientCredentials(
 ): ChannelCredentials {
   const _createSecureConnector: ChannelCredentials['_createSecureConnector'] = () => {
     let isClosed = false;
-    // grpc-js also destroys a connector while its client lives on, when another address of the peer has responded first.
+    // The socket that `destroy` must close. grpc-js also calls it when another address of the peer has responded first.
     let inHandshake: Socket | undefined;
     return {
       async connect(plain) {

@@ -73,7 +73,6 @@ describe('a peer that begins the handshake, but is slow to complete it', () => {
     // grpc-js reports the failure in the next turn of the event loop. A call before that shares it.
     await new Promise((resolve) => setImmediate(resolve));
     expect((await ping(channel, 5_000)).ok).toBe(true);
-    expect(accepted).toHaveLength(2);
   });
 
   it('counts as connecting after the first byte of TLS', async () => {

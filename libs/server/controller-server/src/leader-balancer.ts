@@ -17,8 +17,8 @@ export interface LeaderBalancerSettings {
  * Periodically checks for leader imbalance and runs preferred leader elections in small batches.
  *
  * A check skips the brokers that were unfenced less than half an interval ago, because clients may still be recovering
- * from the outage. A group that waits for the session of a lost member to expire would otherwise wait again from the
- * beginning, when its coordinator moves. Kafka does not skip them.
+ * from the outage. Moving a coordinator restarts the session timeout of every member, also of a lost member for which
+ * its group is waiting. Kafka does not skip them.
  */
 export class LeaderBalancer {
   /** The time at which each broker was last unfenced. A check removes the entries that it does not skip. */
