@@ -1,4 +1,5 @@
 import type { RegisterBrokerRecord } from '@milena/metadata';
+import { offset, ZERO_UUID } from '@milena/model';
 import { silentLogger, type UnaryOutcome } from '@milena/platform';
 import { createVirtualTime } from '@milena/platform/testing';
 import { BrokerReadiness } from './broker-readiness';
@@ -18,8 +19,12 @@ it.each([
     connector: { connect: () => channel },
     platform: { clock: createVirtualTime().clock, logger: silentLogger },
   } as unknown as MigrationDriverOptions);
-  const broker = { brokerId: 1, brokerEpoch: 7, listeners: [{ name: 'INTERNAL', host: 'broker1', port: 9094 }] };
-  readiness.announce(broker);
+  const broker = {
+    brokerId: 1,
+    brokerEpoch: offset(7),
+    listeners: [{ name: 'INTERNAL', host: 'broker1', port: 9094 }],
+  };
+  readiness.announce({ ...broker, clusterId: ZERO_UUID });
   const facts = await readiness.examine([broker as unknown as RegisterBrokerRecord]);
   expect(facts).toEqual({ announcedBrokerIds: [1], unreachableBrokerIds });
 });
