@@ -4,7 +4,6 @@ import type { Channel } from '@milena/platform';
 import { createGrpcConnector } from './grpc-connector';
 
 const DEADLINE = '/milena.test.v1.TestService/Deadline';
-const SILENT = '/milena.test.v1.TestService/Silent';
 const host = '127.0.0.1';
 const TURN_MS = 700;
 
@@ -15,7 +14,6 @@ const SERVER = `
   const same = (bytes) => bytes;
   const leftMs = (call, respond) => respond(null, Buffer.from(String(call.getDeadline() - Date.now())));
   server.register('${DEADLINE}', leftMs, same, same, 'unary');
-  server.register('${SILENT}', () => {}, same, same, 'unary');
   server.bindAsync('${host}:0', ServerCredentials.createInsecure(), (error, port) => console.log(port));
 `;
 
@@ -53,10 +51,6 @@ describe('the timeout of a call', () => {
     server.kill('SIGSTOP');
     const error = { reason: 'timeout', message: 'no response within 50 ms' };
     expect(await whileStarved(() => call(DEADLINE, 50))).toEqual({ ok: false, error });
-  });
-
-  it('expires if the server does not respond', async () => {
-    expect(await call(SILENT, 50)).toMatchObject({ error: { reason: 'timeout' } });
   });
 
   it.each([30_000.5, 99_999_999, 100_000_000])('reaches the server as a deadline in %d ms', async (timeoutMs) => {

@@ -9,12 +9,12 @@ const TIMEOUT_MS = 2_000;
 /** Sends a fetch to a leader that does not respond. */
 function fetchFromSilentLeader() {
   const time = createVirtualTime();
-  const process = createPausableTimers(time.timers);
+  const pausable = createPausableTimers(time.timers);
   const closed: string[] = [];
   const stream = createFetchStream({
     channel: { openStream: () => ({ send() {}, cancel() {} }) } as unknown as Channel,
     clock: time.clock,
-    timers: process.timers,
+    timers: pausable.timers,
     onResponse() {},
     onClosed: (_inFlight, reason) => void closed.push(reason),
   });
@@ -27,7 +27,7 @@ function fetchFromSilentLeader() {
     request,
     timeoutMs: TIMEOUT_MS,
   });
-  return { time, process, closed };
+  return { time, pausable, closed };
 }
 
 describe('a Fetch stream', () => {
@@ -40,10 +40,10 @@ describe('a Fetch stream', () => {
   });
 
   it('gives a process that was paused time to read the response', async () => {
-    const { time, process, closed } = fetchFromSilentLeader();
-    process.pause();
+    const { time, pausable, closed } = fetchFromSilentLeader();
+    pausable.pause();
     await time.advance(2 * TIMEOUT_MS);
-    process.resume();
+    pausable.resume();
     await time.advance(100);
     expect(closed).toEqual([]);
     await time.advance(TIMEOUT_MS);
