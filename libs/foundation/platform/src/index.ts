@@ -40,6 +40,7 @@ export type {
   UnaryOutcome,
 } from './channel';
 export { statusOf } from './channel';
+export { callAndClose } from './call-and-close';
 export type { PacketConnection, PacketConnector, PacketHandlers } from './packet-connector';
 export { silentLogger, type Logger } from './logger';
 export { RateLimitedWarning } from './rate-limited-warning';

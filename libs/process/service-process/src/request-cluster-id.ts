@@ -1,7 +1,7 @@
 import { unlessMalformed } from '@milena/bytes';
 import { describeQuorumRpc } from '@milena/cluster-protocol';
 import { endpointText, isClusterId, type Endpoint } from '@milena/model';
-import { Waiters, type Channel, type Connector, type Platform, type UnaryOutcome } from '@milena/platform';
+import { callAndClose, Waiters, type Channel, type Connector, type Platform } from '@milena/platform';
 
 const REQUEST_TIMEOUT_MS = 2_000;
 /** Backoff after every controller has been tried without success. */
@@ -35,10 +35,7 @@ export function requestClusterId(options: ClusterIdRequestOptions): ClusterIdReq
     channel = connector.connect(endpoint, 'cluster id');
     // Controllers accept a request that has no cluster id.
     const request = describeQuorumRpc.encodeRequest({ type: 'describeQuorum' });
-    let outcome: UnaryOutcome;
-    do outcome = await channel.unary(describeQuorumRpc.method, request, { timeoutMs: REQUEST_TIMEOUT_MS });
-    while (!outcome.ok && channel.isConnecting === true);
-    channel.close();
+    const outcome = await callAndClose(channel, describeQuorumRpc.method, request, { timeoutMs: REQUEST_TIMEOUT_MS });
     return outcome.ok ? clusterIdIn(outcome.value) : undefined;
   }
 

@@ -1,6 +1,6 @@
 import { brokerAdminRpcs, type ZkBrokerAnnouncement } from '@milena/cluster-protocol';
 import type { RegisterBrokerRecord } from '@milena/metadata';
-import type { UnaryOutcome } from '@milena/platform';
+import { callAndClose } from '@milena/platform';
 import type { MigrationFacts } from '@milena/zookeeper-controller';
 import type { MigrationDriverOptions } from './migration-driver-options';
 
@@ -51,11 +51,8 @@ export class BrokerReadiness {
     if (listener === undefined) return false;
     const channel = connector.connect({ host: listener.host, port: listener.port }, 'control');
     const rpc = brokerAdminRpcs.describeReplicaLogs;
-    let outcome: UnaryOutcome;
-    do
-      outcome = await channel.unary(rpc.method, rpc.encodeRequest({ partitions: [] }), { timeoutMs: PROBE_TIMEOUT_MS });
-    while (!outcome.ok && channel.isConnecting === true);
-    channel.close();
+    const request = rpc.encodeRequest({ partitions: [] });
+    const outcome = await callAndClose(channel, rpc.method, request, { timeoutMs: PROBE_TIMEOUT_MS });
     if (!outcome.ok)
       platform.logger.warn('failed to reach a broker in ZooKeeper mode; the migration waits for it', {
         broker: broker.brokerId,
