@@ -1,20 +1,28 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import type { Channel } from '@milena/platform';
+import { PREFACE } from './framed/framing';
 import { createGrpcConnector } from './grpc-connector';
 
 const DEADLINE = '/milena.test.v1.TestService/Deadline';
+const GREET = '/milena.test.v1.TestService/Greet';
 const host = '127.0.0.1';
 const TURN_MS = 700;
 
-/** A server in a child process, which keeps running while the spec is blocked. It prints its port. */
-const SERVER = `
+const GRPC_SERVER = `
   const { Server, ServerCredentials } = require('@grpc/grpc-js');
   const server = new Server();
   const same = (bytes) => bytes;
   const leftMs = (call, respond) => respond(null, Buffer.from(String(call.getDeadline() - Date.now())));
   server.register('${DEADLINE}', leftMs, same, same, 'unary');
+  server.register('${GREET}', (call) => call.write(Buffer.alloc(0)), same, same, 'bidi');
   server.bindAsync('${host}:0', ServerCredentials.createInsecure(), (error, port) => console.log(port));
+`;
+
+/** Sends the preface and one empty frame on every connection. */
+const FRAMED_SERVER = `
+  const greet = (socket) => socket.on('error', () => {}).write('${PREFACE.toString()}\\0\\0\\0\\0');
+  const server = require('node:net').createServer(greet).listen(0, '${host}', () => console.log(server.address().port));
 `;
 
 /** Makes every turn of the event loop take `TURN_MS` until `work` is done. */
@@ -26,21 +34,27 @@ async function whileStarved<T>(work: () => Promise<T>): Promise<T> {
   return work().finally(() => clearImmediate(next));
 }
 
+let server: ChildProcess;
+let channel: Channel;
+const call = (method: string, timeoutMs: number) => channel.unary(method, Buffer.alloc(0), { timeoutMs });
+
+/** Runs a server that prints its port in a child process, which keeps running while the spec is blocked. */
+async function connectTo(program: string, connectTimeoutMs: number): Promise<void> {
+  server = spawn(process.execPath, ['-e', program], { cwd: __dirname, stdio: ['ignore', 'pipe', 'inherit'] });
+  const [line] = (await once(server.stdout!, 'data')) as [Buffer];
+  const connector = createGrpcConnector({ tls: undefined, tracer: undefined, meter: undefined, connectTimeoutMs });
+  channel = connector.connect({ host, port: Number(line.toString()) }, 'test');
+}
+
+afterEach(() => {
+  channel.close();
+  server.kill('SIGKILL');
+});
+
 describe('the timeout of a call', () => {
-  let server: ChildProcess;
-  let channel: Channel;
-  const call = (method: string, timeoutMs: number) => channel.unary(method, Buffer.alloc(0), { timeoutMs });
-
   beforeEach(async () => {
-    server = spawn(process.execPath, ['-e', SERVER], { cwd: __dirname, stdio: ['ignore', 'pipe', 'inherit'] });
-    const [line] = (await once(server.stdout!, 'data')) as [Buffer];
-    channel = createGrpcConnector().connect({ host, port: Number(line.toString()) }, 'test');
+    await connectTo(GRPC_SERVER, 10_000);
     await call(DEADLINE, 10_000);
-  });
-
-  afterEach(() => {
-    channel.close();
-    server.kill('SIGKILL');
   });
 
   it('does not expire before a starved caller has sent the request and read the response', async () => {
@@ -58,5 +72,25 @@ describe('the timeout of a call', () => {
     const leftMs = outcome.ok ? Number(Buffer.from(outcome.value).toString()) : NaN;
     expect(leftMs).toBeGreaterThan(timeoutMs - 5_000);
     expect(leftMs).toBeLessThanOrEqual(Math.ceil(timeoutMs));
+  });
+});
+
+describe('the connect timeout of a stream', () => {
+  /** Opens a stream, and resolves to its first message or to the failure that ends it. */
+  const firstEvent = (borrowsMessages: boolean) =>
+    new Promise((resolve) => {
+      channel.openStream(GREET, { borrowsMessages, onMessage: () => resolve('message'), onClosed: resolve });
+    });
+
+  it('does not expire before a starved caller has read the response headers of gRPC', async () => {
+    await connectTo(GRPC_SERVER, TURN_MS / 2);
+    // On a busy machine, the handshakes can exceed so short a timeout.
+    while (!channel.isConnected) await call(DEADLINE, 10_000);
+    expect(await whileStarved(() => firstEvent(false))).toBe('message');
+  });
+
+  it('does not expire before a starved caller has read the preface of a framed stream', async () => {
+    await connectTo(FRAMED_SERVER, TURN_MS / 2);
+    expect(await whileStarved(() => firstEvent(true))).toBe('message');
   });
 });
