@@ -1,9 +1,9 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import type { Platform } from '@milena/platform';
 import { BrokerRequests } from './broker-requests';
-import { killWithSupervisor } from './kill-with-supervisor';
 import { LineSplitter } from './line-splitter';
 import type { BrokerExit } from './restart-policy';
+import { spawnWithWatchdog } from './spawn-with-watchdog';
 import type { BrokerMessage } from './supervisor-messages';
 
 const LINE_LENGTH_MAX = 1024 * 1024;
@@ -35,10 +35,8 @@ export class BrokerChild {
   #errorLine = '';
 
   constructor(private readonly options: BrokerChildOptions) {
-    const [program = '', ...args] = options.argv;
-    const child = spawn(program, args, { env: options.environment, stdio: ['ignore', 'inherit', 'pipe', 'ipc'] });
+    const child = spawnWithWatchdog(options.argv, options.environment, options.platform.logger);
     this.#process = child;
-    killWithSupervisor(child, options.platform.logger);
     const lines = new LineSplitter(LINE_LENGTH_MAX);
     child.stderr?.setEncoding('utf8').on('data', (text: string) => this.#log(lines.push(text)));
     child.stderr?.on('error', () => undefined);
