@@ -27,9 +27,17 @@ export const isAlone = true;
 const topic = 'unbothered';
 const connections = 10_000;
 const calmWithinMs = 30_000;
-const rssGrowthMib = 32;
+const rssGrowthMib = 20;
 /** An acknowledgement may be delayed by CPU spent on rejecting malformed input, but by nothing else. */
 const ackWithinMs = 5_000;
+
+/**
+ * The processes run without V8's optimizing compilers. Their helper threads retain up to 35 MiB of freed memory, which
+ * varies from run to run by more than a leak would take (decision 52).
+ */
+const WITHOUT_OPTIMIZERS = `--import=data:text/javascript,${encodeURIComponent(
+  "import v8 from 'node:v8'; v8.setFlagsFromString('--no-turbofan --no-maglev');",
+)}`;
 
 /** Every port of the cluster, with its protocol. */
 function targets(cluster) {
@@ -97,6 +105,7 @@ export async function run(note) {
     gateways: 1,
     shims: 2,
     set: ['auto.create.topics.enable=false', 'zookeeper.4lw.commands.whitelist=*'],
+    env: { NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} ${WITHOUT_OPTIMIZERS}` },
   });
   const open = [];
   try {
