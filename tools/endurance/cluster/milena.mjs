@@ -6,8 +6,12 @@ import { OPERATOR_ADDRESS } from '../../conformance/harness/hosts/network.mjs';
 import { waitFor } from '../wait-for.mjs';
 import { COLLECTOR_PORT } from './trace-collector.mjs';
 
-/** Counters of changes that can be too brief for the observer to see. */
-const CHANGE_COUNTERS = /^(kafka_server_replicamanager_isrshrinks_total|milena_controller_broker_fencings_total)\b.*/gm;
+/** Counters of changes that can be too brief for the observer to see, and whether each broker has reported its own. */
+const CHANGE_METRICS = [
+  'kafka_server_replicamanager_isrshrinks_total',
+  'milena_controller_broker_fencings_total',
+  'milena_supervised_broker_up',
+];
 /** What the supervisor logs when a broker has exited. The event `kill-broker` fails if it logs something else. */
 const BROKER_EXIT = /^broker (exited|failed and is not restarted);/;
 
@@ -72,7 +76,8 @@ export const milenaSystem = (release) => ({
     return response.status === 200 ? undefined : response.text.trim();
   },
   async changeCounters(node, operator) {
-    const { text } = await operator.request(`${monitorOf(node)}/metrics`);
-    return text.match(CHANGE_COUNTERS) ?? [];
+    const query = CHANGE_METRICS.map((name) => `name[]=${name}`).join('&');
+    const { text } = await operator.request(`${monitorOf(node)}/metrics?${query}`);
+    return text.split('\n').filter((line) => CHANGE_METRICS.some((name) => line.startsWith(name)));
   },
 });
