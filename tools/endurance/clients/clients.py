@@ -78,7 +78,7 @@ class Client:
         limits = {"message.timeout.ms": 900_000, "message.max.bytes": 1_048_576}
         return Producer({**self.connection(), **limits, **settings})
 
-    def subscribe(self):
+    def subscribe(self, **callbacks):
         settings = {
             **self.connection(),
             "group.id": self.group,
@@ -88,7 +88,7 @@ class Client:
             "isolation.level": "read_committed",
         }
         self.consumer = Consumer(settings)
-        self.consumer.subscribe(self.definition["topics"])
+        self.consumer.subscribe(self.definition["topics"], **callbacks)
 
     def poll(self):
         """Returns the next records, and the offsets that follow them."""
@@ -194,25 +194,32 @@ class ConsumerClient(Client):
 
 
 class PipelineClient(Client):
-    """Replaces its producer after any error. The new producer's init_transactions decides the open transaction."""
+    """Replaces its producer after any error. The new producer's init_transactions decides the open transaction.
+
+    It also does so when it has lost its partitions. After an outage that long, the group waits 45 s for the lost
+    member, and the bug that send_offsets.py describes would then block the old producer for another 30 s.
+    """
 
     TIMEOUT_SECONDS = 30
 
     def __init__(self, definition):
         super().__init__(definition)
-        self.subscribe()
+        self.subscribe(on_lost=self.discard_producer)
         self.transactions = 0
+
+    def discard_producer(self, *_):
+        self.producer = None
 
     def round(self):
         try:
             if self.producer is None:
                 self.restart()
             messages, offsets = self.poll()
-            if messages:
+            if messages and self.producer is not None:
                 self.copy(messages, offsets)
             time.sleep(pause_seconds)
         except FAILURES:
-            self.producer = None
+            self.discard_producer()
             raise
 
     def restart(self):
