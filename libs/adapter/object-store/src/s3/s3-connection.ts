@@ -36,25 +36,27 @@ async function collectResponse(body: AsyncIterable<Buffer>): Promise<Buffer> {
   return Buffer.concat(pieces);
 }
 
-/** The client of the AWS SDK. The SDK is loaded at the first request. */
+/**
+ * The client of the AWS SDK. Loading the SDK blocks the event loop for about 300 ms of CPU time. The constructor does
+ * it, because at the first request a broker has a session, which it would lose on a busy machine.
+ */
 export class S3Connection {
   readonly #agents = { httpAgent: new HttpAgent(AGENT_OPTIONS), httpsAgent: new HttpsAgent(AGENT_OPTIONS) };
-  #sdk: typeof Sdk | undefined;
+  readonly #sdk = createRequire(__filename)('@aws-sdk/client-s3') as typeof Sdk;
   #client: Sdk.S3Client | undefined;
 
   constructor(private readonly settings: S3Settings) {}
 
   /** Runs `request` once there are credentials, and classifies its error. */
   async send<T>(call: StoreCall, request: (client: Sdk.S3Client, sdk: typeof Sdk) => Promise<T>): Promise<T> {
-    const sdk = (this.#sdk ??= createRequire(__filename)('@aws-sdk/client-s3') as typeof Sdk);
-    const client = (this.#client ??= this.#createClient(sdk));
+    const client = (this.#client ??= this.#createClient());
     call.reportProgress();
     await client.config.region().catch(() => {
       throw new StoreFailure('rejected', 'the region is missing or invalid; set remote.log.storage.s3.region');
     });
     await this.#findCredentials(client, call);
     call.signal.throwIfAborted();
-    return request(client, sdk).catch((error: unknown) => {
+    return request(client, this.#sdk).catch((error: unknown) => {
       throw s3Failure(error);
     });
   }
@@ -74,11 +76,11 @@ export class S3Connection {
     }
   }
 
-  #createClient({ S3Client }: typeof Sdk): Sdk.S3Client {
+  #createClient(): Sdk.S3Client {
     const { endpoint, isPathStyle } = this.settings;
     const fallbackRegion = endpoint === undefined ? undefined : process.env['AWS_REGION'] || 'us-east-1';
     const region = this.settings.region ?? fallbackRegion;
-    return new S3Client({
+    return new this.#sdk.S3Client({
       ...(endpoint !== undefined && { endpoint }),
       ...(region !== undefined && { region }),
       forcePathStyle: isPathStyle ?? endpoint !== undefined,
