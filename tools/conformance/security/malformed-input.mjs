@@ -27,17 +27,19 @@ export const isAlone = true;
 const topic = 'unbothered';
 const connections = 10_000;
 const calmWithinMs = 30_000;
-const rssGrowthMib = 20;
+const rssGrowthMib = 32;
+const brokerRssGrowthMib = 20;
 /** An acknowledgement may be delayed by CPU spent on rejecting malformed input, but by nothing else. */
 const ackWithinMs = 5_000;
 
 /**
- * The processes run without V8's optimizing compilers. Their helper threads retain up to 35 MiB of freed memory, which
- * varies from run to run by more than a leak would take (decision 52).
+ * The brokers run without V8's optimizing compilers, whose freed memory varies from run to run by more than a leak would
+ * take (decision 52). An active controller needs them, or it is never idle enough to release its heap.
  */
-const WITHOUT_OPTIMIZERS = `--import=data:text/javascript,${encodeURIComponent(
-  "import v8 from 'node:v8'; v8.setFlagsFromString('--no-turbofan --no-maglev');",
-)}`;
+const BROKERS_WITHOUT_OPTIMIZERS = `--import=data:text/javascript,${encodeURIComponent(`
+  import v8 from 'node:v8';
+  if (process.argv[1]?.endsWith('/broker/main.js')) v8.setFlagsFromString('--no-turbofan --no-maglev');
+`)}`;
 
 /** Every port of the cluster, with its protocol. */
 function targets(cluster) {
@@ -61,9 +63,9 @@ function above(baseline, now) {
   const peers = baseline.length - 1;
   return now.flatMap(({ name, rssMib, descriptors }, index) => {
     const before = baseline[index];
-    const grown = rssMib - before.rssMib;
+    const hasGrown = rssMib - before.rssMib > (name.startsWith('broker') ? brokerRssGrowthMib : rssGrowthMib);
     return [
-      ...(grown > rssGrowthMib ? [`${name}: RSS from ${Math.round(before.rssMib)} to ${Math.round(rssMib)} MiB`] : []),
+      ...(hasGrown ? [`${name}: RSS from ${Math.round(before.rssMib)} to ${Math.round(rssMib)} MiB`] : []),
       ...(descriptors > before.descriptors + peers
         ? [`${name}: ${before.descriptors} descriptors, now ${descriptors}`]
         : []),
@@ -105,7 +107,7 @@ export async function run(note) {
     gateways: 1,
     shims: 2,
     set: ['auto.create.topics.enable=false', 'zookeeper.4lw.commands.whitelist=*'],
-    env: { NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} ${WITHOUT_OPTIMIZERS}` },
+    env: { NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} ${BROKERS_WITHOUT_OPTIMIZERS}` },
   });
   const open = [];
   try {
