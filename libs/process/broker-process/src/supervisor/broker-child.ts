@@ -1,4 +1,4 @@
-import type { ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import type { Platform } from '@milena/platform';
 import { BrokerRequests } from './broker-requests';
 import { LineSplitter } from './line-splitter';
@@ -35,7 +35,8 @@ export class BrokerChild {
   #errorLine = '';
 
   constructor(private readonly options: BrokerChildOptions) {
-    const child = spawnWithWatchdog(options.argv, options.environment, options.platform.logger);
+    const { argv, environment, platform } = options;
+    const child = spawnWithWatchdog({ argv, env: environment, logger: platform.logger, spawn });
     this.#process = child;
     const lines = new LineSplitter(LINE_LENGTH_MAX);
     child.stderr?.setEncoding('utf8').on('data', (text: string) => this.#log(lines.push(text)));

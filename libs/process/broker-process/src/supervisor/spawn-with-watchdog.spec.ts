@@ -1,9 +1,8 @@
-import childProcess, { type ChildProcess, type SpawnOptions } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { silentLogger } from '@milena/platform';
 import { spawnWithWatchdog } from './spawn-with-watchdog';
 
-const { spawn } = childProcess;
 /** Sends its arguments and one variable, and then blocks. */
 const PROGRAM = 'process.send([process.pid, process.argv[1], process.env.NAME], () => { for (;;); })';
 
@@ -12,12 +11,17 @@ describe('spawnWithWatchdog', () => {
 
   /** Starts the program. `beforeWatchdog` runs between the start of the child and that of its watchdog. */
   function start(beforeWatchdog = (): void => {}): ChildProcess {
-    jest.spyOn(childProcess, 'spawn').mockImplementation(((program: string, args: string[], options: SpawnOptions) => {
-      if (spawned.length === 1) beforeWatchdog();
-      spawned.push(spawn(program, args, options));
-      return spawned.at(-1);
-    }) as typeof spawn);
-    return spawnWithWatchdog([process.execPath, '-e', PROGRAM, 'a "$b" c'], { NAME: 'value' }, silentLogger);
+    return spawnWithWatchdog({
+      argv: [process.execPath, '-e', PROGRAM, 'a "$b" c'],
+      env: { NAME: 'value' },
+      logger: silentLogger,
+      spawn(program, args, options) {
+        if (spawned.length === 1) beforeWatchdog();
+        const child = spawn(program, args, options);
+        spawned.push(child);
+        return child;
+      },
+    });
   }
 
   /** Does what the kernel does when the parent is killed. */
@@ -26,7 +30,6 @@ describe('spawnWithWatchdog', () => {
   }
 
   afterEach(() => {
-    jest.restoreAllMocks();
     for (const each of spawned.splice(0)) each.kill('SIGKILL');
   });
 
