@@ -48,7 +48,7 @@ describe('a supervised broker', () => {
   });
 
   it.each([
-    ['a missing executable', ['/no/such/program'], 'ENOENT'],
+    ['a missing executable', ['/no/such/program'], '/no/such/program'],
     ['an error that spawn throws', ['/bin/sh', 'x'.repeat(200_000)], 'E2BIG'],
   ])('fails alone after %s', async (_, argv, error) => {
     const { broker, firstFailure } = supervise(...argv);
