@@ -33,8 +33,8 @@ const brokerRssGrowthMib = 20;
 const ackWithinMs = 5_000;
 
 /**
- * The brokers run without V8's optimizing compilers, whose freed memory varies from run to run by more than a leak would
- * take (decision 52). An active controller needs them, or it is never idle enough to release its heap.
+ * The brokers run without V8's optimizing compilers. glibc retains a varying amount of the memory that these have freed,
+ * which looks like a leak (decision 52). An active controller needs them, or it is never idle enough to release its heap.
  */
 const BROKERS_WITHOUT_OPTIMIZERS = `--import=data:text/javascript,${encodeURIComponent(`
   import v8 from 'node:v8';

@@ -76,8 +76,7 @@ export const milenaSystem = (release) => ({
     return response.status === 200 ? undefined : response.text.trim();
   },
   async changeCounters(node, operator) {
-    const query = CHANGE_METRICS.map((name) => `name[]=${name}`).join('&');
-    const { text } = await operator.request(`${monitorOf(node)}/metrics?${query}`);
+    const { text } = await operator.request(`${monitorOf(node)}/metrics`);
     return text.split('\n').filter((line) => CHANGE_METRICS.some((name) => line.startsWith(name)));
   },
 });
