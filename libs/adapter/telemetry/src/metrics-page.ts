@@ -19,10 +19,16 @@ const EVENT_LOOP_PRECISION_MS = 20;
 /** Samples that are rendered in one turn of the event loop: about 10 ms of work. */
 const SLICE_SAMPLES = 2_000;
 /**
- * Small metrics share a turn of the event loop for this long. With one turn for each, the page of a busy broker would
- * take so many seconds that its supervisor leaves it out.
+ * Small metrics share a turn of the event loop for this much CPU time. With one turn for each, the page of a busy broker
+ * would take so many seconds that its supervisor leaves it out. Elapsed time would end a slice whenever the process is
+ * preempted, so the page would need the most turns when they are longest.
  */
-const SLICE_MS = 10;
+const SLICE_CPU_MS = 10;
+
+function threadCpuMs(): number {
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) / 1_000;
+}
 
 /**
  * Creates a function that renders a registry's metrics and the process metrics (`process_*`, `nodejs_*`) in the
@@ -46,12 +52,12 @@ export function createMetricsPage(registry: MetricRegistry): RenderMetrics {
     const texts: string[] = [];
     for (const { name } of ofProcess.getMetricsAsArray().filter(isWanted))
       texts.push(await ofProcess.getSingleMetricAsString(name));
-    let sliceEndsMs = 0;
+    let sliceEndsCpuMs = 0;
     for (const family of [...registry.families].filter(isWanted)) {
       // Reading one metric may visit every partition, even if it has few samples.
-      if (performance.now() >= sliceEndsMs) {
+      if (threadCpuMs() >= sliceEndsCpuMs) {
         await setImmediate();
-        sliceEndsMs = performance.now() + SLICE_MS;
+        sliceEndsCpuMs = threadCpuMs() + SLICE_CPU_MS;
       }
       texts.push(await familyText(family));
     }
