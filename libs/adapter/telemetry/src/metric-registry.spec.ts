@@ -74,6 +74,14 @@ describe('MetricRegistry', () => {
     expect(turns).toBeLessThan(names.length / 2);
   });
 
+  it('needs no more turns of the event loop if the process waits for a core', async () => {
+    const names = Array.from({ length: 20 }, (_, index) => `gauge_${index}`);
+    const sleepWithoutCpu = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 11);
+    for (const name of names) registry.gauge(name, 'Things.', () => sleepWithoutCpu().length);
+    const { turns } = await renderCountingTurns(names);
+    expect(turns).toBeLessThan(names.length / 2);
+  });
+
   it('counts durations in cumulative buckets', async () => {
     const histogram = registry.histogram('call_seconds', 'Seconds.');
     for (const seconds of [0.0004, 0.003, 0.003, 60]) histogram.record(seconds);

@@ -135,8 +135,7 @@ export class ServedClient implements AttachedClient, ClientConnection {
 
   /** Closes the connection if the shim has not reached the controller for too long; false once the connection is closing. */
   #isServed(): boolean {
-    const isRenewed = this.session === undefined || this.parts.renewal.isRenewed(this.session);
-    if (!isRenewed) this.close('failed to renew the session with the active controller');
+    this.parts.renewal.closeUnlessRenewed(this);
     return !this.#isClosing;
   }
 

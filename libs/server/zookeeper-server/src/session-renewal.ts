@@ -1,5 +1,5 @@
 import { renewZookeeperSessionsRpc } from '@milena/cluster-protocol';
-import type { Platform, Timer } from '@milena/platform';
+import { RateLimitedWarning, type Platform, type Timer } from '@milena/platform';
 import type { AttachedSession, Session } from '@milena/zookeeper';
 import type { AttachedClient } from './attached-client';
 import type { CallController } from './call-controller';
@@ -10,9 +10,10 @@ import type { ZookeeperSettings } from './zookeeper-settings';
 const RENEWALS_PER_GRACE = 4;
 /** Maximum number of sessions per renewal call. */
 const SESSIONS_PER_CALL = 1_000;
+const WARNING_INTERVAL_MS = 60_000;
 
 export interface SessionRenewalOptions {
-  readonly platform: Pick<Platform, 'clock' | 'timers'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
   readonly clients: ServedClients;
   readonly callController: CallController;
   readonly settings: Pick<ZookeeperSettings, 'sessionTimeouts' | 'tickMs'>;
@@ -40,8 +41,18 @@ export class SessionRenewal {
   /** Clients that cannot wait for the periodic renewal. */
   readonly #urgent = new Set<AttachedClient>();
   #isRenewingUrgent = false;
+  readonly #notRenewedWarning: RateLimitedWarning;
 
-  constructor(private readonly options: SessionRenewalOptions) {}
+  constructor(private readonly options: SessionRenewalOptions) {
+    const { clock, logger } = options.platform;
+    this.#notRenewedWarning = new RateLimitedWarning({
+      logger,
+      monotonicMs: () => clock.monotonicMs(),
+      message: 'disconnected a ZooKeeper client because the active controller did not renew its session in time',
+      linesMax: 1,
+      intervalMs: WARNING_INTERVAL_MS,
+    });
+  }
 
   start(): void {
     this.#renewAfter(0);
@@ -52,9 +63,12 @@ export class SessionRenewal {
     this.#timer?.cancel();
   }
 
-  /** Whether the controller has confirmed the session recently. If not, the client should try another shim. */
-  isRenewed(session: Session): boolean {
-    return this.#isRecent(session, 'renewedMs');
+  /** Closes the connection unless the controller has confirmed its session recently, so that the client tries another shim. */
+  closeUnlessRenewed(client: AttachedClient): void {
+    const { session } = client;
+    if (session === undefined || client.isClosing || this.#isRecent(session, 'renewedMs')) return;
+    this.#notRenewedWarning.log(() => ({ client: client.channel.remoteAddress, sessionTimeoutMs: session.timeoutMs }));
+    client.close('failed to renew the session with the active controller');
   }
 
   /** Whether the session certainly outlives the time for which a packet sent now makes the client consider itself connected. */

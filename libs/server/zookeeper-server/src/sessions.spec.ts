@@ -82,6 +82,18 @@ describe('a session', () => {
     expect(client.isClosed).toBe(true);
   });
 
+  it('that is not renewed in time is disconnected with a warning, which does not flood the log', async () => {
+    const fixture = await ShimFixture.started({ staleReadsMs: 60_000 });
+    const clients = [await fixture.connected({ timeoutMs: 3_000 }), await fixture.connected({ timeoutMs: 3_000 })];
+    const patient = await fixture.connected({ timeoutMs: 9_000 });
+    fixture.cluster.isReachable = false;
+    await pinging(fixture, [...clients, patient], 2);
+    expect([...clients, patient].map(({ isClosed }) => isClosed)).toEqual([true, true, false]);
+    expect(fixture.logger.lines.filter(({ level }) => level === 'warn')).toMatchObject([
+      { message: expect.stringContaining('did not renew its session'), facts: { sessionTimeoutMs: 3_000 } },
+    ]);
+  });
+
   it('survives a controller failover without its client noticing', async () => {
     const fixture = await ShimFixture.started();
     const client = await fixture.connected({ timeoutMs: 6_000 });

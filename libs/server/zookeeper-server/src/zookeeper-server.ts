@@ -269,8 +269,6 @@ export class ZookeeperServer {
       client.close('metadata quorum lost');
     } else if (session !== undefined && this.#couldWrite(session)) {
       client.close('a read-write session is now available');
-    } else if (session !== undefined && !this.#renewal.isRenewed(session)) {
-      client.close('failed to renew the session with the active controller');
     } else if (
       session !== undefined &&
       nowMs - session.requestedMs > AUTHENTICATION_MS &&
@@ -279,6 +277,8 @@ export class ZookeeperServer {
       client.close('timed out waiting for SASL authentication');
     } else if (nowMs - client.lastContactMs > (session?.timeoutMs ?? HANDSHAKE_MS)) {
       client.close('client idle timeout');
+    } else {
+      this.#renewal.closeUnlessRenewed(client);
     }
   }
 
