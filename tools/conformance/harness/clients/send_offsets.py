@@ -5,6 +5,8 @@ That happens if the group's coordinator has left the metadata (https://github.co
 import threading
 from concurrent import futures
 
+from confluent_kafka import KafkaException
+
 # The producer of each call that is blocked. It keeps connecting, and so needs a new password too.
 blocked_producers = {}
 
@@ -16,8 +18,10 @@ def send_offsets(producer, offsets, group, timeout_seconds):
     def call():
         try:
             outcome.set_result(producer.send_offsets_to_transaction(offsets, group, timeout_seconds))
-        except Exception as exception:
-            outcome.set_exception(exception)
+        except KafkaException as exception:
+            # The exception's traceback would form a reference cycle with the producer. A discarded producer would then
+            # keep connecting until Python's next full garbage collection, even after its password has changed.
+            outcome.set_result(exception.args[0])
 
     # A daemon thread does not delay the exit of the process.
     threading.Thread(target=call, daemon=True).start()
@@ -25,4 +29,5 @@ def send_offsets(producer, offsets, group, timeout_seconds):
         blocked_producers[outcome] = producer
         outcome.add_done_callback(blocked_producers.pop)
         raise TimeoutError("send_offsets_to_transaction did not return")
-    outcome.result()
+    if outcome.result() is not None:
+        raise KafkaException(outcome.result())
