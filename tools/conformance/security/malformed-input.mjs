@@ -31,8 +31,6 @@ const rssGrowthMib = 32;
 const brokerRssGrowthMib = 20;
 /** An acknowledgement may be delayed by CPU spent on rejecting malformed input, but by nothing else. */
 const ackWithinMs = 5_000;
-/** A shim disconnects a client after a delay of a third of its session timeout, so this permits the same delay. */
-const sessionTimeoutMs = 18_000;
 
 /**
  * The brokers run without V8's optimizing compilers. glibc retains a varying amount of the memory that these have freed,
@@ -126,7 +124,7 @@ export async function run(note) {
     open.push(load);
     const kazoos = [];
     for (const id of cluster.ids('zookeeper')) {
-      const kazoo = await startKazoo(cluster.listener('zookeeper', id, 'ZOOKEEPER'), { timeoutMs: sessionTimeoutMs });
+      const kazoo = await startKazoo(cluster.listener('zookeeper', id, 'ZOOKEEPER'));
       open.push(kazoo);
       kazoos.push(kazoo);
       // a shim's first sync opens a connection to the leader, which stays
