@@ -17,11 +17,14 @@ def send_offsets(producer, offsets, group, timeout_seconds):
 
     def call():
         try:
-            outcome.set_result(producer.send_offsets_to_transaction(offsets, group, timeout_seconds))
+            producer.send_offsets_to_transaction(offsets, group, timeout_seconds)
+            outcome.set_result(None)
         except KafkaException as exception:
             # The exception's traceback would form a reference cycle with the producer. A discarded producer would then
             # keep connecting until Python's next full garbage collection, even after its password has changed.
             outcome.set_result(exception.args[0])
+        except Exception as exception:
+            outcome.set_exception(exception)
 
     # A daemon thread does not delay the exit of the process.
     threading.Thread(target=call, daemon=True).start()
@@ -29,5 +32,6 @@ def send_offsets(producer, offsets, group, timeout_seconds):
         blocked_producers[outcome] = producer
         outcome.add_done_callback(blocked_producers.pop)
         raise TimeoutError("send_offsets_to_transaction did not return")
-    if outcome.result() is not None:
-        raise KafkaException(outcome.result())
+    kafka_error = outcome.result()
+    if kafka_error is not None:
+        raise KafkaException(kafka_error)
