@@ -118,25 +118,19 @@ export class ServedClient implements AttachedClient, ClientConnection {
   }
 
   sendEvent(event: WatchEvent): void {
-    if (!this.#isServed()) return;
+    if (this.#isClosing) return;
     this.parts.statistics.eventSent();
     this.#sendOrDefer(encodeWatchEvent(event));
   }
 
   send(packet: Buffer): void {
-    if (!this.#isServed()) return;
+    if (this.#isClosing) return;
     this.parts.statistics.packetSent();
     this.#sendOrDefer(packet);
   }
 
   sendDeferred(): void {
     if (this.session !== undefined && this.parts.renewal.maySend(this.session)) this.#flush();
-  }
-
-  /** Closes the connection if the shim has not reached the controller for too long; false once the connection is closing. */
-  #isServed(): boolean {
-    this.parts.renewal.closeUnlessRenewed(this);
-    return !this.#isClosing;
   }
 
   #maySend(): boolean {

@@ -1,5 +1,5 @@
 import { renewZookeeperSessionsRpc } from '@milena/cluster-protocol';
-import { RateLimitedWarning, type Platform, type Timer } from '@milena/platform';
+import { pause, RateLimitedWarning, type Platform, type Timer } from '@milena/platform';
 import type { AttachedSession, Session } from '@milena/zookeeper';
 import type { AttachedClient } from './attached-client';
 import type { CallController } from './call-controller';
@@ -10,6 +10,8 @@ import type { ZookeeperSettings } from './zookeeper-settings';
 const RENEWALS_PER_GRACE = 4;
 /** Maximum number of sessions per renewal call. */
 const SESSIONS_PER_CALL = 1_000;
+/** Maximum number of calls in flight while the controller is slow, for periodic and for urgent renewals each. */
+const CALLS_IN_FLIGHT_MAX = 4;
 const WARNING_INTERVAL_MS = 60_000;
 
 export interface SessionRenewalOptions {
@@ -63,17 +65,23 @@ export class SessionRenewal {
     this.#timer?.cancel();
   }
 
-  /** Closes the connection unless the controller has confirmed its session recently, so that the client tries another shim. */
+  /**
+   * Closes the connection if the renewal of its session is overdue and only a third of the session timeout is left, in which
+   * the client can try another shim. Until then the shim waits, because another shim is of no use if the quorum is only slow.
+   */
   closeUnlessRenewed(client: AttachedClient): void {
     const { session } = client;
-    if (session === undefined || client.isClosing || this.#isRecent(session, 'renewedMs')) return;
+    if (session === undefined || client.isClosing) return;
+    const isOverdue = this.#msSince(session, 'renewedMs') >= graceMs(session.timeoutMs);
+    const leaseLeftMs = session.timeoutMs - this.#msSince(session, 'leaseStartMs');
+    if (!isOverdue || leaseLeftMs > graceMs(session.timeoutMs)) return;
     this.#notRenewedWarning.log(() => ({ client: client.channel.remoteAddress, sessionTimeoutMs: session.timeoutMs }));
     client.close('failed to renew the session with the active controller');
   }
 
   /** Whether the session certainly outlives the time for which a packet sent now makes the client consider itself connected. */
   maySend(session: Session): boolean {
-    return this.#isRecent(session, 'leaseStartMs');
+    return this.#msSince(session, 'leaseStartMs') < graceMs(session.timeoutMs);
   }
 
   /** Renews one client's session without waiting for the periodic renewal, unless the controller has nothing to learn. */
@@ -86,10 +94,10 @@ export class SessionRenewal {
     if (!this.#isRenewingUrgent) void this.#renewUrgent();
   }
 
-  #isRecent({ attached, requestedMs, timeoutMs }: Session, time: keyof Confirmed): boolean {
-    if (attached === undefined) return true;
-    const sinceMs = this.#confirmed.get(attached)?.[time] ?? requestedMs;
-    return this.options.platform.clock.monotonicMs() - sinceMs < graceMs(timeoutMs);
+  /** The age of a confirmed time. It is 0 for a read-only session, which the controller does not know and cannot expire. */
+  #msSince({ attached, requestedMs }: Session, time: keyof Confirmed): number {
+    if (attached === undefined) return 0;
+    return this.options.platform.clock.monotonicMs() - (this.#confirmed.get(attached)?.[time] ?? requestedMs);
   }
 
   /**
@@ -122,14 +130,23 @@ export class SessionRenewal {
     this.#isRenewingUrgent = false;
   }
 
+  /**
+   * A call without a response delays the next one only briefly, because the controller may have been replaced. It stays in
+   * flight nevertheless, because the controller may only be slow, and a late response still extends the longer leases.
+   */
   async #renew(clients: readonly AttachedClient[]): Promise<void> {
+    const { platform, settings } = this.options;
+    const waitMs = graceMs(settings.sessionTimeouts.minMs);
     for (let from = 0; from < clients.length; from += SESSIONS_PER_CALL) {
-      await this.#renewSome(clients.slice(from, from + SESSIONS_PER_CALL));
+      const completed = new AbortController();
+      const some = clients.slice(from, from + SESSIONS_PER_CALL);
+      void this.#renewSome(some, CALLS_IN_FLIGHT_MAX * waitMs).then(() => completed.abort());
+      await pause(platform.timers, waitMs, completed.signal);
     }
   }
 
-  async #renewSome(some: readonly AttachedClient[]): Promise<void> {
-    const { platform, clients, callController, settings } = this.options;
+  async #renewSome(some: readonly AttachedClient[], timeoutMs: number): Promise<void> {
+    const { platform, clients, callController } = this.options;
     const beganMs = platform.clock.monotonicMs();
     const renewals = some.flatMap((client) => {
       const { session } = client;
@@ -142,7 +159,7 @@ export class SessionRenewal {
       ...attached,
       idleMs: Math.floor(beganMs - leaseStartMs),
     }));
-    const lost = await callController(renewZookeeperSessionsRpc, request, graceMs(settings.sessionTimeouts.minMs));
+    const lost = await callController(renewZookeeperSessionsRpc, request, timeoutMs);
     if (lost === undefined) return;
     const lostClients = new Set(lost.map((session) => clients.carrying(session)));
     for (const { client, attached, requestedMs, leaseStartMs } of renewals) {

@@ -71,24 +71,22 @@ describe('a session', () => {
     const fixture = await ShimFixture.started({ staleReadsMs: 60_000 });
     const client = await fixture.connected({ timeoutMs: 3_000 });
     client.watch('exists', '/brokers/ids/1');
-    // The shim renews 250 ms after its start and checks its clients every 100 ms. It is now between 1250 and 1300 ms.
-    await fixture.time.advance(55);
     fixture.cluster.isReachable = false;
     await fixture.time.advance(1_010);
     expect(client.isClosed).toBe(false);
     client.takeReceived();
     fixture.cluster.fence(1);
-    expect(client.takeReceived()).toEqual([]);
-    expect(client.isClosed).toBe(true);
+    await fixture.time.advance(1_100);
+    expect([client.takeReceived(), client.isClosed]).toEqual([[], true]);
   });
 
   it('that is not renewed in time is disconnected with a warning, which does not flood the log', async () => {
     const fixture = await ShimFixture.started({ staleReadsMs: 60_000 });
     const clients = [await fixture.connected({ timeoutMs: 3_000 }), await fixture.connected({ timeoutMs: 3_000 })];
-    const patient = await fixture.connected({ timeoutMs: 9_000 });
+    const withLongTimeout = await fixture.connected({ timeoutMs: 9_000 });
     fixture.cluster.isReachable = false;
-    await pinging(fixture, [...clients, patient], 2);
-    expect([...clients, patient].map(({ isClosed }) => isClosed)).toEqual([true, true, false]);
+    await pinging(fixture, [...clients, withLongTimeout], 3);
+    expect([...clients, withLongTimeout].map(({ isClosed }) => isClosed)).toEqual([true, true, false]);
     expect(fixture.logger.lines.filter(({ level }) => level === 'warn')).toMatchObject([
       { message: expect.stringContaining('did not renew its session'), facts: { sessionTimeoutMs: 3_000 } },
     ]);

@@ -56,7 +56,7 @@ export const ZOOKEEPER_KEYS = {
     min: 1,
     scope: 'zookeeper',
     update: 'read-only',
-    doc: "Number of ticks for which the ZooKeeper shim continues to serve possibly stale reads after it loses contact with the controller quorum (ZooKeeper's syncLimit). It disconnects a client sooner, once a third of that client's session timeout has passed.",
+    doc: "Number of ticks for which the ZooKeeper shim continues to serve possibly stale reads after it loses contact with the controller quorum (ZooKeeper's syncLimit). It disconnects a client sooner, once only a third of that client's session timeout is left.",
     differs,
   },
   'zookeeper.max.client.cnxns': {

@@ -26,6 +26,8 @@ export class ShimTestCluster {
   /** Number of upcoming calls to reject with THROTTLING_QUOTA_EXCEEDED. */
   busyCalls = 0;
   responseDelayMs = 0;
+  /** Number of calls that are delayed, or wait for the controller to be reachable. */
+  callsInFlight = 0;
   /** The tracer of the shims that start from now on, which it names by `shimCount`. */
   tracer: RecordingTracer | undefined;
   shimCount = 0;
@@ -120,8 +122,10 @@ export class ShimTestCluster {
   /** Handles a call from a shim, waiting up to its timeout for the controller to be reachable. */
   async unary(method: string, request: Uint8Array, timeoutMs: number, trace?: TraceContext): Promise<UnaryOutcome> {
     const deadlineMs = this.time.nowMs() + timeoutMs;
+    this.callsInFlight += 1;
     if (this.responseDelayMs > 0) await this.#pause(this.responseDelayMs);
     while (!this.isReachable && this.time.nowMs() < deadlineMs) await this.#pause(10);
+    this.callsInFlight -= 1;
     if (this.time.nowMs() > deadlineMs || !this.isReachable) {
       return { ok: false, error: { reason: 'timeout', message: 'no controller responds' } };
     }
