@@ -25,7 +25,7 @@ import { runStep, waitForClients } from './run-step.mjs';
 import { RECOVERY_TIMEOUT_MS, sleepSeconds, waitFor } from './wait-for.mjs';
 
 const options = JSON.parse(process.argv[2]);
-const { release, steps, directory, out } = options;
+const { release, steps, stopAfterMinutes = Infinity, directory, out } = options;
 const system = options.system === 'kafka' ? apacheKafkaSystem : milenaSystem(release);
 const historyFile = openSync(join(out, 'history.ndjson'), 'w');
 const history = new History((entry) => writeSync(historyFile, `${JSON.stringify(entry)}\n`));
@@ -85,7 +85,10 @@ async function checkDeployment({ nodes }, exporters) {
  * the whole history: after two hours that takes many seconds, in which this process serves neither clients nor the store.
  */
 async function runSchedule(run) {
+  const stopAt = Date.now() + stopAfterMinutes * 60_000;
   for (const [index, step] of steps.entries()) {
+    // The last step is the quiet period, which every run needs.
+    if (Date.now() >= stopAt && index < steps.length - 1) continue;
     const checkedFrom = Date.now() - RECOVERY_TIMEOUT_MS;
     await runStep(run, step);
     const [finding] = checkRecords(history.since(checkedFrom), timeline).findings;

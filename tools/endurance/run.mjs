@@ -16,7 +16,8 @@ const USAGE = `Usage: npm run endurance -- [options]
 
 Runs real clients against a secured cluster while faults happen, and checks their histories. Needs root.
 
-  --minutes N      planned length of the schedule (default: 10); on two cores, a run takes twice as long
+  --minutes N      planned length of the schedule (default: 10); on two cores, a run takes up to twice as long
+  --stop-after N   after N real minutes, skip to the last quiet period and the audit
   --seed S         selects the schedule (default: random)
   --system NAME    milena (default), or kafka for Apache Kafka 4.4
   --only KIND      only events of this kind; may be repeated
@@ -47,6 +48,7 @@ function readOptions() {
         help: { type: 'boolean', short: 'h' },
         list: { type: 'boolean' },
         minutes: { type: 'string', default: '10' },
+        'stop-after': { type: 'string' },
         seed: { type: 'string', default: `${Math.floor(Math.random() * 1e6)}` },
         system: { type: 'string', default: 'milena' },
         only: { type: 'string', multiple: true },
@@ -60,7 +62,9 @@ function readOptions() {
     if (unknown !== undefined) throw new Error(`--only must be a kind of event, but is ${unknown}`);
     // The history is in memory, and the volumes fill up with the topics that have no retention.
     const minutes = integer('minutes', values.minutes, 1, 120);
-    return { ...values, minutes, seed: integer('seed', values.seed, 0, 2 ** 32 - 1) };
+    const stopAfter = values['stop-after'];
+    const stopAfterMinutes = stopAfter === undefined ? undefined : integer('stop-after', stopAfter, 1, 240);
+    return { ...values, minutes, stopAfterMinutes, seed: integer('seed', values.seed, 0, 2 ** 32 - 1) };
   } catch (error) {
     exitWithUsageError(`${error.message}\nRun \`npm run endurance -- --help\` for the options.`);
   }
@@ -80,11 +84,12 @@ async function prepareRelease(archives, directory) {
  * Runs the schedule in namespaces of its own, and returns the exit code.
  * @param {ReturnType<typeof readOptions>} options
  */
-async function runIsolated({ minutes, seed, system, only, archives, out: wantedOut }, steps, directory) {
+async function runIsolated({ minutes, stopAfterMinutes, seed, system, only, archives, out: wantedOut }, steps, directory) {
   const out = resolve(wantedOut ?? join(root, 'dist', 'endurance', `${system}-${seed}`));
   mkdirSync(out, { recursive: true });
   const command = [
     `npm run endurance -- --minutes ${minutes} --seed ${seed}`,
+    ...(stopAfterMinutes === undefined ? [] : [`--stop-after ${stopAfterMinutes}`]),
     ...(system === 'milena' ? [] : [`--system ${system}`]),
     ...(only ?? []).map((kind) => `--only ${kind}`),
     ...(archives === undefined ? [] : [`--archives ${archives}`]),
@@ -98,7 +103,7 @@ async function runIsolated({ minutes, seed, system, only, archives, out: wantedO
     '--disable-warning=TimeoutNegativeWarning',
     join(import.meta.dirname, 'isolated-run.mjs'),
   ];
-  const argument = JSON.stringify({ system, steps, release, directory, out, command });
+  const argument = JSON.stringify({ system, steps, stopAfterMinutes, release, directory, out, command });
   const env = { ...process.env, TMPDIR: directory };
   const child = spawn('unshare', [...namespaces, ...script, argument], { stdio: 'inherit', env });
   // Ctrl-C reaches the run itself, which writes its report. unshare ignores SIGTERM, and passes on its own death.
