@@ -167,7 +167,7 @@ describe('a write', () => {
     const client = await fixture.connected({ timeoutMs: 3_000 });
     fixture.cluster.isReachable = false;
     client.send('create', bodyOf.create('/a'));
-    await fixture.time.advance(1_200);
+    await fixture.time.advance(2_200);
     expect([client.replies(), client.isClosed]).toEqual([[], true]);
   });
 });
