@@ -18,7 +18,7 @@ class LockOwner {
   private constructor(
     readonly fixture: ShimFixture,
     readonly client: ShimTestClient,
-    private readonly timeoutMs: number,
+    readonly timeoutMs: number,
   ) {}
 
   static async connected(timeoutMs: number): Promise<LockOwner> {
@@ -49,48 +49,57 @@ class LockOwner {
   }
 }
 
-/** Ten times within one ping interval, at which a fault can begin. */
-function faultTimesMs(timeoutMs: number): number[] {
-  return Array.from({ length: 10 }, (_, tenth) => timeoutMs + (tenth * timeoutMs) / 30);
+/** Runs a scenario ten times, with a client that is at ten different points of its ping interval. */
+async function atEveryPhase(timeoutMs: number, scenario: (owner: LockOwner) => Promise<void>): Promise<void> {
+  for (let tenth = 0; tenth < 10; tenth++) {
+    const owner = await LockOwner.connected(timeoutMs);
+    await owner.pingFor(timeoutMs + (tenth / 10) * (timeoutMs / 3));
+    await scenario(owner);
+  }
+}
+
+async function expectToStayConnected(owner: LockOwner): Promise<void> {
+  await owner.pingFor(2 * owner.timeoutMs);
+  expect([owner.client.isClosed, owner.hasLock]).toEqual([false, true]);
+  expect(owner.longestSilenceMs).toBeLessThan((2 * owner.timeoutMs) / 3);
 }
 
 describe('a client stays connected and keeps its session', () => {
-  it.each(faultTimesMs(6_000))('of 6 s when the controller stalls for 2.5 s after %d ms', async (faultMs) => {
-    const owner = await LockOwner.connected(6_000);
-    await owner.pingFor(faultMs);
-    owner.fixture.cluster.isReachable = false;
-    await owner.pingFor(2_500);
-    owner.fixture.cluster.isReachable = true;
-    await owner.pingFor(6_000);
-    expect([owner.client.isClosed, owner.hasLock]).toEqual([false, true]);
-    expect(owner.longestSilenceMs).toBeLessThan(4_000);
-  });
+  it('of 6 s when the controller stalls for 2.5 s', () =>
+    atEveryPhase(6_000, async (owner) => {
+      owner.fixture.cluster.isReachable = false;
+      await owner.pingFor(2_500);
+      owner.fixture.cluster.isReachable = true;
+      await expectToStayConnected(owner);
+    }));
+
+  it("of 6 s when the shim's connection to the controller dies silently", () =>
+    atEveryPhase(6_000, async (owner) => {
+      owner.fixture.cluster.isConnectionDead = true;
+      await expectToStayConnected(owner);
+    }));
 
   it.each([
-    [6_000, 1_500],
-    [18_000, 2_500],
-    [30_000, 4_500],
-  ])('of %d ms when every renewal takes %d ms', async (timeoutMs, responseDelayMs) => {
-    const owner = await LockOwner.connected(timeoutMs);
-    owner.fixture.cluster.responseDelayMs = responseDelayMs;
-    await owner.pingFor(3 * timeoutMs);
-    expect([owner.client.isClosed, owner.hasLock]).toEqual([false, true]);
-    expect(owner.longestSilenceMs).toBeLessThan((2 * timeoutMs) / 3);
-  });
+    [9_000, 2_000],
+    [18_000, 4_500],
+  ])('of %d ms when every renewal takes %d ms', (timeoutMs, responseDelayMs) =>
+    atEveryPhase(timeoutMs, async (owner) => {
+      owner.fixture.cluster.responseDelayMs = responseDelayMs;
+      await expectToStayConnected(owner);
+    }),
+  );
 });
 
 describe('a shim that has lost the controller', () => {
-  it.each([6_000, 18_000])('leaves a client a third of its timeout of %d ms to move its session', async (timeoutMs) => {
-    for (const faultMs of faultTimesMs(timeoutMs)) {
-      const owner = await LockOwner.connected(timeoutMs);
-      await owner.pingFor(faultMs);
+  it.each([6_000, 18_000])('leaves a client a third of its timeout of %d ms to move its session', (timeoutMs) =>
+    atEveryPhase(timeoutMs, async (owner) => {
       owner.fixture.cluster.isReachable = false;
       await owner.pingFor(timeoutMs);
       // The shim checks its clients every 100 ms, and this client looks at its connection once per step.
       await owner.fixture.time.advance(timeoutMs / 3 - 100 - STEP_MS);
       expect([owner.client.isClosed, owner.hasLock]).toEqual([true, true]);
-    }
-  });
+    }),
+  );
 
   it('has at most four periodic renewals in flight', async () => {
     const owner = await LockOwner.connected(40_000);

@@ -10,8 +10,8 @@ import type { ZookeeperSettings } from './zookeeper-settings';
 const RENEWALS_PER_GRACE = 4;
 /** Maximum number of sessions per renewal call. */
 const SESSIONS_PER_CALL = 1_000;
-/** Maximum number of calls in flight while the controller is slow, for periodic and for urgent renewals each. */
-const CALLS_IN_FLIGHT_MAX = 4;
+/** How much longer the timeout of a call is while the controller is slow, and thus how many calls can overlap. */
+const SLOW_TIMEOUT_FACTOR = 4;
 const WARNING_INTERVAL_MS = 60_000;
 
 export interface SessionRenewalOptions {
@@ -43,6 +43,8 @@ export class SessionRenewal {
   /** Clients that cannot wait for the periodic renewal. */
   readonly #urgent = new Set<AttachedClient>();
   #isRenewingUrgent = false;
+  /** Whether the last call took more than half of the normal timeout. */
+  #isControllerSlow = false;
   readonly #notRenewedWarning: RateLimitedWarning;
 
   constructor(private readonly options: SessionRenewalOptions) {
@@ -66,8 +68,8 @@ export class SessionRenewal {
   }
 
   /**
-   * Closes the connection if the renewal of its session is overdue and only a third of the session timeout is left, in which
-   * the client can try another shim. Until then the shim waits, because another shim is of no use if the quorum is only slow.
+   * Closes the connection if its session was not renewed for a third of its timeout and only a third of the lease is left, in
+   * which the client can try another shim. Until then the shim waits, because another shim is of no use if the quorum is slow.
    */
   closeUnlessRenewed(client: AttachedClient): void {
     const { session } = client;
@@ -131,17 +133,20 @@ export class SessionRenewal {
   }
 
   /**
-   * A call without a response delays the next one only briefly, because the controller may have been replaced. It stays in
-   * flight nevertheless, because the controller may only be slow, and a late response still extends the longer leases.
+   * The normal timeout of a call is short, because only a timeout replaces a dead connection. While the controller is slow, a
+   * call gets a longer one, so that its late response still extends the leases. The next call does not wait that long, because
+   * another controller may have taken over.
    */
   async #renew(clients: readonly AttachedClient[]): Promise<void> {
-    const { platform, settings } = this.options;
-    const waitMs = graceMs(settings.sessionTimeouts.minMs);
+    const { clock, timers } = this.options.platform;
+    const normalTimeoutMs = graceMs(this.options.settings.sessionTimeouts.minMs);
     for (let from = 0; from < clients.length; from += SESSIONS_PER_CALL) {
+      const timeoutMs = this.#isControllerSlow ? SLOW_TIMEOUT_FACTOR * normalTimeoutMs : normalTimeoutMs;
+      const beganMs = clock.monotonicMs();
       const completed = new AbortController();
-      const some = clients.slice(from, from + SESSIONS_PER_CALL);
-      void this.#renewSome(some, CALLS_IN_FLIGHT_MAX * waitMs).then(() => completed.abort());
-      await pause(platform.timers, waitMs, completed.signal);
+      void this.#renewSome(clients.slice(from, from + SESSIONS_PER_CALL), timeoutMs).then(() => completed.abort());
+      await pause(timers, normalTimeoutMs, completed.signal);
+      this.#isControllerSlow = clock.monotonicMs() - beganMs > normalTimeoutMs / 2;
     }
   }
 

@@ -56,7 +56,7 @@ export const ZOOKEEPER_KEYS = {
     min: 1,
     scope: 'zookeeper',
     update: 'read-only',
-    doc: "Number of ticks for which the ZooKeeper shim continues to serve possibly stale reads after it loses contact with the controller quorum (ZooKeeper's syncLimit). It disconnects a client sooner, once only a third of that client's session timeout is left.",
+    doc: "Number of ticks for which the ZooKeeper shim continues to serve possibly stale reads after it loses contact with the controller quorum (ZooKeeper's syncLimit). Whatever the value, the shim serves a client for at most a third of its session timeout, and disconnects it after at most two thirds.",
     differs,
   },
   'zookeeper.max.client.cnxns': {

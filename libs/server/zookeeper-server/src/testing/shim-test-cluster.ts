@@ -16,6 +16,7 @@ import { LogWriter } from '@milena/zookeeper/testing';
 /** Cluster id used in specs. */
 export const CLUSTER_ID = 'test-cluster';
 const EXPIRY_INTERVAL_MS = 100;
+const TIMED_OUT: UnaryOutcome = { ok: false, error: { reason: 'timeout', message: 'no controller responds' } };
 
 type Deliver = (listener: MetadataLogListener) => Iterable<void> | void;
 
@@ -23,6 +24,8 @@ type Deliver = (listener: MetadataLogListener) => Iterable<void> | void;
 export class ShimTestCluster {
   /** Whether shims can reach the controller. While they cannot, it keeps running and expires sessions. */
   isReachable = true;
+  /** Whether the connection drops all packets. As in a real channel, the first call that times out replaces it. */
+  isConnectionDead = false;
   /** Number of upcoming calls to reject with THROTTLING_QUOTA_EXCEEDED. */
   busyCalls = 0;
   responseDelayMs = 0;
@@ -122,13 +125,16 @@ export class ShimTestCluster {
   /** Handles a call from a shim, waiting up to its timeout for the controller to be reachable. */
   async unary(method: string, request: Uint8Array, timeoutMs: number, trace?: TraceContext): Promise<UnaryOutcome> {
     const deadlineMs = this.time.nowMs() + timeoutMs;
+    if (this.isConnectionDead) {
+      await this.#pause(timeoutMs);
+      this.isConnectionDead = false;
+      return TIMED_OUT;
+    }
     this.callsInFlight += 1;
     if (this.responseDelayMs > 0) await this.#pause(this.responseDelayMs);
     while (!this.isReachable && this.time.nowMs() < deadlineMs) await this.#pause(10);
     this.callsInFlight -= 1;
-    if (this.time.nowMs() > deadlineMs || !this.isReachable) {
-      return { ok: false, error: { reason: 'timeout', message: 'no controller responds' } };
-    }
+    if (this.time.nowMs() > deadlineMs || !this.isReachable) return TIMED_OUT;
     if (this.busyCalls > 0 && method !== renewZookeeperSessionsRpc.method) {
       this.busyCalls -= 1;
       const { error } = failure('THROTTLING_QUOTA_EXCEEDED', 'too many requests in flight');
