@@ -84,7 +84,11 @@ async function prepareRelease(archives, directory) {
  * Runs the schedule in namespaces of its own, and returns the exit code.
  * @param {ReturnType<typeof readOptions>} options
  */
-async function runIsolated({ minutes, stopAfterMinutes, seed, system, only, archives, out: wantedOut }, steps, directory) {
+async function runIsolated(
+  { minutes, stopAfterMinutes, seed, system, only, archives, out: wantedOut },
+  steps,
+  directory,
+) {
   const out = resolve(wantedOut ?? join(root, 'dist', 'endurance', `${system}-${seed}`));
   mkdirSync(out, { recursive: true });
   const command = [
