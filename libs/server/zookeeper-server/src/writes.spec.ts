@@ -165,9 +165,13 @@ describe('a write', () => {
   it('without a response from the controller closes the connection, because its outcome is unknown', async () => {
     const fixture = await ShimFixture.started();
     const client = await fixture.connected({ timeoutMs: 3_000 });
-    fixture.cluster.isReachable = false;
+    // Renewals still succeed and the client is not idle, so only the write's timeout can close the connection.
+    fixture.cluster.busyCalls = Infinity;
     client.send('create', bodyOf.create('/a'));
-    await fixture.time.advance(2_200);
+    await fixture.time.advance(2_800);
+    client.send('exists', bodyOf.watchable('/a'));
+    expect(client.isClosed).toBe(false);
+    await fixture.time.advance(400);
     expect([client.replies(), client.isClosed]).toEqual([[], true]);
   });
 });
