@@ -9,7 +9,7 @@ import { describeObjectStoreContract } from '@milena/platform/testing';
 import { openObjectStore } from '../src/index';
 
 const { signal } = new AbortController();
-const s3 = { endpoint: undefined, region: undefined, isPathStyle: undefined };
+const s3 = { endpoint: undefined, region: undefined, isPathStyle: undefined, ca: undefined };
 const CONTENT = Buffer.from('content');
 let base: string;
 

@@ -17,7 +17,7 @@ afterAll(() => server.stop());
 
 describeObjectStoreContract('S3', () => {
   const base = `${TEST_S3_BUCKET}/${randomUUID()}`;
-  const s3 = { endpoint, region: undefined, isPathStyle: undefined };
+  const s3 = { endpoint, region: undefined, isPathStyle: undefined, ca: undefined };
   const open = (name: string) => openObjectStore({ url: `s3://${base}/${name}`, timeoutMs: 30_000, s3 });
   return {
     open,

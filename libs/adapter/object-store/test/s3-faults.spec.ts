@@ -14,7 +14,11 @@ let endpoint: string;
 let store: ObjectStore;
 
 function open(timeoutMs: number, url = 's3://bucket/prefix'): ObjectStore {
-  return openObjectStore({ url, timeoutMs, s3: { endpoint, region: undefined, isPathStyle: undefined } });
+  return openObjectStore({
+    url,
+    timeoutMs,
+    s3: { endpoint, region: undefined, isPathStyle: undefined, ca: undefined },
+  });
 }
 
 async function outcomeOf(call: Promise<StoreResult<unknown>>): Promise<string> {
@@ -203,7 +207,7 @@ describe('connections and credentials', () => {
   });
 
   it('names the config if the region is missing', async () => {
-    const s3 = { endpoint: undefined, region: undefined, isPathStyle: undefined };
+    const s3 = { endpoint: undefined, region: undefined, isPathStyle: undefined, ca: undefined };
     const call = openObjectStore({ url: 's3://bucket', timeoutMs: 30_000, s3 }).get('a', 10, signal);
     expect(await outcomeOf(call)).toMatch(/^rejected: .*remote.log.storage.s3.region/);
   });
@@ -235,4 +239,15 @@ describe('connections and credentials', () => {
     expect(await outcomeOf(store.put('b', body, { signal }))).toMatch(/^denied/);
     expect(body.takenBytes).toBeLessThan(body.sizeBytes);
   });
+});
+
+it.each([405, 501])('deletes objects one by one if the store responds to DeleteObjects with %d', async (status) => {
+  server.script.push((_, response) => sendError(response, status, 'NotImplemented'));
+  respond(204, {}, '');
+  server.script.push((_, response) => sendError(response, 404, 'NoSuchKey'));
+  expect(await outcomeOf(store.delete(['a', 'b'], signal))).toBe('ok');
+  expect(server.requests.slice(1).map(({ method, url }) => `${method} ${url?.split('?')[0]}`)).toEqual([
+    'DELETE /bucket/prefix/a',
+    'DELETE /bucket/prefix/b',
+  ]);
 });

@@ -80,7 +80,12 @@ export { addPartitionsRpc, type AddTransactionPartitions } from './transaction/a
 export { writeMarkersRpc, type TxnMarkerEntry } from './transaction/write-markers-rpc';
 export { alterAclsRpc } from './controller/alter-acls-rpc';
 export { restoreTopicsRpc, updateRestoreRpc } from './controller/restore-rpcs';
-export { claimStorageIdRpc, commitRemoteLogsRpc, removeRemoteTombstoneRpc } from './controller/remote-log-rpcs';
+export {
+  claimStorageIdRpc,
+  commitRemoteLogsRpc,
+  removeRemoteTombstoneRpc,
+  updateRemoteStorageRpc,
+} from './controller/remote-log-rpcs';
 export {
   changeMirrorStateRpc,
   completeMirrorPromotionRpc,

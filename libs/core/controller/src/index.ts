@@ -150,6 +150,11 @@ export {
 } from './remote-log/commit-remote-logs';
 export { restoreTopics, type RestorableTopic, type RestoreTopicsRequest } from './restore/restore-topics';
 export { updateRestore, type RestoreResponse, type UpdateRestoreRequest } from './restore/update-restore';
+export {
+  updateRemoteStorage,
+  type RemoteStorageChange,
+  type UpdateRemoteStorageRequest,
+} from './remote-log/update-remote-storage';
 export { claimStorageId, type ClaimStorageIdRequest } from './remote-log/claim-storage-id';
 export { removeRemoteTombstone, type RemoveRemoteTombstoneRequest } from './remote-log/remove-remote-tombstone';
 export { changeMirrorState } from './mirror/change-mirror-state';

@@ -93,8 +93,14 @@ export { finalizeBlockers, type MigrationBlocker } from './migration/finalize-bl
 export { machineLookup } from './machine-lookup';
 export { hasPartitionProblem, topicHealth, type TopicHealth } from './partition-problems';
 export { reportedReplicationFactor } from './reported-replication-factor';
-export { remoteLogStateOnWire, type RemoteLogRecord } from './records/remote-log-record-types';
+export {
+  remoteLogStateOnWire,
+  remoteStorageState,
+  type RemoteLogRecord,
+  type RemoteStorageState,
+} from './records/remote-log-record-types';
 export { isTieredTopic } from './remote-log/is-tiered-topic';
+export { storeGeneration } from './remote-log/store-generation';
 export { remoteStorageBroker } from './remote-log/remote-storage-broker';
 export type {
   MirrorConnection,

@@ -23,7 +23,7 @@ import { MIRRORED_CLIENT_PARTS, type MirroredClientParts } from './records/mirro
 import { NODE_PARTS, type NodeParts } from './records/node-record-types';
 import { PRODUCER_PARTS, type ProducerParts } from './records/producer-record-types';
 import type { PartTable } from './records/record-type';
-import { REMOTE_LOG_PARTS, type RemoteLogParts } from './records/remote-log-record-types';
+import { REMOTE_LOG_PARTS, type RemoteLogParts, type RemoteStorageState } from './records/remote-log-record-types';
 import { RESTORE_PARTS, type RestoreParts, type RestoreState } from './records/restore-record-types';
 import { TOPIC_PARTS, type TopicParts } from './records/topic-record-types';
 import { ZNODE_PARTS, type ZnodeParts } from './records/znode-record-types';
@@ -240,9 +240,9 @@ export class MetadataImage {
     }
   }
 
-  /** The id with which the cluster marks its prefix in the object store; undefined until a broker has claimed one. */
-  get remoteStorageId(): Uuid | undefined {
-    return this.#contents.remoteStorageId;
+  /** The cluster's claim to its prefix in the object store; undefined until a broker with tiered storage has started. */
+  get remoteStorage(): RemoteStorageState | undefined {
+    return this.#contents.remoteStorage;
   }
 
   /** The deleted topics that may still have objects in the object store: their names by id. */

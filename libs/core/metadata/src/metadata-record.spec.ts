@@ -134,7 +134,15 @@ const LOG: readonly MetadataRecord[] = [
   },
   { type: 'BalanceMoveRecord', move, state: 'PENDING' },
   { type: 'BalanceMoveRecord', move: { ...move, partition: 1 }, state: 'STARTED' },
-  { type: 'RemoteStorageRecord', storageId: id },
+  {
+    type: 'RemoteStorageRecord',
+    storageId: id,
+    generation: 2,
+    ownerTag: '0123abcd',
+    heartbeat: 'b',
+    previousHeartbeat: 'a',
+    isRetentionPaused: true,
+  },
   {
     type: 'RemoteLogRecord',
     topicId,

@@ -132,6 +132,11 @@ export class LeaderState {
     return followers.map(({ logStartOffset }) => logStartOffset);
   }
 
+  /** Returns the local log start offset of every follower, in or out of the ISR; undefined where it is not reported. */
+  followerLocalLogStartOffsets(): readonly (Offset | undefined)[] {
+    return Array.from(this.#followers.values(), ({ localLogStartOffset }) => localLogStartOffset);
+  }
+
   /** Returns the lowest clean offset of all replicas, including those outside the ISR, given the leader's own. */
   minCleanOffset(localCleanOffset: Offset): Offset {
     let lowest = localCleanOffset;

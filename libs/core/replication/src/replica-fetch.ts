@@ -12,6 +12,8 @@ export interface ReplicaFetchPartition {
   readonly logStartOffset: Offset;
   /** The follower's log is compacted and fsynced below this offset (decision 74). */
   readonly cleanOffset: Offset;
+  /** The first offset on the follower's disk. Set only while tiering is turned off and the remote log still has records. */
+  readonly localLogStartOffset?: Offset | undefined;
   readonly maxBytes: number;
 }
 
@@ -46,7 +48,10 @@ export interface ReplicaFetchResult {
   readonly error: ErrorName;
   /** The leader's high watermark; -1 on errors other than OFFSET_MOVED_TO_TIERED_STORAGE. */
   readonly highWatermark: number;
-  /** The leader's log start offset; -1 on errors other than OFFSET_OUT_OF_RANGE. */
+  /**
+   * The leader's log start offset or, with OFFSET_MOVED_TO_TIERED_STORAGE, its local log start offset; -1 on other errors
+   * than these and OFFSET_OUT_OF_RANGE.
+   */
   readonly logStartOffset: number;
   /** The leader's log end offset; -1 on errors other than OFFSET_OUT_OF_RANGE, where the follower needs it to reset. */
   readonly logEndOffset: number;

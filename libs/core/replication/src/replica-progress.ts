@@ -11,6 +11,8 @@ export interface FollowerFetch {
   readonly logStartOffset?: Offset;
   /** The offset below which the follower's log is compacted and fsynced. Default: 0. */
   readonly cleanOffset?: Offset;
+  /** See `ReplicaFetchPartition.localLogStartOffset`. */
+  readonly localLogStartOffset?: Offset | undefined;
   /** Monotonic time of the fetch in milliseconds. */
   readonly nowMs: number;
 }
@@ -24,6 +26,7 @@ export class ReplicaProgress {
   #logEndOffset: Offset = NO_OFFSET;
   #logStartOffset = 0;
   #cleanOffset = ZERO_OFFSET;
+  #localLogStartOffset: Offset | undefined;
   #brokerEpoch = -1;
   #lastCaughtUpMs: number;
   #lastFetchMs = Number.NEGATIVE_INFINITY;
@@ -53,6 +56,11 @@ export class ReplicaProgress {
     return this.#cleanOffset;
   }
 
+  /** The local log start offset of the follower's last fetch; undefined if that fetch had none. */
+  get localLogStartOffset(): Offset | undefined {
+    return this.#localLogStartOffset;
+  }
+
   /** The broker epoch of the follower's last fetch; -1 until the first. */
   get brokerEpoch(): number {
     return this.#brokerEpoch;
@@ -73,6 +81,7 @@ export class ReplicaProgress {
     this.#logEndOffset = fetch.fetchOffset;
     this.#logStartOffset = fetch.logStartOffset ?? 0;
     this.#cleanOffset = fetch.cleanOffset ?? ZERO_OFFSET;
+    this.#localLogStartOffset = fetch.localLogStartOffset;
     this.#brokerEpoch = fetch.brokerEpoch;
     this.#leaderEndAtLastFetch = leaderEndOffset;
     this.#lastFetchMs = fetch.nowMs;

@@ -10,6 +10,8 @@ export interface RetentionInput {
   readonly logEndOffset: Offset;
   readonly highWatermark: Offset;
   readonly now: TimestampMs;
+  /** Whether the remote log has the records below `highWatermark`, so that deleting their segments loses none. */
+  readonly isUploaded: boolean;
 }
 
 /**
@@ -19,13 +21,16 @@ export interface RetentionInput {
  * counts the active segment, the caller must roll first.
  */
 export function countDeletableSegments(input: RetentionInput): number {
-  const { segments, config, logStartOffset, logEndOffset, highWatermark, now } = input;
+  const { segments, config, logStartOffset, logEndOffset, highWatermark, now, isUploaded } = input;
   let excessBytes = config.retentionBytes === undefined ? -1 : segments.sizeInBytes - config.retentionBytes;
   let count = 0;
   for (const [index, segment] of segments.all.entries()) {
     const end = segments.endOf(index, logEndOffset);
     if (end > highWatermark || (segment === segments.active && segment.size === 0)) break;
-    const isTooOld = config.retentionMs !== undefined && now - segment.largestTimestamp > config.retentionMs;
+    // One timestamp in the future must not keep all later segments on the disk.
+    const timestamp = (): number =>
+      isUploaded && segment.largestTimestamp > now ? segment.lastModifiedMs : segment.largestTimestamp;
+    const isTooOld = config.retentionMs !== undefined && now - timestamp() > config.retentionMs;
     excessBytes -= segment.size;
     if (end > logStartOffset && !isTooOld && excessBytes < 0) break;
     count += 1;

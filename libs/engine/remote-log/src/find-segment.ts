@@ -28,14 +28,24 @@ export async function findSegment(
 
 /** Returns the keys of all objects that a manifest refers to, with its own key last. It loads every page. */
 export async function referencedKeys(manifest: Manifest, loadPage: PageLoader): Promise<RemoteResult<string[]>> {
-  const keys: string[] = [];
+  const segments = await allSegments(manifest, loadPage);
+  if (!segments.ok) return segments;
+  const pages = manifest.pages.map(({ name }) => objectKey(manifest, name, 'page'));
+  return {
+    ok: true,
+    value: [...segmentKeys(manifest, segments.value), ...pages, objectKey(manifest, manifest.name, 'manifest')],
+  };
+}
+
+/** Returns all segments of a manifest, oldest first. It loads every page. */
+export async function allSegments(manifest: Manifest, loadPage: PageLoader): Promise<RemoteResult<RemoteSegment[]>> {
+  const all: RemoteSegment[] = [];
   for (const page of manifest.pages) {
     const segments = await loadPage(page);
     if (!segments.ok) return segments;
-    keys.push(...segmentKeys(manifest, segments.value), objectKey(manifest, page.name, 'page'));
+    all.push(...segments.value);
   }
-  keys.push(...segmentKeys(manifest, manifest.segments), objectKey(manifest, manifest.name, 'manifest'));
-  return { ok: true, value: keys };
+  return { ok: true, value: [...all, ...manifest.segments] };
 }
 
 /** Returns the keys of the `.log` and `.index` objects of segments. */

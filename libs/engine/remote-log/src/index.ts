@@ -1,4 +1,4 @@
-export { referencedKeys } from './find-segment';
+export { allSegments, findSegment, referencedKeys, segmentKeys } from './find-segment';
 export {
   stateOfManifest,
   type Manifest,
@@ -8,7 +8,11 @@ export {
 } from './format/manifest';
 export {
   BACKUP_PREFIX,
+  markerKey,
   newObjectName,
+  parseMarkerKey,
+  parseObjectName,
+  versionPrefix,
   objectKey,
   parseObjectKey,
   partitionPrefix,
@@ -18,7 +22,12 @@ export {
   type RemotePartition,
 } from './format/object-keys';
 export { decodeManifest, decodePage } from './format/manifest-codec';
-export { decodeIndex } from './format/segment-index';
+export { listObjects, type Listing } from './list-objects';
+export { readCommittedManifest } from './read-committed-manifest';
+export { chainEndingWith, readLinkedSegments } from './rebuild/linked-segments';
+export { writeRebuiltManifest } from './rebuild/write-rebuilt-manifest';
+export { retryingStore } from './retrying-store';
+export { decodeIndex, type LinkedSegment } from './format/segment-index';
 export { readIndex, readManifest, readPage, type RemoteAccess } from './read-objects';
 export { corruptObject, isObjectLost, type RemoteError, type RemoteResult } from './remote-result';
 export type { ReaderSettings } from './reader/reader-options';

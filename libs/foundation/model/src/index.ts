@@ -89,4 +89,4 @@ export {
   type SchemaReference,
   type SchemaType,
 } from './schema';
-export { emptyRemoteLog, hasRemoteRecords, type RemoteLogState } from './remote-log-state';
+export { emptyRemoteLog, REMOTE_LOG_VERSION_STEP, hasRemoteRecords, type RemoteLogState } from './remote-log-state';

@@ -21,6 +21,9 @@ export interface RemoteLogState {
   readonly manifest: string;
 }
 
+/** How far a restore or a take-over raises the version of a remote log, so that it ranks above the former owner's. */
+export const REMOTE_LOG_VERSION_STEP = 1_000_000;
+
 /** Returns the state of a remote log that has no records, and continues at offset `at`. */
 export function emptyRemoteLog(version: number, at: Offset): RemoteLogState {
   const noSegments = { lastEpoch: NO_EPOCH, sizeBytes: 0, segmentCount: 0, maxTimestamp: -1, manifest: '' };

@@ -1,7 +1,7 @@
 import { resolveServerConfig } from '@milena/config-schema';
 import { openRemoteStores } from './open-remote-stores';
 
-function open(storageUrl: string | undefined, restoreUrl: string, isEnabled = true) {
+function open(storageUrl: string | undefined, restoreUrl: string, isEnabled = true, more: Record<string, string> = {}) {
   const texts = {
     'process.roles': 'broker',
     'node.id': '1',
@@ -9,6 +9,7 @@ function open(storageUrl: string | undefined, restoreUrl: string, isEnabled = tr
     'remote.log.storage.system.enable': `${isEnabled}`,
     ...(storageUrl !== undefined && { 'remote.log.storage.url': storageUrl }),
     'remote.log.restore.url': restoreUrl,
+    ...more,
   };
   const origin = { source: 'file', place: 'test' } as const;
   const resolved = resolveServerConfig(Object.entries(texts).map(([key, text]) => ({ key, text, origin })));
@@ -19,6 +20,12 @@ function open(storageUrl: string | undefined, restoreUrl: string, isEnabled = tr
 describe('openRemoteStores', () => {
   it('opens no store while tiered storage is disabled', () => {
     expect(open('s3://bucket/a', 's3://bucket/b', false)).toEqual({});
+  });
+
+  it.each(['/missing/ca.pem', __filename])('rejects a CA file without a certificate', (path) => {
+    expect(() => open('s3://bucket/a', 's3://bucket/b', true, { 'remote.log.storage.s3.ca.location': path })).toThrow(
+      `cannot read a PEM certificate from remote.log.storage.s3.ca.location=${path}`,
+    );
   });
 
   it('opens the store of each URL', () => {

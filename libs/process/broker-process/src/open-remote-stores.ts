@@ -1,3 +1,5 @@
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import type { BrokerServerOptions } from '@milena/broker-server';
 import type { NodeConfig } from '@milena/config';
 import { openObjectStore } from '@milena/object-store';
@@ -14,6 +16,21 @@ function invalidConfig(message: string): Error {
   return Object.assign(new Error(message), { exitCode: 2 });
 }
 
+function readCa(server: NodeConfig['server']): string | undefined {
+  const path = server.string('remote.log.storage.s3.ca.location');
+  if (path === undefined) return undefined;
+  try {
+    const pem = readFileSync(path, 'utf8');
+    // Node ignores a CA that is no certificate, and every request would then fail with a misleading error.
+    new X509Certificate(pem);
+    return pem;
+  } catch (cause) {
+    throw invalidConfig(
+      `cannot read a PEM certificate from remote.log.storage.s3.ca.location=${path}: ${(cause as Error).message}`,
+    );
+  }
+}
+
 function openStore(server: NodeConfig['server'], key: UrlKey): ObjectStore | undefined {
   const url = server.string(key);
   if (url === undefined) return undefined;
@@ -21,6 +38,7 @@ function openStore(server: NodeConfig['server'], key: UrlKey): ObjectStore | und
     endpoint: server.string('remote.log.storage.s3.endpoint'),
     region: server.string('remote.log.storage.s3.region'),
     isPathStyle: server.boolean('remote.log.storage.s3.path.style'),
+    ca: readCa(server),
   };
   try {
     return openObjectStore({ url, s3, timeoutMs: server.number('remote.log.storage.timeout.ms') });

@@ -322,7 +322,7 @@ export class BrokerServer {
     serveShareStates(serviceHost, this.#shares.states.here);
     serveDeadLetters(serviceHost, () => this.#replicas);
     serveBrokerRecords(serviceHost, this.context);
-    serveBrokerBackup(serviceHost, this.backup);
+    serveBrokerBackup(serviceHost, this.backup, this.remoteLogs);
     serveService(serviceHost, mirrorFetcherRpcs, {
       describeMirrorPartitions: (request) => success({ partitions: this.mirrorFetchers.describe(request) }),
     });
@@ -368,6 +368,8 @@ export class BrokerServer {
       server: () => this.#effectiveConfig,
       store,
       isRestoreSource: restoreStore?.url === store.url,
+      incarnationId: this.#incarnationId,
+      resign: (partition) => this.scrubber.resign(partition),
       controller: new RemoteLogClient({ channel, nodeId: config.nodeId, principal, brokerEpoch }),
       image: () => this.#follower.image,
       hosted: () => this.#replicas.hosted,

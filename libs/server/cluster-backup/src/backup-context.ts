@@ -9,21 +9,24 @@ import type { ReplicaManager } from '@milena/replica-manager';
 export interface BackupContext extends ControllerCaller {
   readonly config: BrokerConfig;
   readonly image: () => MetadataImage;
-  /** The store at `remote.log.storage.url`. */
+  /** The store at `remote.log.storage.url`. Like `source`, it repeats the requests that fail. */
   readonly store: ObjectStore;
   /** The store at `remote.log.restore.url`, if that is set. */
   readonly source: ObjectStore | undefined;
   /** The cipher of `remote.log.backup.encryption.key`, if that is set. */
   readonly cipher: Cipher | undefined;
   readonly ownership: {
-    /** Reads the owner object of `store`, and resolves to whether this cluster may write there. */
-    check(): Promise<boolean>;
-    takeOver(): Promise<Result<void>>;
+    readonly state: string;
+    /** Checks `store`, and resolves to whether this cluster may write there. `StoreOwnership` describes the methods. */
+    checkAfterWait(): Promise<boolean>;
+    checkOwnerStopped(): Promise<Result<void>>;
+    takeOverOwner(): Promise<Result<void>>;
+    takeOverHistory(generation: number): Promise<Result<void>>;
     /** Why the last check did not allow writing. */
     readonly lastError: { readonly message: string } | undefined;
   };
   readonly groups: Pick<GroupCoordinators, 'locate' | 'commitWithoutMember' | 'committedGroups'>;
-  readonly replicas: Pick<ReplicaManager, 'append' | 'fetch' | 'listOffsets'>;
+  readonly replicas: Pick<ReplicaManager, 'append' | 'fetch' | 'listOffsets' | 'endOffsetForEpoch'>;
   readonly peers: Pick<BrokerPeers, 'call'>;
   /** Aborts when the broker stops. */
   readonly signal: AbortSignal;

@@ -2,13 +2,15 @@ import { BrokerPeers } from '@milena/broker-lifecycle';
 import type { Plain } from '@milena/cluster-protocol';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
 import type { Result } from '@milena/model';
-import type { Connector } from '@milena/platform';
+import type { Connector, ObjectStore } from '@milena/platform';
 import type * as Rpc from '@milena/proto/broker/broker_backup';
+import { retryingStore } from '@milena/remote-log';
 import type { BackupContext } from './backup-context';
 import { BackupWriter } from './backup/backup-writer';
 import { commitRestoredOffsets } from './restore/offset-restorer';
 import { RestoreRunner } from './restore/restore-runner';
 import { appendRestoredSchemas } from './restore/restore-schemas';
+import { takeOverStore } from './take-over-store';
 
 export interface ClusterBackupOptions extends Omit<BackupContext, 'peers' | 'signal'> {
   readonly connector: Connector;
@@ -24,7 +26,10 @@ export class ClusterBackup {
 
   constructor(options: ClusterBackupOptions) {
     this.#peers = new BrokerPeers(options, 'restore');
-    this.#context = { ...options, peers: this.#peers, signal: this.#stopping.signal };
+    const timeoutMs = options.config.server.number('remote.log.storage.retry.timeout.ms');
+    const retrying = (store: ObjectStore): ObjectStore => retryingStore(store, options.platform, timeoutMs);
+    const stores = { store: retrying(options.store), source: options.source && retrying(options.source) };
+    this.#context = { ...options, ...stores, peers: this.#peers, signal: this.#stopping.signal };
     this.#writer = new BackupWriter(this.#context);
     this.restores = new RestoreRunner(this.#context);
   }
@@ -42,6 +47,10 @@ export class ClusterBackup {
   async backUp(): Promise<Plain<Rpc.BackupStatus>> {
     await this.#writer.backUpNow();
     return this.status;
+  }
+
+  takeOverStore({ validateOnly }: Plain<Rpc.TakeOverStoreRequest>): Promise<Result<Plain<Rpc.TakeOverStoreResponse>>> {
+    return takeOverStore(this.#context, validateOnly);
   }
 
   restoreOffsets({ offsets }: Plain<Rpc.RestoreOffsetsRequest>): Promise<Result<Plain<Rpc.RestoreOffsetsResponse>>> {

@@ -1,5 +1,17 @@
-import { claimStorageIdRpc, commitRemoteLogsRpc, removeRemoteTombstoneRpc, type Rpc } from '@milena/cluster-protocol';
-import { REMOTE_LOG_COMMITS_MAX, type CommitRemoteLogsRequest, type RemoteLogCommit } from '@milena/controller';
+import {
+  claimStorageIdRpc,
+  commitRemoteLogsRpc,
+  removeRemoteTombstoneRpc,
+  updateRemoteStorageRpc,
+  type Rpc,
+} from '@milena/cluster-protocol';
+import {
+  REMOTE_LOG_COMMITS_MAX,
+  type CommitRemoteLogsRequest,
+  type RemoteLogCommit,
+  type RemoteStorageChange,
+} from '@milena/controller';
+import type { RemoteStorageState } from '@milena/metadata';
 import { failure, type Result, type Uuid } from '@milena/model';
 import type { ControllerCalls } from './active-controller-channel';
 import { callController } from './call-controller';
@@ -40,6 +52,12 @@ export class RemoteLogClient {
   /** Sets the cluster's storage id unless it has one, and returns the id that holds. */
   claimStorageId(proposed: Uuid): Promise<Result<Uuid>> {
     return this.#call(claimStorageIdRpc, (sender) => ({ ...sender, storageId: proposed }));
+  }
+
+  /** Changes the cluster's claim to its object store, and returns the claim that holds. An empty change only reads it. */
+  updateStorage(change: Partial<RemoteStorageChange>): Promise<Result<RemoteStorageState>> {
+    const unchanged = { heartbeat: '', replacedHeartbeat: '', generation: 0, resumesRetention: false };
+    return this.#call(updateRemoteStorageRpc, (sender) => ({ ...sender, ...unchanged, ...change }));
   }
 
   /** Removes the tombstone of a deleted topic whose objects have been deleted. */

@@ -52,7 +52,7 @@ export class LogScrubber {
       ...context,
       tracker,
       sourcesOf: (partition) => this.#sourcesOf(partition),
-      resign: (partition) => this.#resign(partition),
+      resign: (partition) => this.resign(partition),
     });
     this.#scan = new BackgroundScan({ ...context, tracker, onCorrupt: (...where) => this.suspect(...where) });
     const bytesPerSecondMax = (): number => this.#server.number('log.scrubber.verify.io.max.bytes.per.second');
@@ -184,11 +184,14 @@ export class LogScrubber {
     };
   }
 
-  async #resign(partition: Partition): Promise<boolean> {
+  /** Hands the leadership of a partition that lacks records to another member of the ISR. Resolves to whether it has. */
+  async resign(partition: Partition): Promise<boolean> {
     const hasResigned = await resignLeadership(this.options, partition);
     const { logger } = this.options.platform;
     if (hasResigned)
-      logger.warn('resigned as partition leader because of a corrupt range', { ...partition.topicPartition });
+      logger.warn('resigned as partition leader because of corrupt or missing records', {
+        ...partition.topicPartition,
+      });
     return hasResigned;
   }
 }

@@ -73,7 +73,8 @@ const SENTENCES: Sentences = {
     `The move of partition ${topic(topicId)}-${partition} from [${from.join()}] to [${to.join()}] ${MOVE_VERBS[state]}`,
   RemoteLogRecord: ({ topicId, partitionId, startOffset, endOffset }, { topic }) =>
     `The remote log of partition ${topic(topicId)}-${partitionId} ${startOffset === endOffset ? `is empty at offset ${endOffset}` : `has the offsets ${startOffset} to ${endOffset - 1}`}`,
-  RemoteStorageRecord: ({ storageId }) => `The cluster's id in the object store was set to ${storageId}`,
+  RemoteStorageRecord: ({ storageId, heartbeat, isRetentionPaused }) =>
+    `The cluster claimed its object store with the id ${storageId}${heartbeat === '' ? '' : ` and the heartbeat ${heartbeat}`}${isRetentionPaused ? '; retention is paused' : ''}`,
   RemoteTombstoneRecord: ({ name }) => `The deleted topic ${name} may still have objects in the object store`,
   RemoveRemoteTombstoneRecord: ({ topicId }) => `The objects of the deleted topic with id ${topicId} were deleted`,
   RestoreRecord: ({ sourceUrl, isComplete }) => `The restore from ${sourceUrl} ${isComplete ? 'completed' : 'began'}`,

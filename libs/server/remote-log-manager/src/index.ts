@@ -1,2 +1,8 @@
-export type { LocalRetentionReason, RemoteLogStatus, RemotePartitionStatus, StoreState } from './remote-log-status';
+export type {
+  LocalRetentionReason,
+  RemoteLogStatus,
+  RemotePartitionStatus,
+  RetainedData,
+  StoreState,
+} from './remote-log-status';
 export { RemoteLogManager } from './remote-log-manager';

@@ -1,18 +1,26 @@
 import { BrokerStartFailure, type BrokerConfig } from '@milena/broker-lifecycle';
 import type { EffectiveServerConfig } from '@milena/config-schema';
 import type { RemoteLogClient } from '@milena/controller-client';
-import type { MetadataDelta, MetadataImage } from '@milena/metadata';
-import type { RemoteLogState, Result, TopicPartition, Uuid } from '@milena/model';
+import { storeGeneration, type MetadataDelta, type MetadataImage } from '@milena/metadata';
+import { failure, success, type RemoteLogState, type Result, type TopicPartition, type Uuid } from '@milena/model';
 import { RateLimitedWarning, Waiters, type ObjectStore, type Platform, type Timer } from '@milena/platform';
+import { retryingStore } from '@milena/remote-log';
 import type { BrokerReplicas, Partition, PartitionObserver, RemoteLogs, RestartPoint } from '@milena/replica-manager';
 import { DeletedTopics } from './garbage/deleted-topics';
 import { ObjectDeleter } from './garbage/object-deleter';
+import { UnknownPartitions } from './garbage/unknown-partitions';
 import type { BrokerContext } from './leader/leader-context';
 import { RemoteLogLeaders } from './leader/remote-log-leaders';
 import { registerRemoteLogGauges } from './metrics/remote-log-gauges';
 import { RemoteTraffic } from './metrics/remote-traffic';
 import { readRestartPoint } from './read-restart-point';
-import type { RemoteLogStatus, RemotePartitionStatus, StoreStatus } from './remote-log-status';
+import type {
+  ManifestRebuild,
+  RemoteLogStatus,
+  RemotePartitionStatus,
+  RetainedData,
+  StoreStatus,
+} from './remote-log-status';
 import { ObservedStore } from './store/observed-store';
 import { StoreOwnership } from './store/store-ownership';
 import { TaskQueue } from './task-queue';
@@ -31,7 +39,10 @@ export interface RemoteLogManagerOptions {
   readonly store: ObjectStore;
   /** Whether `remote.log.restore.url` is the URL of `store`. */
   readonly isRestoreSource: boolean;
+  /** The random id of this broker process in its registration. */
+  readonly incarnationId: Uuid;
   readonly controller: RemoteLogClient;
+  readonly resign: BrokerContext['resign'];
   readonly image: () => MetadataImage;
   readonly hosted: () => BrokerReplicas['hosted'];
   /** The metadata offset that every broker with tiered storage is known to have applied; -1 if unknown. */
@@ -53,6 +64,7 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
   readonly #context: BrokerContext;
   readonly #leaders: RemoteLogLeaders;
   readonly #deletedTopics: DeletedTopics;
+  readonly #unknown: UnknownPartitions;
   readonly #restarts = new TaskQueue<() => Promise<void>>(
     (run) => run(),
     () => RESTARTS_MAX,
@@ -60,43 +72,58 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
   #timer: Timer | undefined;
 
   constructor(private readonly options: RemoteLogManagerOptions) {
-    const { platform, config, controller, image, isRestoreSource, server, tieredBrokersMetadataOffset } = options;
+    const {
+      platform,
+      config,
+      controller,
+      image,
+      isRestoreSource,
+      incarnationId,
+      resign,
+      server,
+      tieredBrokersMetadataOffset,
+    } = options;
     const { nodeId, clusterId, limits } = config;
     const { signal } = this.#abort;
     const taskIntervalMs = config.server.number('remote.log.manager.task.interval.ms');
     const delayMs = config.server.number('remote.log.delete.delay.ms');
     const store = new ObservedStore(options.store, platform, 2 * taskIntervalMs);
-    const shared = { platform, store, controller, image, signal };
-    const onChanged = (): void => this.#pollAll();
+    const shared = { platform, nodeId, store, controller, image, signal };
+    const onChanged = (): void => this.#permissionsChanged();
     const ownership = new StoreOwnership({
       ...shared,
       clusterId,
       isRestoreSource,
-      checkIntervalMs: taskIntervalMs,
+      incarnationId,
+      isReadOnly: config.server.boolean('remote.log.storage.read.only'),
+      intervalMs: taskIntervalMs,
       onChanged,
     });
     this.store = store;
     this.ownership = ownership;
-    this.#deletedTopics = new DeletedTopics({ ...shared, nodeId, ownership, delayMs, tieredBrokersMetadataOffset });
+    this.#deletedTopics = new DeletedTopics({ ...shared, ownership, delayMs, tieredBrokersMetadataOffset });
+    const intervalMs = { min: 10 * taskIntervalMs, max: limits.remoteSweepIntervalMsMax };
+    this.#unknown = new UnknownPartitions({ ...shared, clock: platform.clock, ownership, intervalMs });
     this.#context = {
       platform,
       limits,
       taskIntervalMs,
       deleteDelayMs: delayMs,
+      server,
+      storage: () => this.#storage(),
+      mayApplyRetention: () => this.mayApplyRetention,
+      resign,
       store,
+      retryingStore: retryingStore(store, platform, config.server.number('remote.log.storage.retry.timeout.ms')),
       ownership,
       controller,
       deleter: new ObjectDeleter({ clock: platform.clock, store, ownership, delayMs, signal }),
       throttle: new UploadThrottle(platform, server),
       traffic: new RemoteTraffic(platform.meter),
-      warnings: {
-        upload: warning(platform, 'failed to upload log segment; retrying'),
-        cleanup: warning(platform, 'failed to delete expired or unreferenced objects; retrying'),
-        commit: warning(platform, 'failed to commit remote log; retrying'),
-      },
+      warnings: createWarnings(platform),
     };
-    this.#leaders = new RemoteLogLeaders(this.#context, server);
-    registerRemoteLogGauges(platform, { leaders: () => this.#leaders.all(), storeStatus: () => this.storeStatus() });
+    this.#leaders = new RemoteLogLeaders(this.#context);
+    this.#registerGauges();
   }
 
   /**
@@ -116,9 +143,13 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
   /** Applies metadata, after the replicas have. */
   apply(delta: MetadataDelta): void {
     if (this.#timer === undefined) return;
-    // The cluster gets its storage id only once it has the feature, and a restore may have taken the store over.
-    if ((delta.hasChanged('features') || delta.hasChanged('restore')) && !this.ownership.mayWrite)
-      void this.ownership.check();
+    this.ownership.apply(delta);
+    const { generation, isRetentionPaused } = delta.base.remoteStorage ?? {};
+    const storage = this.options.image().remoteStorage;
+    if (storage?.generation !== generation || storage?.isRetentionPaused !== isRetentionPaused) {
+      for (const leader of this.#leaders.all()) leader.suspectGarbage();
+      this.#permissionsChanged();
+    }
     for (const [topicId, indexes] of delta.changedRemoteLogs) {
       for (const index of indexes) {
         const partition = this.options.hosted().byId(topicId, index);
@@ -136,7 +167,46 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
   }
 
   get mayDeleteLocalSegments(): boolean {
-    return !this.ownership.isDisowned;
+    return this.ownership.wasOwned && !this.#storage().isRetentionPaused;
+  }
+
+  /** Retention needs no store, and must free the disks during an outage (KAFKA-19952). */
+  get mayApplyRetention(): boolean {
+    return (this.ownership.wasOwned || this.ownership.isUnreachable) && !this.#storage().isRetentionPaused;
+  }
+
+  /** Rebuilds the manifest of a partition that this broker leads, or only checks whether that is needed and possible. */
+  async rebuildManifest(request: {
+    readonly topicId: Uuid;
+    readonly partition: number;
+    readonly validateOnly: boolean;
+  }): Promise<Result<ManifestRebuild>> {
+    const partition = this.options.hosted().byId(request.topicId, request.partition);
+    if (partition?.leader.leaderId !== this.options.config.nodeId)
+      return failure('NOT_LEADER_OR_FOLLOWER', `Broker ${this.options.config.nodeId} does not lead the partition.`);
+    const leader = this.#leaders.of(partition);
+    return leader?.rebuildManifest(request.validateOnly) ?? failure('INVALID_CONFIG', 'The topic is not tiered.');
+  }
+
+  /**
+   * Resumes retention in the whole cluster. With `validateOnly`, it instead returns by topic how many offsets retention would
+   * delete at least in the partitions that this broker leads. Fails while a restore is in progress.
+   */
+  async resumeRetention(validateOnly: boolean): Promise<Result<ReadonlyMap<string, number>>> {
+    const { controller, image } = this.options;
+    if (image().restore?.isComplete === false) return failure('POLICY_VIOLATION', 'The restore is not complete.');
+    const expired = new Map<string, number>();
+    if (!validateOnly) {
+      const resumed = await controller.updateStorage({ resumesRetention: true });
+      return resumed.ok ? success(expired) : resumed;
+    }
+    for (const leader of [...this.#leaders.all()]) {
+      const { topic } = leader.partition.topicPartition;
+      const count = await leader.countExpiredOffsets();
+      if (!count.ok) return count;
+      if (count.value > 0) expired.set(topic, (expired.get(topic) ?? 0) + count.value);
+    }
+    return success(expired);
   }
 
   onDue(partition: Partition): void {
@@ -149,13 +219,17 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
     if (partition !== undefined) this.#leaders.of(partition)?.suspectManifest();
   }
 
-  restartPoint({ topicId, topicPartition }: Partition, state: RemoteLogState): Promise<Result<RestartPoint>> {
+  restartPoint(
+    { topicId, topicPartition }: Partition,
+    state: RemoteLogState,
+    from: number,
+  ): Promise<Result<RestartPoint>> {
     const { topic, partition } = topicPartition;
     const { traffic } = this.#context;
     return new Promise((resolve) => {
       this.#restarts.add(async () => {
         const access = { store: this.store, partition: { topicId, partition }, signal: this.#abort.signal };
-        const point = await readRestartPoint(access, state, this.ownership);
+        const point = await readRestartPoint(access, { state, from }, this.ownership);
         traffic.add(topic, 'restartRequests', 1);
         if (!point.ok) traffic.add(topic, 'restartErrors', 1);
         resolve(point);
@@ -169,6 +243,19 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
     const common = { url, topicDeletionError: this.#deletedTopics.lastError };
     if (state === 'owned') return { ...common, state: failure?.state ?? 'available', lastError: failure?.lastError };
     return { ...common, state: state === 'unverified' ? (failure?.state ?? state) : state, lastError };
+  }
+
+  retainedData(): RetainedData {
+    const leaders = [...this.#leaders.all()];
+    return {
+      unexplained: leaders.flatMap(({ partition, unexplained: { segmentCount, sizeBytes } }) =>
+        segmentCount > 0 ? { ...partition.topicPartition, sizeBytes } : [],
+      ),
+      unknown: this.#unknown.sizes,
+      turnedOff: leaders.flatMap(({ partition, retainedOffsets }) =>
+        retainedOffsets === undefined ? [] : { ...partition.topicPartition, ...retainedOffsets },
+      ),
+    };
   }
 
   partitionStatus({ topic, partition }: TopicPartition): RemotePartitionStatus | undefined {
@@ -189,6 +276,36 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
     this.#context.traffic.retainTopics((topic) => image().topicByName(topic) !== undefined);
     void this.#context.deleter.deleteDue();
     void this.#deletedTopics.deleteDue();
+    void this.#unknown.measureIfDue();
+  }
+
+  #storage(): ReturnType<BrokerContext['storage']> {
+    const image = this.options.image();
+    const { ownerTag = '', isRetentionPaused = false } = image.remoteStorage ?? {};
+    return { generation: storeGeneration(image), ownerTag, isRetentionPaused };
+  }
+
+  /** Starts the work that the state of the store, or the pause of retention, may have held back. */
+  #permissionsChanged(): void {
+    this.#pollAll();
+    if (!this.mayDeleteLocalSegments) return;
+    for (const { tiering } of this.options.hosted().all()) void tiering.deleteUploadedSegments();
+  }
+
+  #registerGauges(): void {
+    const unexplainedBytes = (): number => {
+      const { unexplained, unknown } = this.retainedData();
+      return [...unexplained.map(({ sizeBytes }) => sizeBytes), ...unknown.values()].reduce(
+        (sum, bytes) => sum + bytes,
+        0,
+      );
+    };
+    registerRemoteLogGauges(this.options.platform, {
+      leaders: () => this.#leaders.all(),
+      storeStatus: () => this.storeStatus(),
+      unexplainedBytes,
+      isRetentionPaused: () => this.#storage().isRetentionPaused,
+    });
   }
 
   #pollAll(): void {
@@ -196,7 +313,13 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
   }
 }
 
-function warning({ logger, clock }: Platform, message: string): RateLimitedWarning {
+function createWarnings({ logger, clock }: Platform): BrokerContext['warnings'] {
   const monotonicMs = (): number => clock.monotonicMs();
-  return new RateLimitedWarning({ logger, monotonicMs, message, linesMax: 10, intervalMs: 60_000 });
+  const warning = (message: string) =>
+    new RateLimitedWarning({ logger, monotonicMs, message, linesMax: 10, intervalMs: 60_000 });
+  return {
+    upload: warning('failed to upload log segment; retrying'),
+    cleanup: warning('failed to delete expired or unreferenced objects; retrying'),
+    commit: warning('failed to commit remote log; retrying'),
+  };
 }

@@ -10,6 +10,11 @@ import type { Offset, RemoteLogState, TopicPartition } from '@milena/model';
  *   and deletes nothing until a restore has taken the prefix over.
  * - `owner-missing`: the cluster has remote data, but the prefix has no owner object: the URL is wrong, or the objects
  *   were deleted. The broker writes and deletes nothing.
+ * - `diverged`: the store has the history of another copy of this cluster, or lacks a part of this one's. The broker writes
+ *   and deletes nothing until an operator takes the store over.
+ * - `not-shared`: a running broker has not proved that it sees the same store. No broker writes or deletes anything.
+ * - `waiting`: a broker has just started, and the checks for the two states before are still in progress.
+ * - `read-only`: the broker has `remote.log.storage.read.only=true`.
  */
 export type StoreState =
   | 'unverified'
@@ -20,7 +25,11 @@ export type StoreState =
   | 'rejected'
   | 'foreign-owner'
   | 'awaiting-restore'
-  | 'owner-missing';
+  | 'owner-missing'
+  | 'diverged'
+  | 'not-shared'
+  | 'waiting'
+  | 'read-only';
 
 /** The most recent failure of an operation. */
 export interface LastError {
@@ -44,6 +53,7 @@ export interface StoreStatus {
 /**
  * Why the leader's disk does not shrink further. Whatever stops the next upload is reported before local retention.
  * - `within-local-retention`: all closed segments are uploaded, and stay until `local.retention.ms` or `.bytes` removes them.
+ * - `retention-paused`: all closed segments are uploaded, and stay until an operator resumes retention.
  * - `active-segment`: all closed segments are uploaded and deleted, and the active segment has not been rolled yet.
  * - `open-transaction`: the next segment to upload ends above the last stable offset.
  * - `not-replicated`: the next segment to upload ends above the high watermark.
@@ -52,8 +62,8 @@ export interface StoreStatus {
  * - `queued`: the upload waits for the uploads of other partitions.
  * - `uploading`: the upload is in progress.
  * - `rate-limited`: the upload is in progress, and `remote.log.manager.copy.max.bytes.per.second` delays it.
- * - `store-unreachable`, `store-denied`, `store-throttled`, `store-rejected`, `foreign-owner`, `owner-missing`: see
- *   `StoreState`. `store-unreachable` includes an owner that is not verified yet.
+ * - `store-unreachable`, `store-denied`, `store-throttled`, `store-rejected`, `foreign-owner`, `owner-missing`,
+ *   `diverged`, `not-shared`, `read-only`: see `StoreState`. `store-unreachable` includes an owner that is not verified yet.
  * - `controller-unavailable`: the controller cannot be reached, or rejects the commit.
  * - `local-corruption`: the next segment to upload cannot be read from the local disk.
  * - `remote-corruption`: the manifest is missing or corrupt, or an upload was corrupt when it was read back.
@@ -75,6 +85,10 @@ export type LocalRetentionReason =
   | 'store-rejected'
   | 'foreign-owner'
   | 'owner-missing'
+  | 'diverged'
+  | 'not-shared'
+  | 'read-only'
+  | 'retention-paused'
   | 'controller-unavailable'
   | 'local-corruption'
   | 'remote-corruption'
@@ -98,9 +112,28 @@ export interface RemotePartitionStatus extends TopicPartition {
   readonly reason: LocalRetentionReason;
 }
 
+/** The outcome of rebuilding a manifest, or of its dry run. */
+export interface ManifestRebuild {
+  /** False if the manifest is intact, and nothing was or would be changed. */
+  readonly isNeeded: boolean;
+  /** The remote log afterwards; undefined if the partition has none. */
+  readonly state: RemoteLogState | undefined;
+}
+
+/** What the store holds for longer than usual, in the partitions that one broker leads. */
+export interface RetainedData {
+  /** The segments that no manifest refers to, and that may have the only copy of records. */
+  readonly unexplained: readonly (TopicPartition & { readonly sizeBytes: number })[];
+  /** The size of the objects of partitions without a remote log, by topic id. Only one broker measures them. */
+  readonly unknown: ReadonlyMap<string, number>;
+  /** The offsets from `from` to `before - 1` keep a remote log whose tiering is off, because a replica lacks them. */
+  readonly turnedOff: readonly (TopicPartition & { readonly from: Offset; readonly before: Offset })[];
+}
+
 /** Reports the state of tiered storage on one broker. No call makes a request to the store. */
 export interface RemoteLogStatus {
   storeStatus(): StoreStatus;
+  retainedData(): RetainedData;
   /** Returns undefined unless this broker leads the partition and its topic has `remote.storage.enable=true`. */
   partitionStatus(partition: TopicPartition): RemotePartitionStatus | undefined;
   /** Returns the status of every tiered partition that this broker leads. */

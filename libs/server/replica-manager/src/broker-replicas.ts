@@ -183,7 +183,7 @@ export class BrokerReplicas implements ReplicaManager {
       hosted: this.#hosted,
       server: inForce,
       isMoving: (partition) => this.#moves.isMoving(partition),
-      onCompacted: (partition) => this.#fetchers.compacted(partition),
+      onCompacted: (partition) => this.#fetchers.positionChanged(partition),
     });
     this.#moves = new ReplicaMoves({
       ...platform,
@@ -436,6 +436,7 @@ export class BrokerReplicas implements ReplicaManager {
         observer.committed(partition);
       },
       onRecordsDeleted: (partition) => this.#followers.changed(partition),
+      onFinalLocalStartChanged: (partition) => this.#fetchers.positionChanged(partition),
       onFollowerDeletedRecords: (partition) => this.#pendingDeletions.changed(partition),
       onRemoved: (partition) => observer.removed(partition),
       onProposal: (partition, proposal) => {

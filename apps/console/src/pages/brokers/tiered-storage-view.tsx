@@ -12,7 +12,12 @@ import { QueryView } from '../../ui/query-view';
 import { BackupCard } from './backup-card';
 
 function stateBadge({ state }: BrokerTiering): ReactNode {
-  const tone = state === State.AVAILABLE ? 'success' : state === State.UNVERIFIED ? 'neutral' : 'danger';
+  const tone =
+    state === State.AVAILABLE
+      ? 'success'
+      : [State.UNVERIFIED, State.WAITING, State.READ_ONLY].includes(state)
+        ? 'neutral'
+        : 'danger';
   return <Badge tone={tone}>{State[state]?.toLowerCase().replaceAll('_', ' ') ?? 'unknown'}</Badge>;
 }
 
@@ -29,7 +34,7 @@ export function TieredStorageView(): ReactNode {
   const query = useQuery(ClusterService.method.getTieredStorage, {});
   return (
     <QueryView query={query}>
-      {({ brokers, unreachable, topicCount, remoteBytes, deletedTopicCount }) =>
+      {({ brokers, unreachable, topicCount, remoteBytes, deletedTopicCount, unexplainedBytes, retentionPaused }) =>
         brokers.length + unreachable.length === 0 ? (
           <Empty>
             No broker has tiered storage. It needs <code>remote.log.storage.system.enable</code> and{' '}
@@ -43,9 +48,15 @@ export function TieredStorageView(): ReactNode {
                 'In the object store': formatBytes(remoteBytes),
                 'Upload lag': formatBytes(brokers.reduce((sum, { uploadLagBytes }) => sum + uploadLagBytes, 0n)),
                 'Topics being removed': formatCount(deletedTopicCount),
+                'Unexplained objects': formatBytes(unexplainedBytes),
               }}
             />
             <UnreachableNotice names={unreachable} />
+            {retentionPaused && (
+              <Notice tone="warning" title="A restore or a take-over has paused retention">
+                Tiered topics do not shrink until you run <code>milena cluster resume-retention</code>.
+              </Notice>
+            )}
             <DataTable
               label="Tiered storage"
               columns={COLUMNS}

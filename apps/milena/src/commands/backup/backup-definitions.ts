@@ -16,9 +16,9 @@ export function addBackup(program: MilenaCommand): void {
     .example('Make a copy of another cluster', 'milena restore')
     .example('Replace a lost cluster, and continue with its objects', 'milena restore --take-over')
     .option('--dry-run', 'Change nothing, and report what would be restored')
-    .option('--take-over', "Become the owner of the source's objects instead of copying them")
+    .option('--take-over', "Become the owner of the stopped source's objects instead of copying them")
     .option('--allow-data-loss', 'Restore what is intact, although objects are missing or corrupt')
-    .option('--unlimited-retention', 'Set retention.ms=-1 on tiered topics, so that no old record is deleted')
+    .option('--unlimited-retention', 'Set retention.ms and retention.bytes to -1 on tiered topics')
     .option('--partitions', 'Show one row per partition instead of one per topic')
     .action(async (options) => (await import('./restore.js')).restore(options));
 }

@@ -82,6 +82,9 @@ async function printResult({ summary, topics, warnings }: RestoreResult, options
     ...uploadLines(summary),
     `Topics: ${topicCount}. Groups: ${groupCount} (offsets moved into the restored records: ${clampedCount}).`,
     `New in this cluster: ${summary.schemaRecordCount} schema records, ${userCount} users, ${aclCount} ACLs, ${quotaCount} quotas.`,
+    ...(options.dryRun === true
+      ? []
+      : ['Retention is paused. When you have checked the topics, run `milena cluster resume-retention`.']),
   ];
   process.stdout.write(`${lines.join('\n')}\n`);
 }

@@ -2,6 +2,7 @@ import { adminCommand, nodeId, timeoutOption, type GatewayOptions, type MilenaCo
 import { PROCESS_ROLES } from '@milena/model';
 import { Option } from 'commander';
 import { addLimitOptions } from '../balancing/limit-options';
+import type { RepairOptions, ResumeRetentionOptions } from '../backup/store-repairs';
 import type { BalanceOptions } from './balance';
 import type { HealthOptions } from './cluster-health';
 import type { RollingRestartOptions } from './rolling-restart/rolling-restart';
@@ -28,9 +29,29 @@ export function addCluster(program: MilenaCommand): void {
   adminCommand(cluster, 'tiered-storage', 'Show whether each broker can use the object store, and its upload lag')
     .example('Check the object store', 'milena cluster tiered-storage')
     .action(async (options: GatewayOptions) => (await import('./tiered-storage.js')).describeTieredStorage(options));
+  addStoreRepairs(cluster);
   addBalance(cluster);
   addInit(cluster);
   addRollingRestart(cluster);
+}
+
+function addStoreRepairs(cluster: MilenaCommand): void {
+  const commands = () => import('../backup/store-repairs.js');
+  adminCommand(
+    cluster,
+    'take-over-store',
+    'Let this copy of a cluster write to the object store in place of the stopped original',
+  )
+    .example('Check that the original has stopped', 'milena cluster take-over-store --dry-run')
+    .example('Continue after the restore of a cold backup', 'milena cluster take-over-store')
+    .option('--dry-run', 'Change nothing, and check that the take-over is needed and allowed', false)
+    .action(async (options: RepairOptions) => (await commands()).takeOverStore(options));
+  adminCommand(cluster, 'resume-retention', 'Resume the retention of tiered topics after a restore or a take-over')
+    .example('Show what retention would delete', 'milena cluster resume-retention --dry-run')
+    .example('Resume it, unless it would delete records at once', 'milena cluster resume-retention')
+    .option('--dry-run', 'Change nothing, and show how many offsets retention would delete', false)
+    .option('--delete-expired', 'Resume although retention deletes records at once; this cannot be undone', false)
+    .action(async (options: ResumeRetentionOptions) => (await commands()).resumeRetention(options));
 }
 
 function addInit(cluster: MilenaCommand): void {

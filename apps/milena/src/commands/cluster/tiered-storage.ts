@@ -34,6 +34,10 @@ export async function describeTieredStorage(options: GatewayOptions): Promise<vo
   ]);
   const lines = [
     `Tiered topics: ${topicCount}, with ${sizeText(remoteBytes)} in the object store.${deleted}`,
+    ...(response.unexplainedBytes > 0n
+      ? [`Unexplained objects: ${sizeText(response.unexplainedBytes)}. See \`milena cluster health\`.`]
+      : []),
+    ...(response.retentionPaused ? ['Retention is paused. See `milena cluster resume-retention --dry-run`.'] : []),
     ...errors,
   ];
   process.stdout.write(`${tableText(brokers, COLUMNS)}\n${lines.map((line) => `${printable(line)}\n`).join('')}`);

@@ -16,6 +16,7 @@ import { Option } from 'commander';
 import { byteRate } from '../byte-rate';
 import { addLimitOptions } from '../balancing/limit-options';
 import { addListOptions, type ListOptions } from '../list-options';
+import type { RebuildManifestOptions } from '../backup/store-repairs';
 import type { DeleteRecordsOptions } from './delete-records';
 import type { DiscardCorruptOptions } from './discard-corrupt';
 import type { ElectLeaderOptions } from './elect-leader';
@@ -211,5 +212,21 @@ function addVerification(topic: MilenaCommand): void {
     .option('--dry-run', 'Show which offsets would be lost without changing anything', false)
     .action(async (name: string, options: DiscardCorruptOptions) =>
       (await import('./discard-corrupt.js')).discardCorrupt(name, options),
+    );
+  adminCommand(
+    topic,
+    'rebuild-manifest',
+    'Rebuild the lost manifests of a tiered topic from the segments in the object store',
+  )
+    .example(
+      'Show which manifests are lost, and what a rebuild would give',
+      'milena topic rebuild-manifest orders --dry-run',
+    )
+    .example('Rebuild the manifest of one partition', 'milena topic rebuild-manifest orders --partition 3')
+    .argument('<topic>', 'Topic name', resourceId('topics'))
+    .option('-p, --partition <n>', 'Partition (default: all)', partitionIndex)
+    .option('--dry-run', 'Show the remote logs that a rebuild would give without changing anything', false)
+    .action(async (name: string, options: RebuildManifestOptions) =>
+      (await import('../backup/store-repairs.js')).rebuildManifest(name, options),
     );
 }

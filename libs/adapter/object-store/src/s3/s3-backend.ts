@@ -9,6 +9,8 @@ import { httpStatusOf, keyFailure } from './s3-failure';
 import { parseS3Url, type S3Location } from './s3-location';
 
 const RANGE_NOT_SATISFIABLE = 416;
+/** The statuses of a store that lacks DeleteObjects: Method Not Allowed and Not Implemented. */
+const NO_SUCH_OPERATION = [405, 501];
 
 /** Reads the body of a response. Throws if the connection ends before the body does, or the body exceeds the limit. */
 async function readBody(
@@ -113,7 +115,7 @@ export class S3Backend implements StoreBackend {
   }
 
   delete(keys: readonly string[], call: StoreCall): Promise<void> {
-    return this.#connection.send(call, async (client, { DeleteObjectsCommand }) => {
+    return this.#connection.send(call, async (client, { DeleteObjectCommand, DeleteObjectsCommand }) => {
       const Objects = keys.map((key) => ({ Key: this.location.prefix + key }));
       const command = new DeleteObjectsCommand({ Bucket: this.location.bucket, Delete: { Objects, Quiet: true } });
       // The SDK sends a CRC-32 instead of the Content-MD5 header that many compatible stores require.
@@ -125,9 +127,18 @@ export class S3Backend implements StoreBackend {
         },
         { step: 'build' },
       );
-      const { Errors = [] } = await client.send(command, { abortSignal: call.signal });
-      const failure = Errors.map(keyFailure).find(({ kind }) => kind !== 'not-found');
+      const options = { abortSignal: call.signal };
+      const response = await client.send(command, options).catch((error: unknown) => {
+        if (!NO_SUCH_OPERATION.includes(httpStatusOf(error) ?? 0)) throw error;
+      });
+      const failure = response?.Errors?.map(keyFailure).find(({ kind }) => kind !== 'not-found');
       if (failure !== undefined) throw failure;
+      for (const key of response === undefined ? keys : []) {
+        await client.send(new DeleteObjectCommand(this.#object(key)), options).catch((error: unknown) => {
+          if ((error as Error).name !== 'NoSuchKey') throw error;
+        });
+        call.reportProgress();
+      }
     });
   }
 

@@ -13,6 +13,8 @@ export interface S3Settings {
   readonly region: string | undefined;
   /** Whether the bucket is in the path instead of the host name. If undefined: whether there is an `endpoint`. */
   readonly isPathStyle: boolean | undefined;
+  /** The PEM certificates of the CAs to trust. If undefined: those of Node. */
+  readonly ca: string | undefined;
 }
 
 /**
@@ -41,11 +43,16 @@ async function collectResponse(body: AsyncIterable<Buffer>): Promise<Buffer> {
  * it, because at the first request a broker has a session, which it would lose on a busy machine.
  */
 export class S3Connection {
-  readonly #agents = { httpAgent: new HttpAgent(AGENT_OPTIONS), httpsAgent: new HttpsAgent(AGENT_OPTIONS) };
+  readonly #agents: { readonly httpAgent: HttpAgent; readonly httpsAgent: HttpsAgent };
   readonly #sdk = createRequire(__filename)('@aws-sdk/client-s3') as typeof Sdk;
   #client: Sdk.S3Client | undefined;
 
-  constructor(private readonly settings: S3Settings) {}
+  constructor(private readonly settings: S3Settings) {
+    this.#agents = {
+      httpAgent: new HttpAgent(AGENT_OPTIONS),
+      httpsAgent: new HttpsAgent({ ...AGENT_OPTIONS, ca: settings.ca }),
+    };
+  }
 
   /** Runs `request` once there are credentials, and classifies its error. */
   async send<T>(call: StoreCall, request: (client: Sdk.S3Client, sdk: typeof Sdk) => Promise<T>): Promise<T> {

@@ -21,7 +21,12 @@ import { deleteTopicsRpc } from './delete-topics-rpc';
 import { electLeadersRpc } from './elect-leaders-rpc';
 import { incrementalAlterConfigsRpc } from './incremental-alter-configs-rpc';
 import { registerBrokerRpc } from './register-broker-rpc';
-import { claimStorageIdRpc, commitRemoteLogsRpc, removeRemoteTombstoneRpc } from './remote-log-rpcs';
+import {
+  claimStorageIdRpc,
+  commitRemoteLogsRpc,
+  removeRemoteTombstoneRpc,
+  updateRemoteStorageRpc,
+} from './remote-log-rpcs';
 import { unregisterBrokerRpc } from './unregister-broker-rpc';
 import { unregisterControllerRpc } from './unregister-controller-rpc';
 import { renewZookeeperSessionsRpc } from './renew-zookeeper-sessions-rpc';
@@ -326,6 +331,27 @@ const CASES = [
   ...responses(commitRemoteLogsRpc, success([success(null), rejected]), rejected),
   ...requests(claimStorageIdRpc, { principal, brokerId: 7, brokerEpoch: 3, storageId: id }),
   ...responses(claimStorageIdRpc, success(id), rejected),
+  ...requests(updateRemoteStorageRpc, {
+    principal,
+    brokerId: 7,
+    brokerEpoch: 3,
+    heartbeat: 'b',
+    replacedHeartbeat: 'a',
+    generation: 2,
+    resumesRetention: true,
+  }),
+  ...responses(
+    updateRemoteStorageRpc,
+    success({
+      storageId: id,
+      generation: 2,
+      ownerTag: 't',
+      heartbeat: 'b',
+      previousHeartbeat: 'a',
+      isRetentionPaused: true,
+    }),
+    rejected,
+  ),
   ...requests(removeRemoteTombstoneRpc, { principal, brokerId: 7, brokerEpoch: 3, topicId: id }),
   ...responses(removeRemoteTombstoneRpc, success(null), rejected),
   ...requests(unregisterBrokerRpc, { principal, brokerId: 7, timeoutMs: 5000 }),

@@ -1,10 +1,12 @@
+import { MalformedInput } from '@milena/bytes';
 import type {
   ClaimStorageIdRequest,
   CommitRemoteLogsRequest,
   CommitRemoteLogsResponse,
   RemoveRemoteTombstoneRequest,
+  UpdateRemoteStorageRequest,
 } from '@milena/controller';
-import { remoteLogStateOnWire } from '@milena/metadata';
+import { remoteLogStateOnWire, remoteStorageState, type RemoteStorageState } from '@milena/metadata';
 import type { Result, Uuid } from '@milena/model';
 import { RemoteLogService } from '@milena/proto/controller/remote_log';
 import { defineRpc } from '../rpc';
@@ -73,6 +75,32 @@ export const claimStorageIdRpc = defineRpc(
   {
     toWire: (response: Result<Uuid>) => ({ ...outcomeToWire(response), storageId: response.ok ? response.value : '' }),
     fromWire: (message): Result<Uuid> => outcomeFromWire(message, () => uuidFromWire(message.storageId)),
+  },
+);
+
+/** Changes the cluster's claim to its object store. The response is the claim that holds. */
+export const updateRemoteStorageRpc = defineRpc(
+  RemoteLogService.method.updateRemoteStorage,
+  {
+    toWire: (request: UpdateRemoteStorageRequest) => ({ ...request, ...senderToWire(request) }),
+    fromWire: (message): UpdateRemoteStorageRequest => ({
+      ...senderFromWire(message),
+      heartbeat: message.heartbeat,
+      replacedHeartbeat: message.replacedHeartbeat,
+      generation: naturalFromWire(message.generation, 'generation'),
+      resumesRetention: message.resumesRetention,
+    }),
+  },
+  {
+    toWire: (response: Result<RemoteStorageState>) => ({
+      ...outcomeToWire(response),
+      ...(response.ok && { state: response.value }),
+    }),
+    fromWire: (message): Result<RemoteStorageState> =>
+      outcomeFromWire(message, () => {
+        if (message.state === undefined) throw new MalformedInput('the state of the remote storage is missing');
+        return remoteStorageState(message.state);
+      }),
   },
 );
 

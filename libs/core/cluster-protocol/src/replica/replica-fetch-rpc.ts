@@ -190,10 +190,11 @@ function writePosition(writer: FieldWriter, position: ReplicaFetchPartition): vo
   writer.natural(5, position.logStartOffset);
   writer.natural(6, position.maxBytes);
   writer.natural(7, position.cleanOffset);
+  if (position.localLogStartOffset !== undefined) writer.natural(8, position.localLogStartOffset);
 }
 
 function readPosition(reader: FieldReader, topicId: Uuid): ReplicaFetchPartition {
-  const position = {
+  const position: Mutable<ReplicaFetchPartition> = {
     topicId,
     partition: 0,
     fetchOffset: ZERO_OFFSET,
@@ -201,6 +202,7 @@ function readPosition(reader: FieldReader, topicId: Uuid): ReplicaFetchPartition
     lastFetchedEpoch: 0,
     logStartOffset: ZERO_OFFSET,
     cleanOffset: ZERO_OFFSET,
+    localLogStartOffset: undefined,
     maxBytes: 0,
   };
   while (reader.next()) {
@@ -212,6 +214,7 @@ function readPosition(reader: FieldReader, topicId: Uuid): ReplicaFetchPartition
     else if (field === 5) position.logStartOffset = readOffset(reader);
     else if (field === 6) position.maxBytes = reader.natural();
     else if (field === 7) position.cleanOffset = readOffset(reader);
+    else if (field === 8) position.localLogStartOffset = readOffset(reader);
     else reader.skip();
   }
   return position;

@@ -104,7 +104,15 @@ describe('the hand-written codec of replica fetches', () => {
       brokerEpoch: at(2),
       isIncremental: true,
       partitions: [
-        { ...limits, topicId: id, partition: 6, fetchOffset: at(2 ** 40), logStartOffset: at(10), cleanOffset: at(11) },
+        {
+          ...limits,
+          topicId: id,
+          partition: 6,
+          fetchOffset: at(2 ** 40),
+          logStartOffset: at(10),
+          cleanOffset: at(11),
+          localLogStartOffset: at(12),
+        },
       ],
     };
     const message = create(FetchRequestSchema, {
@@ -114,7 +122,16 @@ describe('the hand-written codec of replica fetches', () => {
       topics: [
         {
           topicId: id,
-          partitions: [{ ...limits, index: 6, fetchOffset: 2n ** 40n, logStartOffset: 10n, cleanOffset: 11n }],
+          partitions: [
+            {
+              ...limits,
+              index: 6,
+              fetchOffset: 2n ** 40n,
+              logStartOffset: 10n,
+              cleanOffset: 11n,
+              localLogStartOffset: 12n,
+            },
+          ],
         },
       ],
     });

@@ -21,7 +21,8 @@ export function claimStorageId(image: MetadataImage, request: ClaimStorageIdRequ
   if (!sender.ok) return decide([], sender);
   if (image.featureLevel(REMOTE_STORAGE_FEATURE) === 0)
     return decide([], failure('UNSUPPORTED_VERSION', `tiered storage requires ${REMOTE_STORAGE_FEATURE} 1`));
-  if (image.remoteStorageId !== undefined) return decide([], success(image.remoteStorageId));
+  if (image.remoteStorage !== undefined) return decide([], success(image.remoteStorage.storageId));
   const { storageId } = request;
-  return decide([{ type: 'RemoteStorageRecord', storageId }], success(storageId));
+  const unused = { generation: 0, ownerTag: '', heartbeat: '', previousHeartbeat: '', isRetentionPaused: false };
+  return decide([{ type: 'RemoteStorageRecord', storageId, ...unused }], success(storageId));
 }

@@ -12,7 +12,7 @@ export interface RemoteLogCommit {
   readonly topicId: Uuid;
   readonly partition: number;
   readonly leaderEpoch: number;
-  /** Its version is one more than that of the committed state. The first state has version 1, and is empty. */
+  /** Its version is one more than that of the committed state. The first state is empty, and has any positive version. */
   readonly state: RemoteLogState;
   /** The first offset of the records that the commit adds; undefined if it adds none. */
   readonly uploadOffset: Offset | undefined;
@@ -75,7 +75,7 @@ function checkCommit(
   if (partition.leader !== brokerId || partition.leaderEpoch !== commit.leaderEpoch)
     return failure('FENCED_LEADER_EPOCH', `${name} has leader ${partition.leader} in epoch ${partition.leaderEpoch}`);
   const version = current?.version ?? 0;
-  if (commit.state.version !== version + 1)
+  if (current === undefined ? commit.state.version < 1 : commit.state.version !== version + 1)
     return failure('INVALID_UPDATE_VERSION', `the remote log of ${name} has version ${version}`);
   const reason = remoteLogChangeError(current, commit, isTieredTopic(image, topic.name));
   return reason === undefined ? success(null) : failure('INVALID_REQUEST', `invalid commit for ${name}: ${reason}`);

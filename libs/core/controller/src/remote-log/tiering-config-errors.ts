@@ -114,7 +114,7 @@ function unavailableReason(image: MetadataImage): string | undefined {
 
 function findTieredTopic(image: MetadataImage, matches: (name: string) => boolean): string | undefined {
   // A cluster that has never had tiered storage need not scan its topics.
-  const mayHaveOne = image.remoteStorageId !== undefined || image.brokers().some((each) => each.hasRemoteStorage);
+  const mayHaveOne = image.remoteStorage !== undefined || image.brokers().some((each) => each.hasRemoteStorage);
   if (!mayHaveOne) return undefined;
   for (const { type, name } of image.configuredResources())
     if (type === 'TOPIC' && isTieredTopic(image, name) && matches(name)) return name;

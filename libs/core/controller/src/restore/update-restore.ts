@@ -19,7 +19,7 @@ export interface RestoreResponse<Value> {
 }
 
 /**
- * Begins, resumes or completes the cluster's one restore (decision 87). Fails with UNSUPPORTED_VERSION without
+ * Begins, resumes or completes the cluster's one restore (decision 87). Its beginning pauses retention. Fails with UNSUPPORTED_VERSION without
  * `remote.storage.version`, and with POLICY_VIOLATION if the cluster has been restored, is being restored from another
  * source, or has issued producer ids.
  */
@@ -36,7 +36,7 @@ export function updateRestore(image: MetadataImage, request: UpdateRestoreReques
 
 function restoreRecords(image: MetadataImage, request: UpdateRestoreRequest): Result<readonly MetadataRecord[]> {
   const { sourceUrl, generation, isComplete, nextProducerId } = request;
-  const { restore } = image;
+  const { restore, remoteStorage } = image;
   if (image.featureLevel(REMOTE_STORAGE_FEATURE) === 0)
     return failure('UNSUPPORTED_VERSION', `a restore requires the feature ${REMOTE_STORAGE_FEATURE} at level 1`);
   if (restore !== undefined) {
@@ -54,10 +54,12 @@ function restoreRecords(image: MetadataImage, request: UpdateRestoreRequest): Re
       'producers have connected to this cluster, and got ids that the restored records also contain; restore into a newly formatted cluster, and keep clients away from it',
     );
   }
+  if (remoteStorage === undefined) return failure('INVALID_REQUEST', 'the cluster has no storage id yet');
   // The source's producers may continue their sequence numbers in partitions that are restored without records.
   const deletedTopics = { firstProducerId: nextProducerId, nameHashes: [] };
   return success([
     { type: 'RestoreRecord', sourceUrl, generation, isComplete },
+    { type: 'RemoteStorageRecord', ...remoteStorage, isRetentionPaused: true },
     { type: 'ProducerIdsRecord', brokerId: 0, brokerEpoch: ZERO_OFFSET, nextProducerId, deletedTopics },
   ]);
 }

@@ -3,6 +3,7 @@ import { failure, offset, success, type RemoteLogState, type Result } from '@mil
 import { claimStorageId } from '../remote-log/claim-storage-id';
 import { commitRemoteLogs } from '../remote-log/commit-remote-logs';
 import { removeRemoteTombstone } from '../remote-log/remove-remote-tombstone';
+import { updateRemoteStorage } from '../remote-log/update-remote-storage';
 import { topicConfigRules } from '../topics/topic-config-rules';
 import { configChange } from './config-commands';
 import { idNamed, nameOf, type Scenario } from './scenario';
@@ -58,6 +59,18 @@ export const REMOTE_LOG_COMMANDS: Readonly<Record<string, Command>> = {
     );
     if (!held.ok) return held;
     return held.value === idNamed(id) ? success(null) : failure('INVALID_REQUEST', `the id is ${nameOf(held.value)}`);
+  },
+  'store-heartbeat'(scenario, sequence, words) {
+    const heartbeatOf = (number = 0): string =>
+      number === 0 ? '' : `${String(number).padStart(12, '0')}-${String(number % 10).repeat(16)}`;
+    const change = {
+      heartbeat: heartbeatOf(Number(sequence)),
+      replacedHeartbeat: heartbeatOf(numberOption(words, 'after')),
+      generation: numberOption(words, 'generation') ?? 0,
+      resumesRetention: words.includes('resume'),
+    };
+    const state = scenario.commit(updateRemoteStorage(scenario.image, { ...sender(scenario, words), ...change }));
+    return state.ok ? success(null) : state;
   },
   'remove-tombstone': (scenario, id, words) =>
     scenario.commit(removeRemoteTombstone(scenario.image, { ...sender(scenario, words), topicId: idNamed(id) })),

@@ -28,6 +28,7 @@ import { nameOf, Scenario } from './scenario';
  * - `maintenance IDS`; `end-maintenance IDS`; `decommission IDS [allow-rack-loss]`; `recommission IDS`, with `1,2`
  * - `alter TOPIC-P by=ID isr=1,2 [leader-epoch=] [partition-epoch=] [epoch=] [member-epochs=ID:E,...] [min-isr=]
  * [recovering]`
+ * - `store-heartbeat SEQUENCE [after=SEQUENCE] [generation=] [resume] [by=] [epoch=]`, where the sequence 0 is no heartbeat
  * - `configured-topic NAME key=value...`; `claim-storage ID [by=]`; `remove-tombstone TOPIC-ID [by=] [epoch=]`
  * - `commit TOPIC-P vVERSION START..END [upload=] [last-epoch=] [by=] [leader-epoch=] [epoch=]`
  * - the commands of `MIRROR_COMMANDS`

@@ -1,7 +1,7 @@
 import type { MessageInitShape, MessageShape } from '@bufbuild/protobuf';
 import { Map } from 'immutable';
 import { MalformedInput } from '@milena/bytes';
-import { invariant, type RemoteLogState, type Uuid } from '@milena/model';
+import { invariant, REMOTE_LOG_VERSION_STEP, type RemoteLogState, type Uuid } from '@milena/model';
 import {
   RemoteLogRecordSchema,
   RemoteStorageRecordSchema,
@@ -22,10 +22,24 @@ export interface RemoteLogRecord extends RemoteLogState {
   readonly partitionId: number;
 }
 
-/** Sets the id with which the cluster marks its prefix in the object store. */
-export interface RemoteStorageRecord {
-  readonly type: 'RemoteStorageRecord';
+/** A cluster's claim to its prefix in the object store (decision 91). */
+export interface RemoteStorageState {
   readonly storageId: Uuid;
+  /** The generation of the last take-over of the store; 0 if there was none. */
+  readonly generation: number;
+  /** Eight hexadecimal digits in the name of each object of this generation; empty before the first heartbeat. */
+  readonly ownerTag: string;
+  /** The name of the newest heartbeat object, which may not be written yet; empty before the first. */
+  readonly heartbeat: string;
+  /** The name of the heartbeat object before it, which is written; empty for the first heartbeat of a generation. */
+  readonly previousHeartbeat: string;
+  /** Whether retention deletes no records of partitions with a remote log, until an operator resumes it. */
+  readonly isRetentionPaused: boolean;
+}
+
+/** Replaces the cluster's claim to its prefix. A higher generation is a take-over: see `takeOver`. */
+export interface RemoteStorageRecord extends RemoteStorageState {
+  readonly type: 'RemoteStorageRecord';
 }
 
 /** A deleted topic that may still have objects. Only in snapshots: in the log, a RemoveTopicRecord implies it. */
@@ -45,7 +59,7 @@ export type AnyRemoteLogRecord =
   RemoteLogRecord | RemoteStorageRecord | RemoteTombstoneRecord | RemoveRemoteTombstoneRecord;
 
 export interface RemoteLogParts {
-  remoteStorageId: Uuid | undefined;
+  remoteStorage: RemoteStorageState | undefined;
   /** By topic id and partition index. */
   remoteLogs: Map<Uuid, Map<number, RemoteLogState>>;
   /** The names of deleted topics by id. */
@@ -85,6 +99,24 @@ export const remoteLogStateOnWire = {
   },
 };
 
+/** Copies the fields of a RemoteStorageState, for example from or to its protobuf message. */
+export function remoteStorageState(state: RemoteStorageState): RemoteStorageState {
+  const { storageId, generation, ownerTag, heartbeat, previousHeartbeat, isRetentionPaused } = state;
+  return { storageId, generation, ownerTag, heartbeat, previousHeartbeat, isRetentionPaused };
+}
+
+/**
+ * The former owner has written later versions, which a restore would prefer. And it may still have the topics that this
+ * cluster deleted while it could not delete objects. One record does this, because a batch could not hold all partitions.
+ */
+function takeOver(draft: RemoteLogDraft): void {
+  draft.remoteLogs = draft.remoteLogs.map((ofTopic) =>
+    ofTopic.map((state) => ({ ...state, version: state.version + REMOTE_LOG_VERSION_STEP })),
+  );
+  for (const [topicId, ofTopic] of draft.remoteLogs) draft.changedRemoteLogs.set(topicId, new Set(ofTopic.keys()));
+  draft.remoteTombstones = Map();
+}
+
 export const REMOTE_LOG_RECORD_TYPES: RecordTypes<AnyRemoteLogRecord, RemoteLogDraft> = {
   RemoteLogRecord: {
     id: 107,
@@ -117,11 +149,12 @@ export const REMOTE_LOG_RECORD_TYPES: RecordTypes<AnyRemoteLogRecord, RemoteLogD
     id: 108,
     message: recordMessage(
       RemoteStorageRecordSchema,
-      ({ storageId }: RemoteStorageRecord) => ({ storageId }),
-      ({ storageId }) => ({ type: 'RemoteStorageRecord', storageId }),
+      (record: RemoteStorageRecord) => remoteStorageState(record),
+      (message) => ({ type: 'RemoteStorageRecord', ...remoteStorageState(message) }),
     ),
-    replay: (draft, { storageId }) => {
-      draft.remoteStorageId = storageId;
+    replay: (draft, record) => {
+      if (record.generation > (draft.remoteStorage?.generation ?? Infinity)) takeOver(draft);
+      draft.remoteStorage = remoteStorageState(record);
     },
   },
   RemoteTombstoneRecord: {
@@ -149,9 +182,9 @@ export const REMOTE_LOG_RECORD_TYPES: RecordTypes<AnyRemoteLogRecord, RemoteLogD
 };
 
 export const REMOTE_LOG_PARTS: PartTable<RemoteLogParts, AnyRemoteLogRecord> = {
-  remoteStorageId: {
+  remoteStorage: {
     empty: undefined,
-    snapshot: (storageId) => (storageId === undefined ? [] : [{ type: 'RemoteStorageRecord', storageId }]),
+    snapshot: (state) => (state === undefined ? [] : [{ type: 'RemoteStorageRecord', ...state }]),
   },
   remoteLogs: {
     empty: Map(),

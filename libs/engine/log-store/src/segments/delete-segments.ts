@@ -24,7 +24,15 @@ export function deleteRecordsBefore(log: LogState, before: Offset): Result<Offse
  */
 export function deleteOldSegments(log: LogState, now: TimestampMs, highWatermark: Offset): number {
   const { segments, config, logStartOffset, logEndOffset } = log;
-  let count = countDeletableSegments({ segments, config, logStartOffset, logEndOffset, highWatermark, now });
+  let count = countDeletableSegments({
+    segments,
+    config,
+    logStartOffset,
+    logEndOffset,
+    highWatermark,
+    now,
+    isUploaded: false,
+  });
   // Deleting the closed segments frees the space that the next call needs for the roll.
   if (count > 0 && count === segments.all.length && !tryRoll(log, { deletesAll: true })) count -= 1;
   if (count === 0) return 0;

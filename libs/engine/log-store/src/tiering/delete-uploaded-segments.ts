@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import type { Offset, TimestampMs } from '@milena/model';
+import { invariant, type Offset, type TimestampMs } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { CorruptBatch } from '../disk-reads/read-verified';
 import { ScanInterrupted } from '../integrity/segment-reader';
@@ -32,6 +32,7 @@ export async function deleteUploadedSegments(
     logEndOffset,
     highWatermark,
     now,
+    isUploaded: true,
   });
   let count = Math.max(expired, countUpToCorrupt(log, highWatermark));
   if (count > 0 && count === segments.all.length && !tryRoll(log, { deletesAll: false })) count -= 1;
@@ -41,6 +42,7 @@ export async function deleteUploadedSegments(
   const isUnchanged = isOpen() && log.truncations === truncations && first.baseOffset <= uploadedEnd();
   const index = isUnchanged ? segments.all.indexOf(first) : -1;
   if (index <= 0) return 0;
+  invariant(log.startMarker.offset !== undefined, 'only a tiered log has a local retention', { dir: log.options.dir });
   dropFirstSegments(log, index);
   return index;
 }

@@ -22,6 +22,8 @@ export interface ObjectOrigin {
   readonly version: number;
   /** The leader epoch of the writer. */
   readonly leaderEpoch: number;
+  /** The `RemoteStorageState.ownerTag` of the writer's cluster. */
+  readonly ownerTag: string;
 }
 
 /** The parts of the key of an object of a remote log. */
@@ -30,19 +32,27 @@ export interface ParsedKey extends RemotePartition, ObjectOrigin {
   readonly kind: ObjectKind;
 }
 
-const NAME = /^(\d{12})-(\d{10})-[0-9a-f]{16}$/;
+const NAME = /^(\d{12})-(\d{10})-([0-9a-f]{8})[0-9a-f]{8}$/;
+const MARKER = /^(.+)\.(\d{1,15})\.unexplained$/;
 const KEY = /^topics\/([^/]+)\/(0|[1-9]\d{0,9})\/([^/.]+)\.(log|index|manifest|page)$/;
 
-/** Returns a name that no other attempt has used: `VERSION-EPOCH-RANDOM`. Names sort by version, then by epoch. */
-export function newObjectName({ version, leaderEpoch }: ObjectOrigin, random: Random): string {
-  const unique = Buffer.from(random.bytes(8)).toString('hex');
-  return `${String(version).padStart(12, '0')}-${String(leaderEpoch).padStart(10, '0')}-${unique}`;
+/** Returns a name that no other attempt has used: `VERSION-EPOCH-TAGRANDOM`. Names sort by version, then by epoch. */
+export function newObjectName({ version, leaderEpoch, ownerTag }: ObjectOrigin, random: Random): string {
+  const unique = ownerTag.padStart(8, '0') + Buffer.from(random.bytes(4)).toString('hex');
+  return `${versionPrefix(version)}-${String(leaderEpoch).padStart(10, '0')}-${unique}`;
 }
 
-/** Returns the version and the leader epoch in an object name, or undefined if `name` is not one. */
+/** Returns the beginning of the names with this version. It sorts before all of them, and after all lower versions. */
+export function versionPrefix(version: number): string {
+  return String(version).padStart(12, '0');
+}
+
+/** Returns the origin in an object name, or undefined if `name` is not one. */
 export function parseObjectName(name: string): ObjectOrigin | undefined {
   const match = NAME.exec(name);
-  return match === null ? undefined : { version: Number(match[1]), leaderEpoch: Number(match[2]) };
+  return match === null
+    ? undefined
+    : { version: Number(match[1]), leaderEpoch: Number(match[2]), ownerTag: match[3] ?? '' };
 }
 
 /** Returns the prefix of all objects of a topic, with a slash at the end. */
@@ -66,4 +76,16 @@ export function parseObjectKey(key: string): ParsedKey | undefined {
   const origin = parseObjectName(name);
   if (origin === undefined || !isUuid(topicId)) return undefined;
   return { topicId, partition: Number(partition), name, kind: kind as ObjectKind, ...origin };
+}
+
+/** Returns the key of the empty object that records since when the segment `name` is unexplained, in milliseconds since 1970. */
+export function markerKey(partition: RemotePartition, name: string, sinceMs: number): string {
+  return `${partitionPrefix(partition)}${name}.${Math.floor(sinceMs)}.unexplained`;
+}
+
+/** Splits a key of `markerKey` into its parts. Returns undefined for any other key. */
+export function parseMarkerKey(key: string): { readonly name: string; readonly sinceMs: number } | undefined {
+  const [, base, sinceMs] = MARKER.exec(key) ?? [];
+  const segment = base === undefined ? undefined : parseObjectKey(`${base}.log`);
+  return segment && { name: segment.name, sinceMs: Number(sinceMs) };
 }

@@ -1,6 +1,6 @@
 import type { ByteReader } from '@milena/bytes';
 import type { AbortedTransaction } from '@milena/log-store';
-import type { Offset } from '@milena/model';
+import { ZERO_OFFSET, type Offset } from '@milena/model';
 import type { EpochEntry } from '@milena/replication';
 import type { RemoteResult } from '../remote-result';
 import {
@@ -11,7 +11,9 @@ import {
   readAtLeast,
   readList,
   readOffset,
+  readText,
   writeList,
+  writeText,
 } from './envelope';
 import type { RemoteSegment } from './manifest';
 import { objectKey, type RemotePartition } from './object-keys';
@@ -42,8 +44,42 @@ export interface SegmentIndex {
   readonly producerSnapshot: Buffer;
 }
 
+/** What an index states about its segment, so that a lost manifest can be rebuilt. */
+export interface SegmentSummary extends Pick<
+  RemoteSegment,
+  'baseOffset' | 'minTimestamp' | 'retentionTimestamp' | 'lastEpoch'
+> {
+  /** The name of the segment that was the last of the remote log when this one was written; empty if there was none. */
+  readonly previous: string;
+}
+
+/** A segment as its own index describes it. */
+export type LinkedSegment = RemoteSegment & Pick<SegmentSummary, 'previous'>;
+
+/** Returns the entry of a manifest for the segment whose index is `encoded`. */
+export function linkedSegment(
+  name: string,
+  index: Pick<SegmentIndex, 'chunks'> & SegmentSummary,
+  encoded: Buffer,
+): LinkedSegment {
+  const { chunks, baseOffset, minTimestamp, retentionTimestamp, lastEpoch, previous } = index;
+  return {
+    name,
+    baseOffset,
+    endOffset: chunks.at(-1)?.endOffset ?? baseOffset,
+    sizeBytes: chunks.reduce((sum, { length }) => sum + length, 0),
+    minTimestamp,
+    maxTimestamp: chunks.reduce((max, { maxTimestamp }) => Math.max(max, maxTimestamp), -1),
+    retentionTimestamp,
+    lastEpoch,
+    indexBytes: encoded.length,
+    indexCrc: checksumOf(encoded),
+    previous,
+  };
+}
+
 /** Encodes the object `NAME.index`. */
-export function encodeIndex(partition: RemotePartition, name: string, index: SegmentIndex): Buffer {
+export function encodeIndex(partition: RemotePartition, name: string, index: SegmentIndex & SegmentSummary): Buffer {
   return encodeObject(objectKey(partition, name, 'index'), (writer) => {
     writeList(writer, index.chunks, (chunk) => {
       writer.varlong(chunk.endOffset);
@@ -63,6 +99,11 @@ export function encodeIndex(partition: RemotePartition, name: string, index: Seg
     });
     writer.unsignedVarint(index.producerSnapshot.length);
     writer.bytes(index.producerSnapshot);
+    writer.varlong(index.baseOffset);
+    writer.varlong(index.minTimestamp);
+    writer.varlong(index.retentionTimestamp);
+    writer.varlong(index.lastEpoch);
+    writeText(writer, index.previous);
   });
 }
 
@@ -74,25 +115,59 @@ export function decodeIndex(
 ): RemoteResult<SegmentIndex> {
   return decodeObject(objectKey(partition, segment.name, 'index'), bytes, (reader) => {
     check(checksumOf(bytes) === segment.indexCrc, 'it has another checksum than its manifest states');
-    return {
-      chunks: readChunks(reader, segment),
-      abortedTransactions: readList(reader, () => ({
-        producerId: readAtLeast(reader, 0),
-        firstOffset: readOffset(reader),
-        lastOffset: readOffset(reader),
-        lastStableOffset: readOffset(reader),
-      })),
-      epochs: readList(reader, () => ({ epoch: readAtLeast(reader, 0), startOffset: readOffset(reader) })),
-      // A copy, so that a cached index does not retain the bytes of the whole object.
-      producerSnapshot: Buffer.from(reader.bytes(reader.unsignedVarint())),
-    };
+    const { index } = readBody(reader, segment.baseOffset);
+    const last = index.chunks.at(-1);
+    const isCovered = last?.endOffset === segment.endOffset && last.position + last.length === segment.sizeBytes;
+    check(isCovered, 'its chunks do not cover the segment');
+    return index;
   });
 }
 
-function readChunks(reader: ByteReader, segment: RemoteSegment): Chunk[] {
-  let { baseOffset } = segment;
+/** Decodes the untrusted bytes of the index `name` without a manifest. An index without a summary counts as corrupt. */
+export function decodeLinkedSegment(
+  partition: RemotePartition,
+  name: string,
+  bytes: Buffer,
+): RemoteResult<LinkedSegment> {
+  return decodeObject(objectKey(partition, name, 'index'), bytes, (reader) => {
+    const { index, summary } = readBody(reader, ZERO_OFFSET);
+    check(summary !== undefined, 'it does not describe its segment');
+    check(summary.baseOffset < (index.chunks[0]?.endOffset ?? 0), 'its segment has no offsets');
+    return linkedSegment(name, { ...index, ...summary }, bytes);
+  });
+}
+
+function readBody(
+  reader: ByteReader,
+  baseOffset: Offset,
+): { index: SegmentIndex; summary: SegmentSummary | undefined } {
+  const index = {
+    chunks: readChunks(reader, baseOffset),
+    abortedTransactions: readList(reader, () => ({
+      producerId: readAtLeast(reader, 0),
+      firstOffset: readOffset(reader),
+      lastOffset: readOffset(reader),
+      lastStableOffset: readOffset(reader),
+    })),
+    epochs: readList(reader, () => ({ epoch: readAtLeast(reader, 0), startOffset: readOffset(reader) })),
+    // A copy, so that a cached index does not retain the bytes of the whole object.
+    producerSnapshot: Buffer.from(reader.bytes(reader.unsignedVarint())),
+  };
+  if (reader.remaining === 0) return { index, summary: undefined };
+  const summary = {
+    baseOffset: readOffset(reader),
+    minTimestamp: readAtLeast(reader, -1),
+    retentionTimestamp: readAtLeast(reader, -1),
+    lastEpoch: readAtLeast(reader, -1),
+    previous: readText(reader),
+  };
+  return { index, summary };
+}
+
+function readChunks(reader: ByteReader, firstOffset: Offset): Chunk[] {
+  let baseOffset = firstOffset;
   let position = 0;
-  const chunks = readList(reader, () => {
+  return readList(reader, () => {
     const chunk = {
       baseOffset,
       endOffset: readAtLeast(reader, baseOffset + 1) as Offset,
@@ -105,6 +180,4 @@ function readChunks(reader: ByteReader, segment: RemoteSegment): Chunk[] {
     position += chunk.length;
     return chunk;
   });
-  check(baseOffset === segment.endOffset && position === segment.sizeBytes, 'its chunks do not cover the segment');
-  return chunks;
 }

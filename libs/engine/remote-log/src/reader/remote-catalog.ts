@@ -3,7 +3,8 @@ import { findSegment, type PageLoader } from '../find-segment';
 import type { Manifest, RemoteRange, RemoteSegment } from '../format/manifest';
 import { objectKey, partitionPrefix } from '../format/object-keys';
 import type { SegmentIndex } from '../format/segment-index';
-import { readIndex, readManifest, readPage, type RemoteAccess } from '../read-objects';
+import { readCommittedManifest } from '../read-committed-manifest';
+import { readIndex, readPage, type RemoteAccess } from '../read-objects';
 import type { RemoteError, RemoteResult } from '../remote-result';
 import type { IndexCache } from './index-cache';
 
@@ -80,7 +81,7 @@ export class RemoteCatalog {
       if (state === undefined || state.manifest === '') return this.#notListed(at);
       const manifest = await this.cache.get(
         objectKey(this.access.partition, state.manifest, 'manifest'),
-        () => readManifest(this.access, state.manifest),
+        () => readCommittedManifest(this.access, state),
         ({ pages, segments }) => pages.length + segments.length,
       );
       const range = { baseOffset: state.startOffset, endOffset: state.endOffset };

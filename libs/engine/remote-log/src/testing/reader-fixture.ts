@@ -178,7 +178,13 @@ class TieredPartition {
     for (;;) {
       const source = valueOf(await log.tiering.uploadSource(this.state?.endOffset ?? ZERO_OFFSET, log.logEndOffset));
       if (source === undefined) break;
-      const upload = { name: this.#newName(), source, chunkBytes: 4 * BATCH_BYTES, pacer };
+      const upload = {
+        name: this.#newName(),
+        previous: this.segments.at(-1)?.name ?? '',
+        source,
+        chunkBytes: 4 * BATCH_BYTES,
+        pacer,
+      };
       const segment = valueOf(await writeSegment(this.#access, upload));
       this.segments.push(segment);
       log.tiering.enable(await this.commit(log.logStartOffset, segment));
@@ -243,7 +249,10 @@ class TieredPartition {
   }
 
   #newName(): string {
-    return newObjectName({ version: (this.state?.version ?? 0) + 1, leaderEpoch: 0 }, this.fixture.random);
+    return newObjectName(
+      { version: (this.state?.version ?? 0) + 1, leaderEpoch: 0, ownerTag: '' },
+      this.fixture.random,
+    );
   }
 }
 

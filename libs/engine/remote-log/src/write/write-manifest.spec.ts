@@ -10,7 +10,8 @@ import { writeManifest } from './write-manifest';
 
 const URL = 's3://bucket/prefix';
 const partition = { topicId: uuidFromBytes(Buffer.alloc(16, 3)), partition: 12 };
-const nameOf = (version: number): string => newObjectName({ version, leaderEpoch: 4 }, createSeededRandom(version));
+const nameOf = (version: number): string =>
+  newObjectName({ version, leaderEpoch: 4, ownerTag: '' }, createSeededRandom(version));
 
 /** Segment `index` has ten offsets and 100 bytes. Only segment 1 has a timestamp that is out of order. */
 function segment(index: number): RemoteSegment {
@@ -122,7 +123,14 @@ describe('a manifest', () => {
 describe('an object key', () => {
   it('has the partition, the version and the leader epoch, and no other key passes for one', () => {
     const key = objectKey(partition, nameOf(77), 'index');
-    expect(parseObjectKey(key)).toEqual({ ...partition, name: nameOf(77), kind: 'index', version: 77, leaderEpoch: 4 });
+    expect(parseObjectKey(key)).toEqual({
+      ...partition,
+      name: nameOf(77),
+      kind: 'index',
+      version: 77,
+      leaderEpoch: 4,
+      ownerTag: '00000000',
+    });
     const others = [`${key}.bak`, `x/${key}`, key.replace('/12/', '/012/'), key.replace(partition.topicId, 'orders')];
     expect(others.map(parseObjectKey)).toEqual(others.map(() => undefined));
   });

@@ -83,6 +83,7 @@ async function dropBelowStart({ previous, startOffset, loadPage }: ManifestChang
   return { ok: true, value: { pages, segments: retain(previous.segments), replacedKeys } };
 }
 
-function pageOf(name: string, segments: readonly RemoteSegment[]): ManifestPage {
+/** Returns the reference to a page with these segments. */
+export function pageOf(name: string, segments: readonly RemoteSegment[]): ManifestPage {
   return { ...combineRanges(name, segments), segmentCount: segments.length };
 }

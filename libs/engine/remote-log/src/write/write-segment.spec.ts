@@ -8,7 +8,7 @@ import { readIndex } from '../read-objects';
 import { writeSegment } from './write-segment';
 
 const partition = { topicId: uuidFromBytes(Buffer.alloc(16, 3)), partition: 0 };
-const name = newObjectName({ version: 2, leaderEpoch: 1 }, createSeededRandom(1));
+const name = newObjectName({ version: 2, leaderEpoch: 1, ownerTag: '' }, createSeededRandom(1));
 /** The offsets 13 and 14 were removed by compaction. The fourth batch is larger than a chunk. */
 const batches = [10, 11, 12, 15, 16].map((at) =>
   encodeBatch({
@@ -43,7 +43,7 @@ async function upload(slices: readonly Result<Buffer>[]) {
     },
   };
   const pacer = { pieceBytesMax: () => 50, pause: () => Promise.resolve(true) };
-  const outcome = await time.resolve(writeSegment(access, { name, source, chunkBytes: 200, pacer }));
+  const outcome = await time.resolve(writeSegment(access, { name, previous: '', source, chunkBytes: 200, pacer }));
   return { time, service, access, outcome };
 }
 

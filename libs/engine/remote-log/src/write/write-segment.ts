@@ -1,10 +1,9 @@
 import type { UploadSource } from '@milena/log-store';
 import { invariant, type Failure, type Result } from '@milena/model';
 import type { ObjectBody } from '@milena/platform';
-import { checksumOf } from '../format/envelope';
 import type { RemoteSegment } from '../format/manifest';
 import { objectKey } from '../format/object-keys';
-import { encodeIndex, type Chunk } from '../format/segment-index';
+import { encodeIndex, linkedSegment, type Chunk } from '../format/segment-index';
 import { readChunks, type RemoteAccess } from '../read-objects';
 import type { RemoteResult } from '../remote-result';
 import { ChunkTable } from './chunk-table';
@@ -24,6 +23,8 @@ export interface UploadPacer {
 /** A segment to upload. */
 export interface SegmentUpload {
   readonly name: string;
+  /** The name of the last segment of the remote log; empty if it has none. */
+  readonly previous: string;
   readonly source: UploadSource;
   /** The size of a chunk, unless one batch is larger. */
   readonly chunkBytes: number;
@@ -45,23 +46,18 @@ export async function writeSegment(access: RemoteAccess, upload: SegmentUpload):
   invariant(chunks.at(-1)?.endOffset === source.endOffset, 'an upload must end with its last batch', { key });
   const verified = await verifyChunks(access, upload, chunks);
   if (!verified.ok) return verified;
-  const bytes = encodeIndex(partition, name, { ...source, chunks });
-  const indexed = await putVerified(access, { name, kind: 'index', bytes });
-  if (!indexed.ok) return indexed;
-  const segment = {
-    name,
+  const index = {
+    ...source,
+    chunks,
     baseOffset: source.startOffset,
-    endOffset: source.endOffset,
-    sizeBytes: source.sizeBytes,
     minTimestamp: body.table.minTimestamp,
-    maxTimestamp: chunks.reduce((max, { maxTimestamp }) => Math.max(max, maxTimestamp), -1),
     // A modification time may have a fraction.
     retentionTimestamp: Math.max(-1, Math.ceil(source.retentionTimestamp)),
-    lastEpoch: source.lastEpoch,
-    indexBytes: bytes.length,
-    indexCrc: checksumOf(bytes),
+    previous: upload.previous,
   };
-  return { ok: true, value: segment };
+  const bytes = encodeIndex(partition, name, index);
+  const indexed = await putVerified(access, { name, kind: 'index', bytes });
+  return indexed.ok ? { ok: true, value: linkedSegment(name, index, bytes) } : indexed;
 }
 
 /** The batches of a segment, of which it holds one slice at a time. */

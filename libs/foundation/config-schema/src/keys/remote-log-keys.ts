@@ -41,6 +41,25 @@ const STORE_KEYS = {
     type: 'boolean',
     doc: 'Whether S3 requests have the bucket in their path instead of their host name. If it is not set, they have it in the path if remote.log.storage.s3.endpoint is set.',
   },
+  'remote.log.storage.s3.ca.location': {
+    ...OWN,
+    type: 'string',
+    doc: "Path of a PEM file with the certificates of the certificate authorities (CAs) that the broker trusts for S3, in place of Node's built-in ones.",
+  },
+  'remote.log.storage.read.only': {
+    ...OWN,
+    type: 'boolean',
+    default: 'false',
+    doc: "Whether the broker only reads the object store. It then writes and deletes no object, makes no backup, and applies no retention to partitions with a remote log. Set it on all brokers of a copy of a cluster that uses the original's store.",
+  },
+  'remote.log.storage.retry.timeout.ms': {
+    ...OWN,
+    type: 'int',
+    default: '60000',
+    min: 0,
+    unit: 'milliseconds',
+    doc: 'Time in milliseconds for which an upload, a cleanup, a backup or a restore repeats a request that the object store has throttled or failed, with a growing backoff. 0 repeats no request.',
+  },
   'remote.log.storage.timeout.ms': {
     ...OWN,
     type: 'int',
@@ -58,7 +77,7 @@ const MANAGER_KEYS = {
     default: '30000',
     min: 1,
     unit: 'milliseconds',
-    doc: 'Interval in milliseconds at which the broker looks for quiet partitions and expired remote segments, deletes objects, and checks the owner of the object store. It is also the longest backoff after a failure. An upload begins when its segment closes, and is spread over at most half of this time.',
+    doc: "Interval in milliseconds at which the broker looks for quiet partitions and expired remote segments, deletes objects, checks the owner of the object store, and writes the cluster's heartbeat there. All brokers need the same value. It is also the longest backoff after a failure. An upload begins when its segment closes, and is spread over at most half of this time.",
   },
   'remote.log.manager.copier.thread.pool.size': {
     ...DYNAMIC,
@@ -91,12 +110,21 @@ const MANAGER_KEYS = {
     unit: 'milliseconds',
     doc: 'Time in milliseconds that the broker waits before it deletes objects that are no longer part of a remote log, so that reads in flight can finish.',
   },
+  'remote.log.unexplained.retention.ms': {
+    ...OWN,
+    update: 'cluster-wide',
+    type: 'long',
+    default: '604800000',
+    min: 0,
+    also: -1,
+    unit: 'milliseconds',
+    doc: 'Time in milliseconds for which the broker retains a remote segment that no manifest refers to, if it cannot prove that its records were deleted or exist elsewhere. The time counts from when a leader first finds the segment. -1 retains it for ever.',
+  },
   'follower.fetch.last.tiered.offset.enable': {
     ...DYNAMIC,
     type: 'boolean',
-    default: 'true',
-    doc: 'Whether an empty replica of a tiered partition starts at the end of the remote log, and so copies only the records that are not uploaded yet (KIP-1023). Otherwise it copies all records, unless the leader has deleted some of them from its disk.',
-    differs: "Kafka's default is false. Kafka then starts a replica at the leader's local log start offset.",
+    default: 'false',
+    doc: "Whether an empty replica of a tiered partition starts at the end of the remote log, and so copies only the records that are not uploaded yet (KIP-1023). Otherwise it copies the records that are on the leader's disk.",
   },
 } as const satisfies KeyTable;
 

@@ -37,7 +37,7 @@ const CLAIMS: readonly Claim[] = [
       BrokerLifecycleService: 'RegisterBroker BrokerHeartbeat',
       ZkMigrationService: 'AnnounceZkBroker',
       ControllerService: 'AlterPartition AssignDirectories AllocateProducerIds',
-      RemoteLogService: 'CommitRemoteLogs ClaimStorageId RemoveRemoteTombstone',
+      RemoteLogService: 'CommitRemoteLogs ClaimStorageId UpdateRemoteStorage RemoveRemoteTombstone',
       MirrorControlService:
         'SyncMirrorTopics FailMirrorTopics CompleteMirrorPromotion ReportMirrorPartitions SyncMirroredAcls SyncMirroredQuotas ReplaceSchemasTopic',
       ReplicaService: 'Fetch OffsetForLeaderEpoch ReadRange',
@@ -77,7 +77,8 @@ const CLAIMS: readonly Claim[] = [
     {
       ControllerService: 'StartBalance CancelBalance SetBrokerMode',
       MirrorControlService: 'CreateMirrorLink UpdateMirrorLink DeleteMirrorLink ChangeMirrorState',
-      BrokerBackupService: 'GetBackupStatus BackUp StartRestore ReadRestoreReport',
+      BrokerBackupService:
+        'GetBackupStatus BackUp StartRestore ReadRestoreReport TakeOverStore ResumeRetention RebuildManifest',
       MirrorVerificationService: 'VerifyMirrorPartition',
       MirrorCoordinatorService: 'TestMirrorSource DescribeMirrorLinks CompareMirrorOffsets',
     },

@@ -55,16 +55,19 @@ describe('the backup of a cluster', () => {
     cluster.controller.fence(1);
     cluster.setTopicConfig({ 'retention.ms': '99999999' });
     await cluster.backUp(2);
-    const newest = cluster.uploads('metadata').at(-1);
+    const position = (): string | undefined => cluster.uploads('metadata').at(-1)?.slice(0, -14);
+    const newest = position();
     await expect(cluster.backUp(1)).rejects.toThrow('has newer metadata than this broker');
-    expect(cluster.uploads('metadata').at(-1)).toBe(newest);
+    expect(position()).toBe(newest);
   });
 
   it.each(['metadata', 'schemas'])('is not failing while a former writer of %s catches up', async (part) => {
     const cluster = await new BackupFixture().startWithTopic([1]);
     await cluster.appendSchemas(['a', '1']);
     await cluster.backUp(1);
-    const later = cluster.uploads(part)[0]!.replace(/\d{15}-\d{15}(-\d{14})$/, '000000000009999-000000000000099$1');
+    const later = cluster
+      .uploads(part)[0]!
+      .replace(/\d{15}-\d{15}(-\d{14}(-.*)?)$/, '000000000009999-000000000000099$1');
     cluster.objectService.objects.set(`${STORE_URL}/${later}`, Buffer.alloc(1));
     cluster.kill(1);
     await cluster.start(1);
@@ -83,7 +86,7 @@ describe('the backup of a cluster', () => {
     await cluster.backUp(1);
     // Uploads of longer logs, which is what a broker finds after it has lost its disk.
     const { objects } = cluster.objectService;
-    const longer = cluster.uploads(part).map((key) => key.replace(/\d{15}(-\d{14})$/, '000000000000099$1'));
+    const longer = cluster.uploads(part).map((key) => key.replace(/\d{15}(-\d{14}(-.*)?)$/, '000000000000099$1'));
     for (const key of longer) objects.set(`${STORE_URL}/${key}`, Buffer.alloc(1));
     const before = cluster.uploads(part);
     cluster.kill(1);
@@ -119,6 +122,7 @@ describe('the backup of a cluster', () => {
     cluster.objectService.objects.delete(`${STORE_URL}/${beforeLoss}.pinned`);
     await cluster.time.advance(5_000);
     expect(cluster.backup(1).status.pins).toEqual([]);
+    await cluster.appendSchemas(['h', '1']);
     await cluster.backUp(1);
     expect(cluster.uploads('schemas')).toHaveLength(3);
   });
@@ -129,7 +133,7 @@ describe('the backup of a cluster', () => {
     await cluster.backUp(1);
     const later = cluster
       .uploads('schemas')[0]!
-      .replace(/\d{15}-\d{15}(-\d{14})$/, '000000000009999-000000000000099$1');
+      .replace(/\d{15}-\d{15}(-\d{14}(-.*)?)$/, '000000000009999-000000000000099$1');
     cluster.objectService.objects.set(`${STORE_URL}/${later}`, Buffer.alloc(1));
     cluster.kill(1);
     await cluster.start(1);

@@ -99,7 +99,7 @@ describe('a restore', () => {
     await source.commit('b', 1);
     await source.backUp(1);
     await source.backUp(1);
-    const timeOf = (part: string) => Number(source.uploads(part).at(-1)?.slice(-14));
+    const timeOf = (part: string) => Number(source.uploads(part).at(-1)?.split('-')[4]);
     const [idleMs = 0, activeMs = 0] = [timeOf('offsets/0'), timeOf('offsets/1')].sort((left, right) => left - right);
     expect(new Set([idleMs, activeMs, timeOf('metadata')]).size).toBe(3);
     expect((await (await source.successor()).restore({ validateOnly: true })).summary).toMatchObject({
@@ -166,11 +166,12 @@ describe('a restore', () => {
     const before = cluster.log.image;
     const { topics, warnings } = await cluster.restore({ validateOnly: true, ...TAKE_OVER });
     expect(topics[0]?.partitions[0]?.expiredBytes).toBe(BigInt(source.remoteLog!.sizeBytes));
-    expect(warnings).toMatch(/events \(1 instead of 2\)[^]*Retention will at once delete/);
+    expect(warnings).toMatch(/events \(1 instead of 2\)[^]*older than their retention.ms/);
     expect((await cluster.restore()).error?.message).toContain('needs --take-over');
     expect(cluster.log.image).toBe(before);
     expect(objectsBelow(cluster, STORE_URL)).toEqual(objectsBelow(source, STORE_URL));
     await cluster.restore({ ...TAKE_OVER, unlimitedRetention: true });
+    await cluster.resumeRetention();
     await cluster.time.advance(3_000);
     expect(await cluster.readable(1)).toEqual(['a']);
   });
@@ -199,6 +200,7 @@ describe('a restore', () => {
     const source = await sourceCluster({}, (cluster) => cluster.commit('billing', 1));
     const second = await source.successor({ 'offsets.topic.num.partitions': '1' });
     await second.restore(TAKE_OVER);
+    await second.resumeRetention();
     await second.writeSegments('x');
     await second.commit('billing', 4);
     await second.backUp(1);
@@ -346,9 +348,9 @@ describe('a restore from a store that has lost objects', () => {
     expect(await cluster.readable(1)).toEqual(['a', 'b', 'c']);
   });
 
-  it('does not take a partition without manifests for an empty one', async () => {
+  it('does not take a partition without manifests and indexes for an empty one', async () => {
     const cluster = await (await sourceCluster()).successor();
-    for (const key of cluster.topicKeys('manifest')) lose(cluster, key);
+    for (const key of [...cluster.topicKeys('manifest'), ...cluster.topicKeys('index')]) lose(cluster, key);
     expect((await cluster.restore(TAKE_OVER)).losses).toEqual([expect.stringContaining('No intact manifest')]);
     expect(cluster.log.image.restore).toBeUndefined();
   });

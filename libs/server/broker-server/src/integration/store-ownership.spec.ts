@@ -11,9 +11,10 @@ describe('the owner of the object store', () => {
     const tiered = new TieredFixture();
     tiered.objectService.inject({ latencyMs: 200 });
     await tiered.start(1, 2, 3);
+    await tiered.time.advance(5_000);
     expect([1, 2, 3].map((id) => stateOf(tiered, id))).toEqual(['available', 'available', 'available']);
     const owner = JSON.parse(String(tiered.objectService.objects.get(OWNER_URL))) as { storageId: string };
-    expect(owner.storageId).toBe(tiered.log.image.remoteStorageId);
+    expect(owner.storageId).toBe(tiered.log.image.remoteStorage?.storageId);
   });
 
   it('fails the start of a broker of another cluster, even if that cluster wins only while the broker starts', async () => {
@@ -76,7 +77,7 @@ describe('the owner of the object store', () => {
     tiered.objectService.objects.set(OWNER_URL, FOREIGN);
     await tiered.start(1, 2);
     expect([stateOf(tiered), tiered.objectService.requests.put]).toEqual(['awaiting-restore', 0]);
-    expect((await tiered.time.resolve(tiered.manager(1).ownership.takeOver())).ok).toBe(true);
+    expect((await tiered.time.resolve(tiered.manager(1).ownership.takeOverOwner())).ok).toBe(true);
     await tiered.time.advance(TASK_INTERVAL_MS + 10);
     expect([stateOf(tiered, 1), stateOf(tiered, 2)]).toEqual(['available', 'available']);
   });

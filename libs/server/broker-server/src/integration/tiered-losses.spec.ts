@@ -1,6 +1,4 @@
-import { newObjectName, objectKey } from '@milena/remote-log';
-import { createSeededRandom } from '@milena/platform/testing';
-import { replicaOn, TOPIC } from '@milena/replica-manager/testing';
+import { replicaOn } from '@milena/replica-manager/testing';
 import { STORE_URL, TieredFixture } from '../testing/tiered-fixture';
 
 const SETTLE_MS = 15_000;
@@ -81,7 +79,7 @@ describe('a lost last index', () => {
 
 describe('a leader without the records that follow the remote log', () => {
   /** Broker 1 leads without offset 2. An object has that offset, as after the loss of exactly one commit. */
-  async function withGap(): Promise<{ tiered: TieredFixture; uncommittedKey: string }> {
+  async function withGap(isr = [1]): Promise<{ tiered: TieredFixture; uncommittedKey: string }> {
     const tiered = await withRemoteRecords([1, 2]);
     tiered.objectService.inject({ operation: 'put', fault: 'unavailable' });
     replicaOn(tiered, 1).log.roll();
@@ -92,12 +90,10 @@ describe('a leader without the records that follow the remote log', () => {
     for (const name of tiered.disk(1).list(dir))
       if (name.startsWith('2'.padStart(20, '0'))) tiered.disk(1).removeFile(`${dir}/${name}`);
     tiered.objectService.clearFaults();
-    const origin = { version: (tiered.remoteLog?.version ?? 0) + 1, leaderEpoch: 0 };
-    const name = newObjectName(origin, createSeededRandom(1));
-    const uncommittedKey = objectKey({ topicId: TOPIC.id, partition: 0 }, name, 'log');
-    tiered.objectService.objects.set(`${STORE_URL}/${uncommittedKey}`, Buffer.from('c'));
+    const uncommittedKey = tiered.plant({ version: (tiered.remoteLog?.version ?? 0) + 1, leaderEpoch: 0 });
     await tiered.start(1);
-    tiered.changePartition({ leader: 1, isr: [1, 2] });
+    if (isr.length === 1) tiered.kill(2);
+    tiered.changePartition({ leader: 1, isr });
     await tiered.time.advance(SETTLE_MS);
     return { tiered, uncommittedKey };
   }
@@ -109,10 +105,9 @@ describe('a leader without the records that follow the remote log', () => {
     expect(tiered.topicKeys()).toContain(uncommittedKey);
   });
 
-  it('is relieved by a replica that has the records', async () => {
-    const { tiered } = await withGap();
-    tiered.changePartition({ leader: 2 });
-    await tiered.time.advance(1_000);
+  it('hands the leadership to a replica that has the records', async () => {
+    const { tiered } = await withGap([1, 2]);
+    expect(tiered.partition.leader).toBe(2);
     await tiered.writeSegments('e');
     await tiered.time.advance(SETTLE_MS);
     expect(tiered.remoteLog).toMatchObject({ startOffset: 0, endOffset: 5 });

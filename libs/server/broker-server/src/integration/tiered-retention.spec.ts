@@ -1,5 +1,3 @@
-import { newObjectName, objectKey } from '@milena/remote-log';
-import { createSeededRandom } from '@milena/platform/testing';
 import { replicaOn, TOPIC } from '@milena/replica-manager/testing';
 import { DELETE_DELAY_MS, STORE_URL, TASK_INTERVAL_MS, TieredFixture } from '../testing/tiered-fixture';
 
@@ -14,13 +12,6 @@ async function uploaded(brokers: readonly number[]): Promise<{ tiered: TieredFix
   await tiered.time.advance(5_000);
   expect(tiered.remoteLog).toMatchObject({ startOffset: 0, segmentCount: 6 });
   return { tiered, segmentBytes: (tiered.remoteLog?.sizeBytes ?? 0) / 6 };
-}
-
-/** Stores an object as a late write of a leader would, and returns its key. */
-function plant(tiered: TieredFixture, origin: { version: number; leaderEpoch: number }): string {
-  const key = objectKey({ topicId: TOPIC.id, partition: 0 }, newObjectName(origin, createSeededRandom(1)), 'log');
-  tiered.objectService.objects.set(`${STORE_URL}/${key}`, Buffer.from('late'));
-  return key;
 }
 
 describe('retention of a remote log', () => {
@@ -110,21 +101,11 @@ describe('garbage collection', () => {
     const version = (tiered.remoteLog?.version ?? 0) + 1;
     tiered.changePartition({ leader: 2 });
     await tiered.time.advance(3_000);
-    plant(tiered, { version, leaderEpoch: 0 });
-    const retained = [plant(tiered, { version, leaderEpoch: 2 }), `topics/${TOPIC.id}/0/notes.txt`];
+    tiered.plant({ version, leaderEpoch: 0 });
+    const retained = [tiered.plant({ version, leaderEpoch: 2 }), `topics/${TOPIC.id}/0/notes.txt`];
     tiered.objectService.objects.set(`${STORE_URL}/${retained[1]}`, Buffer.from('notes'));
     await tiered.time.advance(SETTLE_MS);
     expect(tiered.topicKeys()).toEqual([...(await tiered.committedKeys()), ...retained].sort());
-  });
-
-  it('deletes nothing that it has listed if the metadata log has lost commits', async () => {
-    const { tiered } = await uploaded([1, 2]);
-    const version = tiered.remoteLog?.version ?? 0;
-    const planted = [1, 2].map((ahead) => plant(tiered, { version: version + ahead, leaderEpoch: 0 }));
-    tiered.changePartition({ leader: 2 });
-    await tiered.time.advance(SETTLE_MS);
-    expect(tiered.topicKeys()).toEqual(expect.arrayContaining(planted));
-    expect(tiered.status?.lastError?.message).toContain('has lost commits');
   });
 
   it('finds the objects again after a failed deletion', async () => {
@@ -139,11 +120,15 @@ describe('garbage collection', () => {
   it('lists an idle or steadily uploading partition ever more rarely', async () => {
     const { tiered } = await uploaded([1]);
     await tiered.time.advance(200_000);
-    const { list, put } = tiered.objectService.requests;
+    const requests = { list: 0, put: 0 };
+    const { store } = tiered.manager(1);
+    const [list, put] = [store.list.bind(store), store.put.bind(store)];
+    store.list = (prefix, ...rest) => ((requests.list += Number(prefix.startsWith('topics/'))), list(prefix, ...rest));
+    store.put = (key, ...rest) => ((requests.put += Number(key.startsWith('topics/'))), put(key, ...rest));
     for (const value of VALUES) await tiered.writeSegments(value).then(() => tiered.time.advance(5_000));
-    expect(tiered.objectService.requests.list - list).toBeLessThanOrEqual(1);
+    expect(requests.list).toBeLessThanOrEqual(1);
     // Three objects per segment, and a page for every second one.
-    expect(tiered.objectService.requests.put - put).toBe(21);
+    expect(requests.put).toBe(21);
     expect(tiered.topicKeys()).toEqual(await tiered.committedKeys());
   });
 
@@ -154,7 +139,7 @@ describe('garbage collection', () => {
     tiered.log.append([{ type: 'RemoveTopicRecord', topicId: TOPIC.id }]);
     await tiered.time.advance(SETTLE_MS);
     expect([tiered.topicKeys(), tiered.log.image.remoteTombstones.size]).toEqual([[], 1]);
-    plant(tiered, { version: 8, leaderEpoch: 0 });
+    tiered.plant({ version: 8, leaderEpoch: 0 });
     await tiered.start(2);
     await tiered.time.advance(SETTLE_MS);
     expect([tiered.topicKeys(), tiered.log.image.remoteTombstones.size]).toEqual([[], 0]);
@@ -166,7 +151,7 @@ describe('garbage collection', () => {
     tiered.log.append([{ type: 'RemoveTopicRecord', topicId: TOPIC.id }]);
     await tiered.time.advance(SETTLE_MS);
     expect([tiered.log.image.broker(2)?.fenced, tiered.log.image.remoteTombstones.size]).toEqual([false, 1]);
-    plant(tiered, { version: 8, leaderEpoch: 0 });
+    tiered.plant({ version: 8, leaderEpoch: 0 });
     tiered.log.hold(2, false);
     await tiered.time.advance(SETTLE_MS);
     expect([tiered.topicKeys(), tiered.log.image.remoteTombstones.size]).toEqual([[], 0]);

@@ -146,7 +146,8 @@ describe('the leader of a tiered partition', () => {
     await tiered.time.advance(5_000);
     expect(tiered.status).toMatchObject({ reason, copyLagSegments: 2 });
     expect(`store-${tiered.manager(1).storeStatus().state}`).toBe(reason);
-    expect(tiered.objectService.requests.put).toBeLessThan(25);
+    // Each task interval also has one heartbeat.
+    expect(tiered.objectService.requests.put).toBeLessThan(25 + 10_000 / TASK_INTERVAL_MS);
     expect(tiered.broker(1).logger.lines.filter(({ level }) => level === 'warn')).toHaveLength(1);
     tiered.objectService.clearFaults();
     await tiered.time.advance(3 * TASK_INTERVAL_MS);
@@ -168,7 +169,7 @@ describe('the leader of a tiered partition', () => {
     tiered.broker(1).server.context.replicaManager.append(request, () => {});
     tiered.objectService.inject({ operation: 'put', fault: 'throttled' });
     await tiered.time.advance(5_000);
-    expect(tiered.objectService.requests.put).toBeLessThan(20);
+    expect(tiered.objectService.requests.put).toBeLessThan(20 + 5_000 / TASK_INTERVAL_MS);
     const reasons = tiered
       .manager(1)
       .partitionStatuses()

@@ -28,10 +28,8 @@ export class BackupFixture extends TieredFixture {
   /** Starts a new cluster with one broker, whose store has the objects that this cluster's store has now. */
   async successor(config: Config = {}): Promise<BackupFixture> {
     const next = new BackupFixture({ 'remote.log.restore.url': STORE_URL, ...config });
-    for (const [url, bytes] of this.objectService.objects) next.objectService.objects.set(url, bytes);
-    // A broker's id seeds its randomness, so a new cluster would otherwise draw the same storage id.
-    const storageId = testUuid(200 + (this.log.image.restore?.generation ?? 0));
-    next.log.append([{ type: 'RemoteStorageRecord', storageId }]);
+    next.replaceStore(this);
+    next.seed = this.seed + 1;
     await next.start(1);
     return next;
   }

@@ -1,6 +1,15 @@
 import { REMOTE_STORAGE_FEATURE, type MetadataRecord } from '@milena/metadata';
 import type { RemoteLogState } from '@milena/model';
-import { parseObjectKey, readManifest, readPage, referencedKeys, TOPICS_PREFIX } from '@milena/remote-log';
+import { createSeededRandom } from '@milena/platform/testing';
+import {
+  newObjectName,
+  objectKey,
+  parseObjectKey,
+  readManifest,
+  readPage,
+  referencedKeys,
+  TOPICS_PREFIX,
+} from '@milena/remote-log';
 import type { RemoteLogManager, RemotePartitionStatus } from '@milena/remote-log-manager';
 import { replicaOn, TOPIC, type ClusterFixtureOptions } from '@milena/replica-manager/testing';
 import { BrokerFixture } from './broker-fixture';
@@ -20,6 +29,7 @@ export class TieredFixture extends BrokerFixture {
       'remote.log.delete.delay.ms': `${DELETE_DELAY_MS}`,
       'log.retention.check.interval.ms': `${TASK_INTERVAL_MS}`,
       'remote.log.backup.interval.ms': '-1',
+      'remote.log.storage.retry.timeout.ms': '2000',
       ...options.config,
     };
     super({ ...options, config });
@@ -48,6 +58,12 @@ export class TieredFixture extends BrokerFixture {
     this.log.append(Object.entries(config).map(([name, value]): MetadataRecord => ({ ...resource, name, value })));
   }
 
+  /** Replaces all objects with those that the store of `other` has now. */
+  replaceStore(other: TieredFixture): void {
+    this.objectService.objects.clear();
+    for (const [url, bytes] of other.objectService.objects) this.objectService.objects.set(url, bytes);
+  }
+
   /** The committed remote log of the fixture's partition. */
   get remoteLog(): RemoteLogState | undefined {
     return this.log.image.remoteLog(TOPIC.id, 0);
@@ -70,7 +86,7 @@ export class TieredFixture extends BrokerFixture {
     return keys.filter((key) => kind === undefined || parseObjectKey(key)?.kind === kind);
   }
 
-  /** Returns the sorted keys that the committed manifest refers to. Throws if it or a page cannot be read. */
+  /** Returns the sorted keys that the committed manifest refers to, and those of the two manifests before it. Throws if it or a page cannot be read. */
   async committedKeys(): Promise<string[]> {
     const name = this.remoteLog?.manifest ?? '';
     if (name === '') return [];
@@ -81,6 +97,23 @@ export class TieredFixture extends BrokerFixture {
       ? await this.time.resolve(referencedKeys(manifest.value, (page) => readPage(access, page)))
       : manifest;
     if (!keys.ok) throw new Error(keys.error.message);
-    return keys.value.sort();
+    const earlier = this.topicKeys('manifest').filter((key) => (parseObjectKey(key)?.name ?? name) < name);
+    return [...keys.value, ...earlier.slice(-2)].sort();
+  }
+
+  /** Stores a `.log` object as a late write of a leader of this cluster would, and returns its key. */
+  plant(origin: { readonly version: number; readonly leaderEpoch: number }): string {
+    const ownerTag = this.log.image.remoteStorage?.ownerTag ?? '';
+    const name = newObjectName({ ...origin, ownerTag }, createSeededRandom(1));
+    const key = objectKey({ topicId: TOPIC.id, partition: 0 }, name, 'log');
+    this.objectService.objects.set(`${STORE_URL}/${key}`, Buffer.from('late'));
+    return key;
+  }
+
+  /** Resumes retention, and lets the brokers apply that. */
+  async resumeRetention(): Promise<void> {
+    const resumed = await this.time.resolve(this.manager(1).resumeRetention(false));
+    if (!resumed.ok) throw new Error(resumed.error.message);
+    await this.time.advance(100);
   }
 }

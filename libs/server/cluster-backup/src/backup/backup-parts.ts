@@ -1,8 +1,10 @@
+import { serverConfigLayers } from '@milena/broker-lifecycle';
+import { layeredServerConfig } from '@milena/config-schema';
 import { OFFSETS_TOPIC, remoteStorageBroker, type MetadataImage } from '@milena/metadata';
-import { failure, NO_EPOCH, NO_NODE, success, type Result } from '@milena/model';
+import { failure, NO_NODE, success, type Result, type TopicPartition } from '@milena/model';
 import type { BackupContext } from '../backup-context';
 import { findOffset } from '../find-offset';
-import type { BackupPart } from '../format/backup-keys';
+import type { BackupPart, BackupVersion } from '../format/backup-keys';
 import { metadataEntries } from '../format/metadata-entries';
 import { offsetEntries } from '../format/offset-entries';
 import { SchemasPartition } from '../schemas-partition';
@@ -14,18 +16,27 @@ export function backupParts(image: MetadataImage, schemasTopic: string): readonl
   return image.topicByName(schemasTopic) === undefined ? ['metadata', ...offsets] : ['metadata', 'schemas', ...offsets];
 }
 
-/** Returns the broker that uploads a part, or NO_NODE, and the leader epoch of the part's partition. */
+/** Returns the broker that uploads a part, or NO_NODE, and the current origin of the part's partition. */
 export function partWriter(
   image: MetadataImage,
   part: BackupPart,
   schemasTopic: string,
-): { readonly brokerId: number; readonly leaderEpoch: number } {
-  if (part === 'metadata') return { brokerId: remoteStorageBroker(image) ?? NO_NODE, leaderEpoch: NO_EPOCH };
-  const partition =
-    part === 'schemas'
-      ? image.topicByName(schemasTopic)?.partition(0)
-      : image.topicByName(OFFSETS_TOPIC)?.partition(offsetsPartitionOf(part));
-  return { brokerId: partition?.leader ?? NO_NODE, leaderEpoch: partition?.leaderEpoch ?? NO_EPOCH };
+): { readonly brokerId: number; readonly origin: BackupVersion['origin'] } {
+  if (part === 'metadata') return { brokerId: remoteStorageBroker(image) ?? NO_NODE, origin: undefined };
+  const { topic: name, partition } = partitionOf(part, schemasTopic);
+  const topic = image.topicByName(name);
+  const state = topic?.partition(partition);
+  return {
+    brokerId: state?.leader ?? NO_NODE,
+    origin: topic && state && { topicId: topic.id, leaderEpoch: state.leaderEpoch },
+  };
+}
+
+/** Returns the partition whose records a part has. */
+export function partitionOf(part: Exclude<BackupPart, 'metadata'>, schemasTopic: string): TopicPartition {
+  return part === 'schemas'
+    ? { topic: schemasTopic, partition: 0 }
+    : { topic: OFFSETS_TOPIC, partition: offsetsPartitionOf(part) };
 }
 
 function offsetsPartitionOf(part: `offsets/${number}`): number {
@@ -47,7 +58,11 @@ export async function partContent(
 ): Promise<Result<PartContent>> {
   if (part === 'metadata') {
     const isEncrypted = context.cipher !== undefined;
-    return success({ position: 0, entries: () => Promise.resolve(success(metadataEntries(image, isEncrypted))) });
+    const server = layeredServerConfig(serverConfigLayers(image, context.config));
+    return success({
+      position: 0,
+      entries: () => Promise.resolve(success(metadataEntries(image, server, isEncrypted))),
+    });
   }
   if (part === 'schemas') {
     const partition = new SchemasPartition(context);

@@ -1,6 +1,15 @@
 import type { Plain } from '@milena/cluster-protocol';
-import { emptyImage, type MetadataDelta, type MetadataImage } from '@milena/metadata';
-import { failure, success, type ErrorName, type Result } from '@milena/model';
+import { emptyImage, storeGeneration, type MetadataDelta, type MetadataImage } from '@milena/metadata';
+import {
+  exponentialBackoffMs,
+  failure,
+  invariant,
+  NO_EPOCH,
+  success,
+  type ErrorName,
+  type Failure,
+  type Result,
+} from '@milena/model';
 import { OBJECT_KEYS_MAX, type Timer } from '@milena/platform';
 import type { BackupStatus } from '@milena/proto/broker/broker_backup';
 import { isRestoredInPlace, type BackupContext } from '../backup-context';
@@ -12,10 +21,10 @@ import {
   type BackupPart,
   type BackupVersion,
 } from '../format/backup-keys';
-import { encodeBackupObject } from '../format/backup-object';
-import { storeFailure } from '../store-calls';
+import { encodeBackupObject, readBackupObject } from '../format/backup-object';
+import { storeFailure } from '../store-failure';
 import { BackupMetrics } from './backup-metrics';
-import { backupParts, partContent, partWriter, type PartContent } from './backup-parts';
+import { backupParts, partContent, partitionOf, partWriter, type PartContent } from './backup-parts';
 import { obsoleteBackups } from './obsolete-backups';
 
 /** How often the writer looks for changes that do not wait for the interval, and repeats what has failed. */
@@ -27,6 +36,18 @@ const CHECK_INTERVAL_MS = 5_000;
 const TRANSIENT_ERRORS: readonly ErrorName[] = ['COORDINATOR_LOAD_IN_PROGRESS', 'FENCED_LEADER_EPOCH'];
 /** A transient failure is reported when it has lasted for this many checks. */
 const TRANSIENT_CHECKS_MAX = 12;
+/** The delay before a part is uploaded again after the store has failed it twice. */
+const PART_BACKOFF = { initialMs: CHECK_INTERVAL_MS, maxMs: 60_000 };
+/** A round ends after the store has failed this many parts, which may each have waited for a timeout. */
+const STORE_FAILURES_MAX = 3;
+
+/** The failed uploads of a part since its last successful one. */
+interface PartFailures {
+  readonly count: number;
+  readonly error: Failure;
+  /** Monotonic time before which only a forced round uploads the part. */
+  readonly notBeforeMs: number;
+}
 
 /** The last successful upload of a part. */
 interface Upload {
@@ -43,6 +64,9 @@ interface Round {
   readonly isForced: boolean;
   isOwner?: Promise<boolean>;
   listing?: ReturnType<typeof listBackups>;
+  /** The uploads that were read back. */
+  readonly verified: BackupVersion[];
+  storeFailures: number;
 }
 
 /** Uploads the parts of the backup that belong to this broker (decision 87). */
@@ -51,6 +75,8 @@ export class BackupWriter {
   readonly #schemasTopic: string;
   readonly #metrics: BackupMetrics;
   readonly #uploads = new Map<BackupPart, Upload>();
+  readonly #failures = new Map<BackupPart, PartFailures>();
+  #isDeletionFailing = false;
   /** The image that the replicas and coordinators have applied. */
   #image = emptyImage;
   #metadataChanges = 0;
@@ -122,6 +148,7 @@ export class BackupWriter {
     if (this.#intervalMs < 0) return 'remote.log.backup.interval.ms is -1.';
     // A backup of the empty or partly restored cluster would rank above the source's, and replace it.
     if (restore?.isComplete === false) return `The restore from ${restore.sourceUrl} is not complete.`;
+    if (this.context.ownership.state === 'read-only') return 'remote.log.storage.read.only is true.';
     if (restore === undefined && isRestoredInPlace(this.context))
       return 'The cluster awaits `milena restore --take-over`, because remote.log.restore.url is its own storage URL.';
     return undefined;
@@ -137,27 +164,45 @@ export class BackupWriter {
     const { platform, signal } = this.context;
     const parts = this.#suspendedReason() === undefined ? this.#ownParts() : [];
     for (const part of this.#uploads.keys()) if (!parts.includes(part)) this.#uploads.delete(part);
-    const round: Round = { isForced };
+    for (const part of this.#failures.keys()) if (!parts.includes(part)) this.#failures.delete(part);
+    const round: Round = { isForced, verified: [], storeFailures: 0 };
     if (parts.length === 0) this.#pins.clear();
     // The report of a pin ends when an operator deletes it.
     if (this.#pins.size > 0) await (round.listing = this.#list());
     let transient: string | undefined;
     let error: string | undefined;
     for (const part of parts) {
-      const outcome = await this.#backUp(part, round);
+      const outcome = await this.#backUpWithBackoff(part, round);
       if (signal.aborted) return;
       if (outcome.ok) continue;
       if (TRANSIENT_ERRORS.includes(outcome.error.code)) transient = outcome.error.message;
       else error ??= outcome.error.message;
-      // The other parts would each wait for the same timeout.
-      if (outcome.error.code === 'KAFKA_STORAGE_ERROR') break;
+      if (round.storeFailures === STORE_FAILURES_MAX) break;
     }
+    if (round.verified.length > 0) await this.#deleteObsolete(round.verified);
     this.#transientChecks = transient === undefined ? 0 : this.#transientChecks + 1;
     error ??= isForced || this.#transientChecks > TRANSIENT_CHECKS_MAX ? transient : undefined;
     if (error !== undefined) this.#metrics.errors.add(1);
     if (error !== undefined && this.#error === '') platform.logger.warn('failed to upload backup', { error });
     if (error === undefined && this.#error !== '') platform.logger.info('uploading backups again');
     this.#error = error ?? '';
+  }
+
+  /** A part that the store keeps failing is neither sent again and again, nor does it hold the other parts back. */
+  async #backUpWithBackoff(part: BackupPart, round: Round): Promise<Result<void>> {
+    const { clock } = this.context.platform;
+    const before = this.#failures.get(part);
+    if (before !== undefined && !round.isForced && clock.monotonicMs() < before.notBeforeMs)
+      return { ok: false, error: before.error };
+    const outcome = await this.#backUp(part, round);
+    this.#failures.delete(part);
+    // A cluster that may not write has sent nothing.
+    if (outcome.ok || outcome.error.code !== 'KAFKA_STORAGE_ERROR' || (await round.isOwner) === false) return outcome;
+    const count = (before?.count ?? 0) + 1;
+    const backoffMs = count === 1 ? 0 : Math.min(this.#intervalMs, exponentialBackoffMs(PART_BACKOFF, count - 1));
+    this.#failures.set(part, { count, error: outcome.error, notBeforeMs: clock.monotonicMs() + backoffMs });
+    round.storeFailures += 1;
+    return outcome;
   }
 
   async #backUp(part: BackupPart, round: Round): Promise<Result<void>> {
@@ -167,8 +212,9 @@ export class BackupWriter {
     const writer = partWriter(image, part, this.#schemasTopic);
     if (writer.brokerId !== this.context.config.nodeId || this.#suspendedReason() !== undefined)
       return success(undefined);
-    const generation = image.restore?.generation ?? 0;
-    const stamp = `${generation} ${part === 'metadata' ? this.#metadataChanges : writer.leaderEpoch}`;
+    const generation = storeGeneration(image);
+    const { origin } = writer;
+    const stamp = `${generation} ${origin === undefined ? this.#metadataChanges : `${origin.topicId} ${origin.leaderEpoch}`}`;
     const now = { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
     const last = this.#uploads.get(part);
     const isDue = round.isForced || last?.stamp !== stamp || now.monotonicMs - last.monotonicMs >= this.#intervalMs;
@@ -178,13 +224,14 @@ export class BackupWriter {
     if (!content.ok) return failure('COORDINATOR_LOAD_IN_PROGRESS', content.error.message);
     const { position } = content.value;
     if (part === 'metadata' || last?.stamp !== stamp || last.position !== position) {
-      if (!(await (round.isOwner ??= this.context.ownership.check())))
+      if (!(await (round.isOwner ??= this.context.ownership.checkAfterWait())))
         return failure('KAFKA_STORAGE_ERROR', this.context.ownership.lastError?.message ?? 'The broker is stopping.');
-      const version = { part, generation, ...image.provenance, position, timeMs: Math.floor(now.wallMs) };
+      const version = { part, generation, ...image.provenance, position, timeMs: Math.floor(now.wallMs), origin };
       const isContinued = part === 'metadata' || (last?.stamp === stamp && position >= last.position);
-      const allowed = isContinued ? success(undefined) : await this.#checkNotShorter(version, round);
+      const allowed = isContinued ? success(undefined) : await this.#checkNothingLost(version, round);
       const uploaded = allowed.ok ? await this.#upload(version, content.value) : allowed;
       if (!uploaded.ok) return uploaded;
+      round.verified.push(version);
     }
     this.#uploads.set(part, { stamp, position, ...now });
     return success(undefined);
@@ -194,13 +241,14 @@ export class BackupWriter {
    * A partition that has lost records must not replace the backup, which may have their only copy. Uploads resume when
    * the partition has regained its length, so that backup is also pinned.
    */
-  async #checkNotShorter(version: BackupVersion, round: Round): Promise<Result<void>> {
+  async #checkNothingLost(version: BackupVersion, round: Round): Promise<Result<void>> {
     const { part, generation, position } = version;
     const { store, signal } = this.context;
     const listing = await (round.listing ??= this.#list());
     if (!listing.ok) return storeFailure(listing.error);
     const [newest] = listing.value.get(part) ?? [];
-    if (newest?.generation !== generation || newest.position <= position) return success(undefined);
+    if (newest?.generation !== generation || (newest.position <= position && this.#continues(newest, version)))
+      return success(undefined);
     // A former leader is also behind its successor's upload, which has a newer image. A pin would report a false loss.
     const isSuperseded = (newest.epoch - version.epoch || newest.offset - version.offset) > 0;
     if (!newest.isPinned && !isSuperseded) {
@@ -208,13 +256,27 @@ export class BackupWriter {
       if (!pinned.ok) return storeFailure(pinned.error);
       this.#pins.add(pinKey(newest));
     }
+    if (newest.position <= position && !isSuperseded) return success(undefined);
     const message = `The partition of the backup's part ${part} has lost records: it ends at offset ${position}, and its backup at ${newest.position}. The upload ${backupKey(newest)} is retained. Restore it into a new cluster, or give it up by deleting the objects below ${store.url}/backup/${part}/.`;
     return failure(isSuperseded ? 'FENCED_LEADER_EPOCH' : 'INVALID_UPDATE_VERSION', message);
   }
 
+  /** Whether the partition still has the records of an earlier upload. It may have lost them and grown again since. */
+  #continues({ part, origin, position }: BackupVersion, current: BackupVersion): boolean {
+    if (part === 'metadata' || origin === undefined || position === 0) return true;
+    if (origin.topicId !== current.origin?.topicId) return false;
+    const query = {
+      topicPartition: partitionOf(part, this.#schemasTopic),
+      leaderEpoch: origin.leaderEpoch,
+      currentLeaderEpoch: NO_EPOCH,
+    };
+    const endOffset = this.context.replicas.endOffsetForEpoch([query])[0]?.endOffset ?? -1;
+    return endOffset < 0 || endOffset >= position;
+  }
+
   /** Lists the uploads, and notes their pins. */
   async #list(): ReturnType<typeof listBackups> {
-    const listing = await listBackups(this.context, this.context.store);
+    const listing = await listBackups(this.context.store, this.context.signal);
     if (!listing.ok) return listing;
     const uploads = [...listing.value.values()].flat();
     this.#pins = new Set(uploads.filter(({ isPinned }) => isPinned).map(pinKey));
@@ -231,27 +293,48 @@ export class BackupWriter {
     const written = await store.put(key, body.value, { signal });
     if (!written.ok) return storeFailure(written.error);
     this.#metrics.uploaded(version.part, body.value.sizeBytes);
-    return version.part === 'metadata' ? this.#deleteObsolete(version) : success(undefined);
+    // Some stores accept a corrupt upload, which would later push the intact ones out.
+    const stored = await readBackupObject(this.context, { store, key }, () => {});
+    if (!stored.ok && stored.error.kind === 'corrupt') await store.delete([key], signal);
+    if (!stored.ok) return storeFailure(stored.error);
+    return version.part === 'metadata' ? this.#checkNewest(version) : success(undefined);
   }
 
-  /** Deletes the old uploads of all parts. Only the writer of the newest metadata does. */
-  async #deleteObsolete(written: BackupVersion): Promise<Result<void>> {
-    const { store, signal, ownership } = this.context;
+  /** Fails if a restore would not use the upload of the metadata that this broker has just written. */
+  async #checkNewest(written: BackupVersion): Promise<Result<void>> {
+    const { store, signal } = this.context;
     const listing = await this.#list();
     if (!listing.ok) return storeFailure(listing.error);
     const [newest = written] = listing.value.get('metadata') ?? [];
-    if (newestFirst({ ...newest, timeMs: written.timeMs }, written) < 0) {
-      // This broker's next upload would not be restored either, so it deletes this one instead of piling them up.
-      const deleted = await store.delete([backupKey(written)], signal);
-      if (!deleted.ok) return storeFailure(deleted.error);
-      const message = `${store.url}/${backupKey(newest)} has newer metadata than this broker, and a restore would use it. If the cluster was reset to an earlier state, delete the objects below ${store.url}/backup/ and restart the brokers.`;
-      return failure('FENCED_LEADER_EPOCH', message);
-    }
-    const own = { generation: written.generation, parts: backupParts(this.#image, this.#schemasTopic) };
-    const keys = obsoleteBackups(listing.value, own).slice(0, OBJECT_KEYS_MAX).map(backupKey);
-    if (keys.length === 0 || !(await ownership.check())) return success(undefined);
+    if (newestFirst({ ...newest, timeMs: written.timeMs }, written) >= 0) return success(undefined);
+    // This broker's next upload would not be restored either, so it deletes this one instead of piling them up.
+    const deleted = await store.delete([backupKey(written)], signal);
+    if (!deleted.ok) return storeFailure(deleted.error);
+    const message = `${store.url}/${backupKey(newest)} has newer metadata than this broker, and a restore would use it. If the cluster was reset to an earlier state, delete the objects below ${store.url}/backup/ and restart the brokers.`;
+    return failure('FENCED_LEADER_EPOCH', message);
+  }
+
+  /** Deletes the uploads that `verified` replace. A failure does not make the backup incomplete; the store's state shows it. */
+  async #deleteObsolete(verified: readonly BackupVersion[]): Promise<void> {
+    const { store, signal, ownership, platform } = this.context;
+    const listing = await this.#list();
+    if (!listing.ok) return;
+    const image = this.#image;
+    const obsolete = obsoleteBackups(listing.value, {
+      generation: storeGeneration(image),
+      parts: backupParts(image, this.#schemasTopic),
+      verified,
+      retainsEarlier: image.remoteStorage?.isRetentionPaused === true,
+    });
+    const keys = obsolete.slice(0, OBJECT_KEYS_MAX).map(backupKey);
+    const isKept = (version: BackupVersion): boolean =>
+      version.generation < storeGeneration(image) || !keys.includes(backupKey(version));
+    invariant(verified.every(isKept), 'a verified upload is never obsolete', { keys });
+    if (keys.length === 0 || !(await ownership.checkAfterWait())) return;
     const deleted = await store.delete(keys, signal);
-    return deleted.ok ? deleted : storeFailure(deleted.error);
+    if (!deleted.ok && !this.#isDeletionFailing)
+      platform.logger.warn('failed to delete old backups', { error: deleted.error.message });
+    this.#isDeletionFailing = !deleted.ok;
   }
 }
 

@@ -7,7 +7,6 @@ import { UnsupportedMetadataRecord } from '@milena/metadata';
 import { TimeSlicer, type ObjectBody, type ObjectStore } from '@milena/platform';
 import { corruptObject, type RemoteResult } from '@milena/remote-log';
 import type { BackupContext } from '../backup-context';
-import { withRetries } from '../store-calls';
 
 /** "MLNB" in ASCII. */
 const MAGIC = 0x4d4c4e42;
@@ -73,7 +72,7 @@ export async function readBackupObject(
   { store, key }: { readonly store: ObjectStore; readonly key: string },
   onEntry: (entry: Buffer) => void,
 ): Promise<RemoteResult<void>> {
-  const bytes = await withRetries(context, () => store.get(key, OBJECT_BYTES_MAX, context.signal));
+  const bytes = await store.get(key, OBJECT_BYTES_MAX, context.signal);
   if (!bytes.ok) return bytes;
   const rejected = (problem: string): RemoteResult<never> => ({
     ok: false,

@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { mayBeSecret } from '@milena/config-schema';
+import { mayBeSecret, resolveTopicConfig, TOPIC_KEYS, type ServerConfig } from '@milena/config-schema';
 import {
   configResourceKey,
   decodeMetadataRecord,
@@ -14,8 +14,33 @@ import {
 } from '@milena/metadata';
 import { isUuid, ZERO_OFFSET, type RemoteLogState, type Uuid } from '@milena/model';
 
-/** Encodes the metadata that a restore needs, as metadata records. Secrets are included only if `isEncrypted`. */
-export function* metadataEntries(image: MetadataImage, isEncrypted: boolean): Iterable<Uint8Array> {
+/** No topic has an empty name. A backup uses it for the configs of a topic that sets none. */
+export const TOPIC_DEFAULTS = { type: 'TOPIC', name: '' } as const;
+
+/** Returns the configs of a topic that sets none, on a broker with the configuration `server`. */
+export function topicDefaults(server: ServerConfig): ReadonlyMap<string, string> {
+  const config = resolveTopicConfig(new Map(), server);
+  const names = Object.keys(TOPIC_KEYS) as (keyof typeof TOPIC_KEYS)[];
+  return new Map(names.map((name) => [name, config.text(name) ?? '']));
+}
+
+/**
+ * Encodes the metadata that a restore needs, as metadata records. Secrets are included only if `isEncrypted`. `server`
+ * is the writer's effective configuration, whose file the restored cluster may not have.
+ */
+export function* metadataEntries(
+  image: MetadataImage,
+  server: ServerConfig,
+  isEncrypted: boolean,
+): Iterable<Uint8Array> {
+  for (const [name, value] of topicDefaults(server))
+    yield encodeMetadataRecord({
+      type: 'ConfigRecord',
+      resourceType: TOPIC_DEFAULTS.type,
+      resourceName: TOPIC_DEFAULTS.name,
+      name,
+      value,
+    });
   for (const record of backupRecords(image)) if (isEncrypted || !isSecret(record)) yield encodeMetadataRecord(record);
 }
 

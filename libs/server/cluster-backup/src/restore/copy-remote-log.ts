@@ -1,7 +1,7 @@
 import { failure, success, type Result } from '@milena/model';
 import { forEachConcurrently } from '@milena/platform';
-import { partitionPrefix } from '@milena/remote-log';
-import { listObjects, storeFailure, withRetries } from '../store-calls';
+import { listObjects, partitionPrefix } from '@milena/remote-log';
+import { storeFailure } from '../store-failure';
 import { findRemoteLog, type FoundRemoteLog, type RemoteLogQuery } from './find-remote-log';
 import type { RestorePass } from './restore-pass';
 
@@ -20,15 +20,15 @@ export async function copyRemoteLog(
 ): Promise<Result<FoundRemoteLog>> {
   const { store, source, signal } = pass;
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
-    const copies = await listObjects(pass, store, partitionPrefix(query.partition));
+    const copies = await listObjects(pass, partitionPrefix(query.partition));
     if (!copies.ok) return storeFailure(copies.error);
-    const found = await findRemoteLog(pass, query);
+    const found = await findRemoteLog(query, signal);
     if (!found.ok) return storeFailure(found.error);
     const missing = [...found.value.objects].filter(([key, sizeBytes]) => copies.value.get(key) !== sizeBytes);
     let isOutdated = false;
     // The order is that in which the source deletes: the manifest at the next commit, then the oldest segments.
     const copied = await forEachConcurrently(missing, CONCURRENT_COPIES, async ([key]) => {
-      const copy = await withRetries(pass, () => store.copyFrom(source, key, signal));
+      const copy = await store.copyFrom(source, key, signal);
       if (!copy.ok && copy.error.kind !== 'not-found') return storeFailure(copy.error);
       isOutdated ||= !copy.ok;
       onCopied();

@@ -1,7 +1,7 @@
 import { addToSet, success, type Result, type Uuid } from '@milena/model';
 import type { ObjectPage } from '@milena/platform';
 import { parseObjectKey, partitionPrefix, TOPICS_PREFIX, type RemoteResult } from '@milena/remote-log';
-import { storeFailure, withRetries } from '../store-calls';
+import { storeFailure } from '../store-failure';
 import type { RestorePass } from './restore-pass';
 
 /** Returns the indexes of the partitions that have objects in the source, by topic id. */
@@ -10,7 +10,7 @@ export async function listPartitions(pass: RestorePass): Promise<Result<Readonly
   const partitions = new Map<Uuid, Set<number>>();
   for (let after: string | undefined; ;) {
     report.progress('Listing the topics that have objects', partitions.size);
-    const page: RemoteResult<ObjectPage> = await withRetries(pass, () => source.list(TOPICS_PREFIX, after, signal));
+    const page: RemoteResult<ObjectPage> = await source.list(TOPICS_PREFIX, after, signal);
     if (!page.ok) return storeFailure(page.error);
     for (const { key } of page.value.objects) {
       const parsed = parseObjectKey(key);

@@ -1,12 +1,19 @@
 import { OFFSETS_TOPIC } from '@milena/metadata';
 import { failure, success, type Result, type Uuid } from '@milena/model';
 import { isObjectLost } from '@milena/remote-log';
-import { backupKey, listBackups, newestFirst, type BackupListing, type BackupVersion } from '../format/backup-keys';
+import {
+  backupKey,
+  highestGeneration,
+  listBackups,
+  newestFirst,
+  type BackupListing,
+  type BackupVersion,
+} from '../format/backup-keys';
 import { readBackupObject } from '../format/backup-object';
 import { MetadataBackup } from '../format/metadata-entries';
 import { decodeOffsetEntry } from '../format/offset-entries';
 import { decodeSchemaEntry } from '../format/schema-entries';
-import { storeFailure } from '../store-calls';
+import { storeFailure } from '../store-failure';
 import type { RestorePass } from './restore-pass';
 
 /** The newest intact upload of each part of a backup. */
@@ -28,7 +35,7 @@ export interface LoadedBackup {
 export async function loadBackup(pass: RestorePass): Promise<Result<LoadedBackup>> {
   const { source, cipher, report } = pass;
   report.progress('Reading the backup');
-  const listed = await listBackups(pass, source);
+  const listed = await listBackups(source, pass.signal);
   if (!listed.ok) return storeFailure(listed.error);
   const listing = listed.value;
   if (!listing.has('metadata'))
@@ -54,7 +61,7 @@ export async function loadBackup(pass: RestorePass): Promise<Result<LoadedBackup
   return success({
     metadata,
     timeMs: version.timeMs,
-    generation: [...listing.values()].reduce((highest, [first]) => Math.max(highest, first?.generation ?? 0), 0),
+    generation: highestGeneration(listing),
     ...offsets.value,
     schemas: schemas.value && {
       key: backupKey(schemas.value.version),

@@ -2,7 +2,7 @@ import { layeredServerConfig, resolveTopicConfig } from '@milena/config-schema';
 import { isInternalTopic } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
-import type { BackupTopic, MetadataBackup } from '../format/metadata-entries';
+import { TOPIC_DEFAULTS, topicDefaults, type BackupTopic, type MetadataBackup } from '../format/metadata-entries';
 import { listPartitions } from './list-partitions';
 import type { RestorePass } from './restore-pass';
 import { namesText } from './restore-report';
@@ -27,6 +27,10 @@ export async function planTopics(pass: RestorePass, backup: MetadataBackup): Pro
   const defaults = { type: 'BROKER', name: '' } as const;
   const cluster = new Map([...backup.config(defaults), ...image.config(defaults)]);
   const server = layeredServerConfig({ server: config.server, cluster, broker: new Map() });
+  const own = topicDefaults(server);
+  const inherited = [...restorableConfig(backup.config(TOPIC_DEFAULTS))].filter(
+    ([key, text]) => own.has(key) && own.get(key) !== text,
+  );
   const topics: PlannedTopic[] = [];
   const conflicts: string[] = [];
   const untiered: string[] = [];
@@ -39,7 +43,12 @@ export async function planTopics(pass: RestorePass, backup: MetadataBackup): Pro
     if (existing !== undefined && (existing.id !== id || image.restore === undefined)) conflicts.push(name);
     const configs = restorableConfig(backup.config({ type: 'TOPIC', name }));
     const isTiered = resolveTopicConfig(configs, server).boolean('remote.storage.enable');
-    if (isTiered && request.unlimitedRetention) configs.set('retention.ms', '-1');
+    for (const [key, text] of inherited) {
+      // A tiered topic does not inherit compaction.
+      const isPolicy = isTiered && key === 'cleanup.policy';
+      if (!configs.has(key)) configs.set(key, isPolicy ? (/delete/.exec(text)?.[0] ?? '') : text);
+    }
+    if (isTiered && request.unlimitedRetention) configs.set('retention.ms', '-1').set('retention.bytes', '-1');
     const listed = withObjects.value.get(id) ?? [];
     if (!isTiered && withObjects.value.has(id)) untiered.push(name);
     const remotePartitions = isTiered ? [...new Set([...listed, ...topic.remoteLogs.keys()])] : [];
@@ -53,7 +62,20 @@ export async function planTopics(pass: RestorePass, backup: MetadataBackup): Pro
     const message = `This cluster already has topics with names from the backup: ${namesText(conflicts)}. Delete them, and keep clients away until the restore is complete.`;
     return failure('TOPIC_ALREADY_EXISTS', message);
   }
-  const unknown = [...withObjects.value.keys()].filter((id) => !backup.topics.has(id));
+  report.warnAbout(
+    inherited.map(([key, text]) => `${key}=${text}`),
+    "The source's brokers had other topic defaults than this cluster's. Each topic that inherited one gets it as its own config",
+  );
+  warnOfOtherObjects(pass, backup, { topicIds: [...withObjects.value.keys()], untiered });
+  return success(topics.sort((left, right) => (left.name < right.name ? -1 : 1)));
+}
+
+function warnOfOtherObjects(
+  { report }: RestorePass,
+  backup: MetadataBackup,
+  { topicIds, untiered }: { readonly topicIds: readonly string[]; readonly untiered: readonly string[] },
+): void {
+  const unknown = topicIds.filter((id) => !backup.topics.has(id));
   const stay = 'Their objects are not restored, and stay in the source below topics/';
   report.warnAbout(untiered, `These topics were not tiered at the last backup, but have objects. ${stay}`);
   report.warnAbout(
@@ -64,5 +86,4 @@ export async function planTopics(pass: RestorePass, backup: MetadataBackup): Pro
     unknown.filter((id) => !backup.deletedTopics.has(id)),
     `The topics with these ids are not in the backup, probably because they were created after it. ${stay}`,
   );
-  return success(topics.sort((left, right) => (left.name < right.name ? -1 : 1)));
 }

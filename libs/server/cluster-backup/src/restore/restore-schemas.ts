@@ -6,7 +6,7 @@ import { parseBackupKey } from '../format/backup-keys';
 import { readBackupObject } from '../format/backup-object';
 import { decodeSchemaEntry } from '../format/schema-entries';
 import { SchemasPartition } from '../schemas-partition';
-import { storeFailure } from '../store-calls';
+import { storeFailure } from '../store-failure';
 import type { LoadedBackup } from './load-backup';
 import { callLeader, change, type RestorePass } from './restore-pass';
 import { restorableConfig } from './restore-settings';

@@ -43,13 +43,17 @@ async function checkTarget(pass: RestorePass): Promise<Result<void>> {
     const message = `remote.log.restore.url is also this cluster's remote.log.storage.url, so the restore needs --take-over, which ends the source's use of ${source.url}. To make a copy instead, give this cluster another remote.log.storage.url.`;
     if (!request.takeOver && !request.validateOnly) return failure('POLICY_VIOLATION', message);
     if (!request.takeOver) report.warn(message);
+    report.progress('Checking that the source has stopped');
+    const stopped = await ownership.checkOwnerStopped();
+    if (stopped.ok || !request.validateOnly) return stopped;
+    report.warn(stopped.error.message);
     return success(undefined);
   }
   if (request.takeOver) {
     const message = `--take-over needs remote.log.storage.url=${source.url}. With ${store.url}, the restore copies the objects.`;
     return failure('POLICY_VIOLATION', message);
   }
-  if (await ownership.check()) return success(undefined);
+  if (await ownership.checkAfterWait()) return success(undefined);
   return failure('KAFKA_STORAGE_ERROR', ownership.lastError?.message ?? `Cannot write to ${store.url}.`);
 }
 
@@ -117,7 +121,7 @@ async function begin(pass: RestorePass, backup: LoadedBackup): Promise<Result<Lo
   if (!recorded.ok) return recorded;
   if (pass.isDryRun || !request.takeOver) return success(backup);
   report.progress('Taking over the objects');
-  const owned = await ownership.takeOver();
+  const owned = await ownership.takeOverOwner();
   if (!owned.ok) return owned;
   // A source that is still running checks the owner before every deletion, so what is listed from now on stays.
   const last = await loadBackup(pass);

@@ -4,8 +4,9 @@ import { restoreTopicsRpc } from '@milena/cluster-protocol';
 import { failure, hasRemoteRecords, inBatches, success, type RemoteLogState, type Result } from '@milena/model';
 import { forEachConcurrently } from '@milena/platform';
 import type { RestoredPartitionSchema } from '@milena/proto/admin/backup';
+import { newObjectName, stateOfManifest, writeRebuiltManifest, type RemotePartition } from '@milena/remote-log';
 import { isRestoredInPlace } from '../backup-context';
-import { storeFailure } from '../store-calls';
+import { storeFailure } from '../store-failure';
 import { copyRemoteLog } from './copy-remote-log';
 import { findRemoteLog, type FoundRemoteLog } from './find-remote-log';
 import type { LoadedBackup } from './load-backup';
@@ -67,7 +68,7 @@ export class TopicRestorer {
     report.warnAbout(this.#lowered, 'This cluster has too few brokers for the replication factor of these topics');
     report.warnAbout(
       [...this.#expiring],
-      'Retention will at once delete old records of these topics, unless you restore with --unlimited-retention',
+      'These topics have records that are older than their retention.ms, which stay only until you resume retention',
     );
     return success(undefined);
   }
@@ -111,7 +112,7 @@ export class TopicRestorer {
     const query = { store: pass.source, partition: { topicId: topic.id, partition: index }, known };
     const log =
       pass.isDryRun || isRestoredInPlace(pass)
-        ? await findRemoteLog(pass, query).then((result) => (result.ok ? result : storeFailure(result.error)))
+        ? await findRemoteLog(query, pass.signal).then((result) => (result.ok ? result : storeFailure(result.error)))
         : await copyRemoteLog(pass, query, () => this.#progress(0));
     if (!log.ok) return log;
     const { state, leaderEpoch } = log.value;
@@ -130,8 +131,10 @@ export class TopicRestorer {
     const expiredBytes = this.#expiredBytes(topic, log.value);
     if (expiredBytes > 0) this.#expiring.add(topic.name);
     const lastRecordMs = log.value.segments.at(-1)?.maxTimestamp ?? -1;
+    const listed = await this.#withManifest(topic, query.partition, log.value);
+    if (!listed.ok) return listed;
     found.leaderEpoch = Math.max(found.leaderEpoch, leaderEpoch);
-    found.remoteLogs.set(index, state);
+    found.remoteLogs.set(index, listed.value);
     found.partitions.set(index, {
       partitionIndex: index,
       startOffset: BigInt(state.startOffset),
@@ -142,6 +145,29 @@ export class TopicRestorer {
     });
     this.#progress(1);
     return success(undefined);
+  }
+
+  /** Returns the state to restore, after writing a manifest to this cluster's store if the segments have none. */
+  async #withManifest(
+    topic: PlannedTopic,
+    partition: RemotePartition,
+    found: FoundRemoteLog,
+  ): Promise<Result<RemoteLogState>> {
+    const { store, signal, platform, config, image, isDryRun } = this.pass;
+    const { state, segments, leaderEpoch } = found;
+    if (!found.needsManifest || isDryRun) return success(state);
+    const origin = { version: state.version, leaderEpoch, ownerTag: image().remoteStorage?.ownerTag ?? '' };
+    const manifest = await writeRebuiltManifest(
+      { store, partition, signal },
+      {
+        topicName: topic.name,
+        startOffset: state.startOffset,
+        segments,
+        segmentsPerPage: config.limits.remoteSegmentsPerPage,
+        newName: () => newObjectName(origin, platform.random),
+      },
+    );
+    return manifest.ok ? success(stateOfManifest(manifest.value)) : storeFailure(manifest.error);
   }
 
   #isExpired({ retentionMs }: PlannedTopic, timestamp: number): boolean {

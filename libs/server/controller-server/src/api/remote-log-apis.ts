@@ -1,5 +1,17 @@
-import { claimStorageIdRpc, commitRemoteLogsRpc, removeRemoteTombstoneRpc, type Rpc } from '@milena/cluster-protocol';
-import { claimStorageId, commitRemoteLogs, removeRemoteTombstone, type Decision } from '@milena/controller';
+import {
+  claimStorageIdRpc,
+  commitRemoteLogsRpc,
+  removeRemoteTombstoneRpc,
+  updateRemoteStorageRpc,
+  type Rpc,
+} from '@milena/cluster-protocol';
+import {
+  claimStorageId,
+  commitRemoteLogs,
+  removeRemoteTombstone,
+  updateRemoteStorage,
+  type Decision,
+} from '@milena/controller';
 import type { MetadataImage } from '@milena/metadata';
 import type { ServiceHost } from '@milena/platform';
 import type { QuorumController } from '../quorum-controller';
@@ -19,5 +31,6 @@ export function serveRemoteLogApis(host: ServiceHost, controller: QuorumControll
     });
   serve(commitRemoteLogsRpc, 'commit remote logs', commitRemoteLogs);
   serve(claimStorageIdRpc, 'claim storage id', claimStorageId);
+  serve(updateRemoteStorageRpc, 'update remote storage', updateRemoteStorage);
   serve(removeRemoteTombstoneRpc, 'remove remote tombstone', removeRemoteTombstone);
 }

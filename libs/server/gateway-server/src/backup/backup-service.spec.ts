@@ -4,7 +4,7 @@ import { OFFSETS_TOPIC, type MetadataRecord } from '@milena/metadata';
 import { failure, success } from '@milena/model';
 import { RestoreClusterResponseSchema } from '@milena/proto/admin/backup';
 import type { BackupStatus } from '@milena/proto/broker/broker_backup';
-import { broker, GatewayFixture, served, topic, type ServedRpc } from '../testing/gateway-fixture';
+import { broker, GatewayFixture, served, testUuid, topic, type ServedRpc } from '../testing/gateway-fixture';
 
 const STATUS: Plain<BackupStatus> = {
   uploadsMetadata: false,
@@ -88,5 +88,43 @@ describe('BackupService', () => {
     const stream = fixture.stream('BackupService/RestoreCluster');
     await fixture.time.advance(5_000);
     expect(stream.outcome).toMatchObject({ error: { message: expect.stringContaining('broker 2') } });
+  });
+});
+
+describe('ResumeRetention', () => {
+  async function paused(offsetCount: number) {
+    const claim = { storageId: testUuid(7), generation: 1, ownerTag: '', heartbeat: '', previousHeartbeat: '' };
+    const fixture = await GatewayFixture.with([
+      { ...broker(1), hasRemoteStorage: true } as MetadataRecord,
+      { type: 'RemoteStorageRecord', ...claim, isRetentionPaused: true },
+    ]);
+    const state = { isResumed: false };
+    const resume = served(brokerBackupRpcs.resumeRetention, ({ validateOnly }) => {
+      state.isResumed ||= !validateOnly;
+      return success({ topics: offsetCount > 0 ? [{ name: 'orders', offsetCount }] : [] });
+    });
+    fixture.server('broker1', 9094, resume);
+    return { state, call: (request = {}) => fixture.call('BackupService/ResumeRetention', request) };
+  }
+
+  it('resumes without a confirmation only if no record has expired', async () => {
+    const [current, expired] = [await paused(0), await paused(1_000)];
+    await current.call();
+    expect((await expired.call()).failure?.message).toContain('at least 1000 offsets of topic orders');
+    expect({ current: current.state.isResumed, expired: expired.state.isResumed }).toEqual({
+      current: true,
+      expired: false,
+    });
+  });
+
+  it('reports the expired records in a dry run, and deletes them once that is confirmed', async () => {
+    const { state, call } = await paused(1_000);
+    expect(await call({ validateOnly: true, deleteExpired: true })).toEqual({
+      wasPaused: true,
+      expired: [{ topic: 'topics/orders', offsetCount: '1000' }],
+    });
+    expect(state.isResumed).toBe(false);
+    await call({ deleteExpired: true });
+    expect(state.isResumed).toBe(true);
   });
 });

@@ -16,6 +16,8 @@ import type { BackupStatus } from '@milena/proto/broker/broker_backup';
 import type { GatewayContext } from '../gateway-context';
 import { timestampMessage } from '../timestamp';
 import { describeLoss } from './describe-loss';
+import { rebuildManifest, resumeRetention, takeOverStore } from './store-repairs';
+import { tieredBrokerIds } from './tiered-broker-ids';
 
 const BACK_UP_TIMEOUT_MS = 300_000;
 const REPORT_POLL_MS = 200;
@@ -44,6 +46,9 @@ export function backupService(context: GatewayContext): readonly AdminMethod[] {
       return failure('KAFKA_STORAGE_ERROR', `The backup is not complete. ${backup.problems.join(' ')}`);
     },
     restoreCluster: (request, call) => restoreCluster(context, request, call),
+    takeOverStore: (request, call) => takeOverStore(context, request, call),
+    resumeRetention: (request, call) => resumeRetention(context, request, call),
+    rebuildManifest: (request, call) => rebuildManifest(context, request, call),
   });
 }
 
@@ -54,12 +59,9 @@ async function callBrokers(
   call: AdminCall,
   timeoutMs?: number,
 ): Promise<Result<readonly BrokerStatus[]>> {
-  const metadata = context.metadata();
-  if (!metadata.ok) return metadata;
-  const brokers = metadata.value.image.brokers().filter(({ fenced, hasRemoteStorage }) => !fenced && hasRemoteStorage);
-  if (brokers.length === 0)
-    return failure('INVALID_CONFIG', 'backups need a running broker with remote.log.storage.system.enable=true');
-  const statuses = brokers.map(async ({ id }) => ({
+  const ids = tieredBrokerIds(context);
+  if (!ids.ok) return ids;
+  const statuses = ids.value.map(async (id) => ({
     brokerId: id,
     response: await context.callBroker(id, rpc, {}, call, timeoutMs),
   }));

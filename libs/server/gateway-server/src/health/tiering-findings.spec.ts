@@ -138,3 +138,28 @@ it('lists the state of each broker with its error, and the brokers that do not r
     deletedTopicCount: 1,
   });
 });
+
+it.each([State.DIVERGED, State.NOT_SHARED, State.READ_ONLY])(
+  'reports the store state %d, in which nothing is uploaded',
+  async (state) => {
+    expect(codes(await tiered({ 1: { state, cause: 'of this', action: 'Act.' } }))).toEqual(['OBJECT_STORE_NOT_OWNED']);
+  },
+);
+
+it('has no finding while a broker that has just started checks the store', async () => {
+  expect(codes(await tiered({ 1: failing(State.WAITING, 'it has just started') }))).toEqual([]);
+});
+
+it('reports unexplained objects with their size', async () => {
+  const segments = { unexplained: ORDERS, unexplainedBytes: 1_000_000 };
+  const report = await tiered({ 1: { ...segments, unknownTopicIds: ['id'], unknownBytes: 5_000 }, 2: segments });
+  expect(codes(report)).toEqual(['UNEXPLAINED_OBJECTS']);
+  expect(report.findings?.[0]?.problem).toMatch(/2(\.0)? MB of segments of topic orders.*5(\.0)? kB of partitions/);
+});
+
+it('says how many records keep a remote log whose tiering is off, and how to give them up', async () => {
+  const report = await tiered({
+    1: { retained: [{ topic: 'orders', partition: 3, startOffset: 10, endOffset: 1010 }] },
+  });
+  expect(report.findings?.[0]?.action).toMatch(/the 1000 offsets of orders-3.*--partition 3 --before-offset 1010/);
+});

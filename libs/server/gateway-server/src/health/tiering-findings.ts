@@ -1,6 +1,7 @@
 import { brokerName, topicName } from '@milena/admin-api';
 import type { Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
+import { sizeText } from '@milena/model';
 import { BrokerTiering_State as State } from '@milena/proto/admin/tiered_storage';
 import type { PartitionSummary } from '@milena/proto/broker/remote_storage';
 import type { StorageReport } from '../tiering/tiered-storage';
@@ -14,7 +15,14 @@ const STORE_EFFECTS = [
     'Tiered topics may not shrink on the disks, and records that are only in the store may not be readable.',
   ],
 ] as const;
-const NOT_OWNED: readonly State[] = [State.FOREIGN_OWNER, State.AWAITING_RESTORE, State.OWNER_MISSING];
+const NOT_OWNED: readonly State[] = [
+  State.FOREIGN_OWNER,
+  State.AWAITING_RESTORE,
+  State.OWNER_MISSING,
+  State.DIVERGED,
+  State.NOT_SHARED,
+  State.READ_ONLY,
+];
 
 const SHOW_ERRORS = '`milena cluster tiered-storage` shows the error of each broker.';
 
@@ -25,6 +33,9 @@ export function tieringFindings(image: MetadataImage, reports: readonly StorageR
     ...waitingFindings(reports),
     ...corruptFindings(reports),
     ...uploadFindings(reports),
+    ...pauseFindings(image),
+    ...retainedFindings(reports),
+    ...unexplainedFindings(reports),
     ...deletionFindings(image, reports),
   ];
 }
@@ -46,6 +57,7 @@ export function fullDiskAdvice(image: MetadataImage, findings: readonly Finding[
 
 function storeCode({ state, failure }: StorageReport): Finding['code'] | undefined {
   if (NOT_OWNED.includes(state)) return 'OBJECT_STORE_NOT_OWNED';
+  if (state === State.WAITING) return undefined;
   // Object stores fail a request now and then, so only a failed retry counts.
   return failure !== undefined && failure.atMs !== failure.sinceMs ? 'OBJECT_STORE_UNAVAILABLE' : undefined;
 }
@@ -113,8 +125,9 @@ function corruptFindings(reports: readonly StorageReport[]): readonly Finding[] 
     code: 'REMOTE_OBJECT_CORRUPT',
     problem: `Objects of ${named('topic', topics)} are corrupt or missing in the object store, so their records cannot be read.`,
     action:
-      '`milena topic describe TOPIC` names the objects. Put them back from a copy of the bucket, and check that no ' +
-      'lifecycle rule deletes objects. To give up their records and all older ones, use `milena topic delete-records`.',
+      '`milena topic describe TOPIC` names the objects. `milena topic rebuild-manifest TOPIC` replaces a manifest or a page. ' +
+      'Put other objects back from a copy of the bucket, and check that no lifecycle rule deletes objects. ' +
+      'To give up their records and all older ones, use `milena topic delete-records`.',
     resources,
   }));
 }
@@ -133,6 +146,69 @@ function uploadFindings(reports: readonly StorageReport[]): readonly Finding[] {
       }));
     },
   );
+}
+
+function pauseFindings({ remoteStorage, restore }: MetadataImage): readonly Finding[] {
+  if (remoteStorage?.isRetentionPaused !== true || restore?.isComplete === false) return [];
+  return [
+    {
+      code: 'RETENTION_PAUSED',
+      problem:
+        'A restore or a take-over has paused retention, so tiered topics shrink neither on the disks nor in the object store.',
+      action:
+        'Check the retention of the tiered topics with `milena cluster resume-retention --dry-run`, and then resume it.',
+      resources: [],
+    },
+  ];
+}
+
+function retainedFindings(reports: readonly StorageReport[]): readonly Finding[] {
+  const logs = reports.flatMap(({ retained }) => retained);
+  const [first] = logs.toSorted((left, right) =>
+    left.topic === right.topic ? left.partition - right.partition : left.topic < right.topic ? -1 : 1,
+  );
+  if (first === undefined) return [];
+  const topics = [...new Set(logs.map(({ topic }) => topic))].sort();
+  const { topic, partition, startOffset, endOffset } = first;
+  return [
+    {
+      code: 'REMOTE_LOG_RETAINED',
+      problem: `Tiering is turned off for ${partitionsOf(logs.length, topics)}, but the remote log stays and compaction waits, because a replica is down or lacks records that another one has.`,
+      action: `Start all replicas, and let retention delete those records. To give up the ${endOffset - startOffset} offsets of ${topic}-${partition} now, run \`milena topic delete-records ${topic} --partition ${partition} --before-offset ${endOffset}\`.`,
+      resources: topics.map(topicName),
+    },
+  ];
+}
+
+function unexplainedFindings(reports: readonly StorageReport[]): readonly Finding[] {
+  const sizeOf = (bytesOf: (report: StorageReport) => number): string =>
+    sizeText(reports.reduce((sum, report) => sum + bytesOf(report), 0));
+  const [segments] = merged(reports, (report) => report.unexplained);
+  const topicIds = [...new Set(reports.flatMap(({ unknownTopicIds }) => unknownTopicIds))];
+  const parts = [
+    segments && {
+      problem: `The object store has ${sizeOf((each) => each.unexplainedBytes)} of segments of ${named('topic', segments.topics)} that no manifest refers to, and that may have the only copy of records.`,
+      action:
+        'Copy the segments that have an `.unexplained` object beside them if you need their records. Brokers delete them after `remote.log.unexplained.retention.ms`.',
+    },
+    topicIds.length === 0
+      ? undefined
+      : {
+          problem: `The object store has ${sizeOf((each) => each.unknownBytes)} of partitions that this cluster does not tier, with the ${named('topic id', topicIds)}.`,
+          action:
+            'Brokers never delete the objects of such partitions. Delete `topics/TOPIC-ID/PARTITION/` yourself when you do not need them.',
+        },
+  ].filter((part) => part !== undefined);
+  if (parts.length === 0) return [];
+  const text = (field: 'problem' | 'action'): string => parts.map((part) => part[field]).join(' ');
+  return [
+    {
+      code: 'UNEXPLAINED_OBJECTS',
+      problem: text('problem'),
+      action: text('action'),
+      resources: segments?.resources ?? [],
+    },
+  ];
 }
 
 function deletionFindings(image: MetadataImage, reports: readonly StorageReport[]): readonly Finding[] {

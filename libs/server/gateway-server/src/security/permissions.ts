@@ -74,7 +74,10 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('ExecuteBalance CancelBalance SetReplicationFactor', cluster('ALTER')),
   ...all('DecommissionBroker RecommissionBroker StartBrokerMaintenance EndBrokerMaintenance', cluster('ALTER')),
   ...all('GetBackup', cluster('DESCRIBE')),
-  ...all('CreateBackup', cluster('ALTER')),
+  ...all('CreateBackup TakeOverStore', cluster('ALTER')),
+  // Resumed retention deletes records of any tiered topic, and the response names those topics.
+  ...all('ResumeRetention', both(cluster('ALTER'), cluster('ALTER_CONFIGS'))),
+  ...all('RebuildManifest', both(cluster('ALTER'), topic('DESCRIBE'))),
   // A restore creates topics, configs, quotas, users and ACLs. Its dry run names all topics of another cluster.
   ...all('RestoreCluster', both(cluster('ALTER'), both(cluster('ALTER_CONFIGS'), cluster('CREATE')))),
   // The handlers list only the topics that the caller may describe. As in Kafka, cluster DESCRIBE reveals their names.

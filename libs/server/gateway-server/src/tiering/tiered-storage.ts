@@ -39,6 +39,8 @@ export async function getTieredStorage(
     topicCount: [...image.topics()].filter(({ name }) => isTieredTopic(image, name)).length,
     remoteBytes: BigInt(remoteBytes),
     deletedTopicCount: image.remoteTombstones.size,
+    unexplainedBytes: BigInt(reports.reduce((sum, each) => sum + each.unexplainedBytes + each.unknownBytes, 0)),
+    retentionPaused: image.remoteStorage?.isRetentionPaused === true,
   });
 }
 

@@ -1,8 +1,8 @@
 import type { RemoteLogClient } from '@milena/controller-client';
 import { remoteStorageBroker, type MetadataImage } from '@milena/metadata';
-import type { Uuid } from '@milena/model';
+import { invariant, type Uuid } from '@milena/model';
 import type { ObjectStore, Platform } from '@milena/platform';
-import { parseObjectKey, topicPrefix } from '@milena/remote-log';
+import { parseMarkerKey, parseObjectKey, topicPrefix } from '@milena/remote-log';
 import { FailureStreak } from '../failure-streak';
 import type { LastError } from '../remote-log-status';
 import type { StoreOwnership } from '../store/store-ownership';
@@ -101,13 +101,18 @@ export class DeletedTopics {
 
   /** Returns the number of deleted objects, or an error message. */
   async #deleteAll(topicId: Uuid): Promise<number | string> {
-    const { store, ownership, signal } = this.options;
+    const { store, ownership, signal, image } = this.options;
     let count = 0;
     for (let after: string | undefined, hasMore = true; hasMore;) {
       const page = await store.list(topicPrefix(topicId), after, signal);
       if (!page.ok) return page.error.message;
-      const keys = page.value.objects.map(({ key }) => key).filter((key) => parseObjectKey(key) !== undefined);
+      const keys = page.value.objects
+        .map(({ key }) => key)
+        .filter((key) => (parseObjectKey(key) ?? parseMarkerKey(key)) !== undefined);
       if (keys.length > 0 && !(await ownership.check())) return 'The owner of the object store is not verified.';
+      // A take-over removes the tombstones, because the former owner may still have had the topic.
+      if (!image().remoteTombstones.has(topicId)) break;
+      invariant(image().topicById(topicId) === undefined, 'only a deleted topic has a tombstone', { topicId });
       const deleted = await deleteObjects(store, keys, signal);
       if (!deleted.ok) return deleted.error.message;
       count += keys.length;

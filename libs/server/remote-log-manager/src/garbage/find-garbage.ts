@@ -1,62 +1,137 @@
-import type { RemoteLogState } from '@milena/model';
+import { invariant } from '@milena/model';
 import {
+  listObjects,
   objectKey,
+  parseMarkerKey,
   parseObjectKey,
   partitionPrefix,
+  readLinkedSegments,
   readPage,
   referencedKeys,
+  type Listing,
   type Manifest,
+  type ParsedKey,
   type RemoteAccess,
   type RemoteResult,
 } from '@milena/remote-log';
-import { classifyObject } from './classify-object';
+import { classifyObject, isRedundant, type HeldRecords, type SweepBasis } from './classify-object';
+
+/** A segment that no manifest refers to, and that may have the only copy of records. */
+export interface UnexplainedSegment {
+  readonly name: string;
+  /** Its objects and markers. */
+  readonly keys: readonly string[];
+  readonly sizeBytes: number;
+  /** When a leader first found it, in milliseconds since 1970; undefined if it has no marker yet. */
+  readonly sinceMs: number | undefined;
+}
 
 /** What a listing of a partition's objects found. */
 export interface Sweep {
+  /** The objects that are proved not to hold the only copy of a record. */
   readonly garbage: readonly string[];
+  /** The other unreferenced objects of other owners. They have no records, but may describe the unexplained segments. */
+  readonly ofOtherOwners: readonly string[];
+  readonly unexplained: readonly UnexplainedSegment[];
+  /** See `HeldRecords.isComplete`. */
+  readonly isComplete: boolean;
   /** Whether the leader has written objects that only its next commit can turn into garbage. */
   readonly hasUndecided: boolean;
   /** Whether the manifest was not listed, because it is lost or a later commit has replaced it. */
   readonly lacksManifest: boolean;
 }
 
-/** A committed state, its manifest unless the remote log is empty, and the epoch of the leader that has seen it. */
-export interface CommittedLog {
-  readonly leaderEpoch: number;
-  readonly state: RemoteLogState;
+/** A committed remote log, as the leader of its partition sees it. */
+export interface CommittedLog extends SweepBasis {
+  /** Undefined if the remote log is empty. */
   readonly manifest: Manifest | undefined;
+  /** The objects whose deletion has already been decided. */
+  readonly queuedKeys: ReadonlySet<string>;
+  /** The names of this leader's own failed uploads, which it has read from its log. */
+  readonly failedNames: ReadonlySet<string>;
+  /** Returns what the leader's log has now. Its `isComplete` need not consider the objects. */
+  readonly held: () => HeldRecords;
 }
 
 /**
- * Lists the objects of a partition and returns those that no commit can refer to. Later commits do not invalidate the
- * result. Keys that Milena does not write are ignored.
+ * Lists the objects of a partition, and sorts out those that the manifest does not refer to. Later commits do not
+ * invalidate the result. Keys that Milena does not write are ignored.
  */
-export async function findGarbage(
-  access: RemoteAccess,
-  { leaderEpoch, state, manifest }: CommittedLog,
-): Promise<RemoteResult<Sweep>> {
-  const referenced =
-    manifest === undefined ? undefined : await referencedKeys(manifest, (page) => readPage(access, page));
+export async function findGarbage(access: RemoteAccess, log: CommittedLog): Promise<RemoteResult<Sweep>> {
+  const { manifest } = log;
+  const referenced = manifest && (await referencedKeys(manifest, (page) => readPage(access, page)));
   if (referenced?.ok === false) return referenced;
   const live = new Set(referenced?.value);
-  const sweep = { garbage: [] as string[], hasUndecided: false, lacksManifest: manifest !== undefined };
-  const manifestKey = objectKey(access.partition, state.manifest, 'manifest');
-  for (let after: string | undefined, hasMore = true; hasMore;) {
-    const page = await access.store.list(partitionPrefix(access.partition), after, access.signal);
-    if (!page.ok) return page;
-    for (const { key } of page.value.objects) {
-      if (key === manifestKey) sweep.lacksManifest = false;
-      const parsed = live.has(key) ? undefined : parseObjectKey(key);
-      const kind = parsed === undefined ? undefined : classifyObject(parsed, { leaderEpoch, version: state.version });
-      if (kind === 'garbage') sweep.garbage.push(key);
-      if (kind === 'undecided') sweep.hasUndecided = true;
-      if (kind === 'lost-commit') {
-        const message = `The object ${key} is newer than version ${state.version} in the metadata log, which has lost commits. No unreferenced object of the partition is deleted.`;
-        return { ok: false, error: { kind: 'corrupt', message } };
-      }
-    }
-    after = page.value.objects.at(-1)?.key ?? after;
-    ({ hasMore } = page.value);
+  const listed = await listObjects(access, partitionPrefix(access.partition));
+  if (!listed.ok) return listed;
+  const listing = listed.value;
+  const unreferenced = [...listing.keys()].filter((key) => !live.has(key) && !log.queuedKeys.has(key));
+  const objects = unreferenced.flatMap((key) => parseObjectKey(key) ?? []);
+  const ofKind = (kind: ReturnType<typeof classifyObject>): ParsedKey[] =>
+    objects.filter((object) => classifyObject(object, log) === kind);
+  const abandoned = ofKind('abandoned');
+  const foreign = ofKind('other-owner');
+  const indexed = abandoned.filter(
+    ({ kind, name }) => kind === 'log' && listing.has(objectKey(access.partition, name, 'index')),
+  );
+  const segments = await readLinkedSegments(
+    access,
+    listing,
+    indexed.map(({ name }) => name),
+  );
+  if (!segments.ok) return segments;
+  const held = log.held();
+  const isComplete = held.isComplete && [...live].every((key) => listing.has(key));
+  const isProved = (object: ParsedKey): boolean => {
+    // No commit precedes the index, so this is an interrupted upload, whose records are still in the log.
+    if (!listing.has(objectKey(object, object.name, 'index')) || log.failedNames.has(object.name)) return isComplete;
+    const segment = segments.value.get(object.name);
+    return segment !== undefined && isRedundant(segment, { ...held, isComplete });
+  };
+  const markers = markersByName(unreferenced);
+  // A marked segment stays unexplained: a log that has grown since may have other records at its offsets.
+  const unexplained = [
+    ...foreign.filter(({ kind }) => kind === 'log'),
+    ...abandoned.filter((object) => object.kind === 'log' && (markers.has(object.name) || !isProved(object))),
+  ].map((object) => describe(object, listing, markers.get(object.name) ?? []));
+  const retained = new Set(unexplained.flatMap(({ keys }) => keys));
+  const isListing = ({ kind }: ParsedKey): boolean => kind === 'manifest' || kind === 'page';
+  const keysOf = (some: readonly ParsedKey[]): string[] =>
+    some.map((object) => objectKey(object, object.name, object.kind)).filter((key) => !retained.has(key));
+  const garbage = [
+    ...keysOf(abandoned.filter((object) => isComplete || !isListing(object))),
+    ...[...markers.values()].flat().filter((key) => !retained.has(key)),
+  ];
+  invariant(
+    garbage.every((key) => !live.has(key)),
+    'a committed object is never garbage',
+    access.partition,
+  );
+  const lacksManifest = manifest !== undefined && !listing.has(objectKey(manifest, manifest.name, 'manifest'));
+  const hasUndecided = ofKind('undecided').length > 0;
+  return {
+    ok: true,
+    value: { garbage, ofOtherOwners: keysOf(foreign), unexplained, isComplete, hasUndecided, lacksManifest },
+  };
+}
+
+function markersByName(keys: readonly string[]): ReadonlyMap<string, readonly string[]> {
+  const markers = new Map<string, readonly string[]>();
+  for (const key of keys) {
+    const name = parseMarkerKey(key)?.name;
+    if (name !== undefined) markers.set(name, [...(markers.get(name) ?? []), key]);
   }
-  return { ok: true, value: sweep };
+  return markers;
+}
+
+function describe(segment: ParsedKey, listing: Listing, markers: readonly string[]): UnexplainedSegment {
+  const { name } = segment;
+  const objects = [objectKey(segment, name, 'log'), objectKey(segment, name, 'index')];
+  const times = markers.flatMap((key) => parseMarkerKey(key)?.sinceMs ?? []);
+  return {
+    name,
+    keys: [...objects, ...markers],
+    sizeBytes: objects.reduce((sum, key) => sum + (listing.get(key) ?? 0), 0),
+    sinceMs: times.length === 0 ? undefined : Math.max(...times),
+  };
 }

@@ -14,6 +14,7 @@ export interface UploadFacts {
   readonly lastFailure: LocalRetentionReason | undefined;
   readonly isUploading: boolean;
   readonly isRateLimited: boolean;
+  readonly isRetentionPaused: boolean;
   /** Whether the local log still has records that are uploaded. */
   readonly hasUploadedSegment: boolean;
 }
@@ -21,12 +22,16 @@ export interface UploadFacts {
 /** Returns the one reason that an operator should look at first. It stays the same while an upload is retried. */
 export function localRetentionReason(facts: UploadFacts): LocalRetentionReason {
   const { blocker, ownership, storeFailure, lastFailure } = facts;
-  if (ownership.state === 'owner-missing') return 'owner-missing';
-  if (ownership.state === 'foreign-owner' || ownership.state === 'awaiting-restore') return 'foreign-owner';
-  if (blocker === 'active-segment' && facts.hasUploadedSegment) return 'within-local-retention';
+  const { state } = ownership;
+  if (state === 'owner-missing' || state === 'diverged' || state === 'not-shared' || state === 'read-only')
+    return state;
+  if (state === 'foreign-owner' || state === 'awaiting-restore') return 'foreign-owner';
+  if (blocker === 'active-segment' && facts.hasUploadedSegment)
+    return facts.isRetentionPaused ? 'retention-paused' : 'within-local-retention';
   if (blocker !== undefined) return blocker;
-  if (ownership.state === 'unverified') return `store-${storeFailure ?? 'unreachable'}`;
+  if (state === 'unverified') return `store-${storeFailure ?? 'unreachable'}`;
   if (lastFailure !== undefined && lastFailure !== 'queued') return lastFailure;
+  if (storeFailure !== undefined) return `store-${storeFailure}`;
   if (facts.isUploading) return facts.isRateLimited ? 'rate-limited' : 'uploading';
-  return storeFailure === undefined ? 'queued' : `store-${storeFailure}`;
+  return 'queued';
 }

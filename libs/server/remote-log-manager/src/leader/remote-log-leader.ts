@@ -1,8 +1,18 @@
-import { emptyRemoteLog, hasRemoteRecords, maxOffset, type RemoteLogState } from '@milena/model';
+import {
+  emptyRemoteLog,
+  failure,
+  hasRemoteRecords,
+  maxOffset,
+  success,
+  topicPartitionName,
+  type Offset,
+  type RemoteLogState,
+  type Result,
+} from '@milena/model';
 import type { Timer } from '@milena/platform';
 import { isObjectLost, putManifest, readManifest, type Manifest } from '@milena/remote-log';
 import type { Partition } from '@milena/replica-manager';
-import type { RemotePartitionStatus } from '../remote-log-status';
+import type { ManifestRebuild, RemotePartitionStatus } from '../remote-log-status';
 import type { TaskQueue } from '../task-queue';
 import { Attempts, remoteFailure, type AttemptFailure } from './attempts';
 import { BacklogAge } from './backlog-age';
@@ -11,8 +21,11 @@ import { GarbageCollector } from './garbage-collector';
 import type { BrokerContext, LeaderContext } from './leader-context';
 import { localRetentionReason } from './local-retention-reason';
 import { ManifestCache, type SegmentTotals } from './manifest-cache';
+import { rebuildManifest } from './rebuild-manifest';
 import { RemoteLogWriter } from './remote-log-writer';
-import { retainedStart, stateWithStart } from './remote-retention';
+import { retainedStart, stateWithStart, type RetentionInput } from './remote-retention';
+
+const NO_LIMITS = { retentionMs: undefined, retentionBytes: undefined };
 
 /** The queues in which the leaders of a broker wait for their turn at the store. */
 export interface LeaderQueues {
@@ -39,6 +52,10 @@ export class RemoteLogLeader {
   readonly #backlogAge = new BacklogAge();
   #retry: Timer | undefined;
   #isManifestSuspect = false;
+  /** The last manifest of a remote log that this leader has emptied, until its objects are queued for deletion. */
+  #emptied: Manifest | undefined;
+  /** When this leader first saw that tiering is turned off and the remote log has records, on the monotonic clock. */
+  #turnedOffMs: number | undefined;
 
   constructor(
     broker: BrokerContext,
@@ -47,7 +64,7 @@ export class RemoteLogLeader {
   ) {
     this.leaderEpoch = partition.leader.leaderEpoch;
     const remotePartition = { topicId: partition.topicId, partition: partition.topicPartition.partition };
-    const access = { store: broker.store, partition: remotePartition, signal: this.#abort.signal };
+    const access = { store: broker.retryingStore, partition: remotePartition, signal: this.#abort.signal };
     const context = { ...broker, partition, leaderEpoch: this.leaderEpoch, access };
     this.#context = context;
     this.#committer = new Committer(context);
@@ -66,6 +83,9 @@ export class RemoteLogLeader {
     this.#committer.wake();
     this.#retry?.cancel();
     this.#noteWaiting();
+    const { settings, tiering } = this.partition;
+    const isTurnedOff = settings.tiering === undefined && hasRemoteRecords(tiering.committed);
+    this.#turnedOffMs = isTurnedOff ? (this.#turnedOffMs ?? this.#context.platform.clock.monotonicMs()) : undefined;
     const backoffsMs: number[] = [];
     const isReady = ({ backoffMs }: Attempts): boolean => {
       if (backoffMs > 0) backoffsMs.push(backoffMs);
@@ -110,6 +130,22 @@ export class RemoteLogLeader {
     this.#isManifestSuspect = true;
   }
 
+  /** Makes a sweep due soon. */
+  suspectGarbage(): void {
+    this.#garbage.suspectGarbage();
+  }
+
+  /** Rebuilds the manifest from the segments; see `rebuildManifest`. */
+  async rebuildManifest(validateOnly: boolean): Promise<Result<ManifestRebuild>> {
+    const rebuilt = await rebuildManifest(
+      this.#context,
+      { committer: this.#committer, garbage: this.#garbage },
+      validateOnly,
+    );
+    this.poll();
+    return rebuilt;
+  }
+
   /** Ends the leadership: cancels the requests in flight, and makes no further one. */
   close(): void {
     this.#abort.abort();
@@ -124,12 +160,13 @@ export class RemoteLogLeader {
     const { tiering, log, topicPartition } = this.partition;
     const { uploadBlocker: blocker, committed: state, backlog } = tiering;
     if (blocker === 'not-leader') return undefined;
-    const { ownership, store, throttle } = this.#context;
+    const { ownership, store, throttle, storage } = this.#context;
     const { attempts: commits } = this.#committer;
     const reason = localRetentionReason({
       blocker,
       ownership,
-      storeFailure: store.failure?.state,
+      storeFailure: ownership.mayWrite ? store.uploadFailure : store.failure?.state,
+      isRetentionPaused: storage().isRetentionPaused,
       lastFailure: commits.reason ?? this.#uploads.reason,
       isUploading: this.#running.upload,
       isRateLimited: throttle.isRateLimited,
@@ -159,6 +196,35 @@ export class RemoteLogLeader {
     return { sizeBytes: queued.sizeBytes + sizeBytes, segmentCount: queued.segmentCount + segmentCount };
   }
 
+  /** The segments that no manifest refers to, and that may have the only copy of records. */
+  get unexplained(): SegmentTotals {
+    return this.#garbage.unexplained;
+  }
+
+  /** The offsets for which the remote log stays although tiering is off, because a replica lacks them or has not reported. */
+  get retainedOffsets(): { readonly from: Offset; readonly before: Offset } | undefined {
+    const { committed, finalLocalStarts } = this.partition.tiering;
+    const { platform, taskIntervalMs } = this.#context;
+    const waitedMs = platform.clock.monotonicMs() - (this.#turnedOffMs ?? Infinity);
+    if (committed === undefined || !hasRemoteRecords(committed) || waitedMs < 2 * taskIntervalMs) return undefined;
+    return { from: committed.startOffset, before: finalLocalStarts?.highest ?? committed.endOffset };
+  }
+
+  /** Counts the offsets that total retention would delete at least, if it applied now. Fails if the manifest is unreadable. */
+  async countExpiredOffsets(): Promise<Result<number>> {
+    const { tiering, log, topicPartition } = this.partition;
+    const state = tiering.committed;
+    if (state === undefined) return success(0);
+    const manifest = await this.#manifests.load(state);
+    const page = manifest.ok ? await this.#manifests.loadOldestPage(state) : manifest;
+    if (page.ok) return success(this.#startAfter(state, log.config) - this.#startAfter(state, NO_LIMITS));
+    const advice = isObjectLost(page.error) ? ' Run `milena topic rebuild-manifest` first.' : '';
+    return failure(
+      'KAFKA_STORAGE_ERROR',
+      `Cannot read the manifest of ${topicPartitionName(topicPartition)}: ${page.error.message}${advice}`,
+    );
+  }
+
   #noteWaiting(): number | undefined {
     const { uploadOffset, backlog } = this.partition.tiering;
     const log = { hasBacklog: backlog.closedSegments > 0, uploadOffset, endOffset: this.partition.log.logEndOffset };
@@ -176,12 +242,18 @@ export class RemoteLogLeader {
   #isCleanupDue(): boolean {
     const state = this.partition.tiering.committed;
     if (state === undefined || !this.#mayUseStore) return false;
-    return this.#isSweepDue || this.#isManifestSuspect || this.#manifests.lacksParts(state) || this.#isTrimDue(state);
+    return (
+      this.#emptied !== undefined ||
+      this.#isSweepDue ||
+      this.#isManifestSuspect ||
+      this.#manifests.lacksParts(state) ||
+      this.#isTrimDue(state)
+    );
   }
 
-  /** If the metadata log has lost one commit, its objects look like garbage, and may have the records of the gap. */
+  /** A log that does not continue the remote log can explain no object. */
   get #isSweepDue(): boolean {
-    return this.#garbage.isSweepDue && !this.partition.tiering.hasGap;
+    return this.#garbage.isSweepDue && this.partition.role.kind === 'leader' && !this.#running.commit;
   }
 
   /** An upload drops the expired segments too, and a cleanup must not wait for its turn behind one. */
@@ -190,6 +262,10 @@ export class RemoteLogLeader {
   }
 
   async #cleanUp(state: RemoteLogState): Promise<AttemptFailure | undefined> {
+    const emptied = this.#emptied;
+    const emptiedFailure = emptied && (await this.#garbage.emptied(state, emptied));
+    if (emptiedFailure !== undefined) return emptiedFailure;
+    if (this.#emptied === emptied) this.#emptied = undefined;
     const manifest = await this.#manifests.load(state);
     if (!manifest.ok) return remoteFailure(manifest.error);
     if (this.#isManifestSuspect) {
@@ -202,7 +278,7 @@ export class RemoteLogLeader {
       ? await this.#committer.inTurn(() => this.#writer.trimManifest())
       : undefined;
     // The pages of a replaced manifest may be gone, so the next cleanup sweeps.
-    const isCurrent = this.partition.tiering.committed?.manifest === state.manifest;
+    const isCurrent = this.partition.tiering.committed?.manifest === state.manifest && this.#emptied === undefined;
     const sweepFailure = isCurrent && this.#isSweepDue ? await this.#garbage.sweep(state, manifest.value) : undefined;
     return page.ok ? (trimFailure ?? sweepFailure) : remoteFailure(page.error);
   }
@@ -224,26 +300,37 @@ export class RemoteLogLeader {
 
   /** Returns the state to commit next, if the leader has one that needs no object. */
   #stateWithoutStore(): RemoteLogState | undefined {
-    const { tiering, settings, log, role } = this.partition;
+    const { tiering, log, role } = this.partition;
     const state = tiering.committed;
     if (state === undefined) return undefined;
-    const isEmpty = !hasRemoteRecords(state);
-    // Tiering was turned off with remote.log.delete.on.disable. The records that are still local stay.
-    if (settings.tiering === undefined && !isEmpty)
-      return emptyRemoteLog(state.version + 1, maxOffset(state.startOffset, log.localLogStartOffset));
     // The offsets and the size of a log that does not continue the remote log say nothing about it.
-    if (!isEmpty && role.kind === 'leader') {
-      const ranges = this.#manifests.ranges(state);
-      const start = retainedStart({
-        ...log.config,
-        ranges,
-        logStartOffset: maxOffset(state.startOffset, log.logStartOffset),
-        localOnlyBytes: tiering.backlog.bytes,
-        nowMs: this.#context.platform.clock.wallMs(),
-      });
-      if (start > state.startOffset) return stateWithStart(state, ranges, start);
+    if (hasRemoteRecords(state) && role.kind === 'leader') {
+      // After tiering is turned off, the remote log stays for as long as one replica lacks records that another has.
+      const { lowest = state.startOffset, highest = Infinity } = tiering.finalLocalStarts ?? {};
+      const start = maxOffset(
+        lowest,
+        this.#startAfter(state, this.#context.mayApplyRetention() ? log.config : NO_LIMITS),
+      );
+      if (highest <= start) return emptyRemoteLog(state.version + 1, start);
+      if (start > state.startOffset) return stateWithStart(state, this.#manifests.ranges(state), start);
     }
     return state.version < this.#garbage.undecidedVersion ? { ...state, version: state.version + 1 } : undefined;
+  }
+
+  /** Returns the log start offset after a retention with these limits. */
+  #startAfter(
+    state: RemoteLogState,
+    { retentionMs, retentionBytes }: Pick<RetentionInput, 'retentionMs' | 'retentionBytes'>,
+  ): Offset {
+    const { tiering, log } = this.partition;
+    return retainedStart({
+      retentionMs,
+      retentionBytes,
+      ranges: this.#manifests.ranges(state),
+      logStartOffset: maxOffset(state.startOffset, log.logStartOffset),
+      localOnlyBytes: tiering.backlog.bytes,
+      nowMs: this.#context.platform.clock.wallMs(),
+    });
   }
 
   async #commit(): Promise<void> {
@@ -252,8 +339,12 @@ export class RemoteLogLeader {
       const { committed } = this.partition.tiering;
       const next = this.#abort.signal.aborted ? undefined : this.#stateWithoutStore();
       if (next === undefined) return;
-      await this.#committer.commit(next, undefined);
-      if (next.manifest !== committed?.manifest) this.#garbage.suspectGarbage();
+      const manifest = committed && this.#manifests.cached(committed);
+      const failure = await this.#committer.commit(next, undefined);
+      if (next.manifest === committed?.manifest) return;
+      this.#garbage.suspectGarbage();
+      // What a cluster drops while it only reads the store may still be needed by the owner.
+      if (failure === undefined && this.#context.ownership.wasOwned) this.#emptied = manifest;
     });
     this.#running.commit = false;
     this.poll();

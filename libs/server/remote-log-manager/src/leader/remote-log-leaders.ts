@@ -1,4 +1,3 @@
-import type { EffectiveServerConfig } from '@milena/config-schema';
 import { TimeSlicer, Waiters } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import { FailureStreak } from '../failure-streak';
@@ -13,13 +12,13 @@ export class RemoteLogLeaders {
   readonly #due = new Set<Partition>();
   readonly #queues: LeaderQueues;
   readonly #backoffs = new Waiters();
+  /** The partitions whose leadership this broker is handing over, or has handed over, because of a gap. */
+  readonly #resigned = new WeakSet<Partition>();
   #isPolling = false;
   #isClosed = false;
 
-  constructor(
-    private readonly context: BrokerContext,
-    server: () => EffectiveServerConfig,
-  ) {
+  constructor(private readonly context: BrokerContext) {
+    const { server } = context;
     this.#queues = {
       uploads: new TaskQueue(
         this.#withBackoff((leader) => leader.upload()),
@@ -48,6 +47,7 @@ export class RemoteLogLeaders {
     const known = this.#leaders.get(partition);
     if (known !== undefined && (!isWanted || known.leaderEpoch !== leader.leaderEpoch)) this.removed(partition);
     if (!isWanted) return;
+    if (role.kind === 'leader' && tiering.remoteLog !== undefined && tiering.hasGap) void this.#resignOnce(partition);
     if (!this.#leaders.has(partition))
       this.#leaders.set(partition, new RemoteLogLeader(this.context, partition, this.#queues));
     this.#due.add(partition);
@@ -63,6 +63,14 @@ export class RemoteLogLeaders {
     this.#isClosed = true;
     for (const partition of this.#leaders.keys()) this.removed(partition);
     this.#backoffs.wake();
+  }
+
+  /** Another replica may have the records that this one lacks. If none has, they must not pass the leadership around. */
+  async #resignOnce(partition: Partition): Promise<void> {
+    if (this.#resigned.has(partition)) return;
+    this.#resigned.add(partition);
+    await Promise.resolve();
+    if (!(await this.context.resign(partition))) this.#resigned.delete(partition);
   }
 
   async #pollDue(): Promise<void> {

@@ -1,4 +1,4 @@
-import { emptyRemoteLog, maxOffset, type ErrorName, type RemoteLogState } from '@milena/model';
+import { emptyRemoteLog, maxOffset, REMOTE_LOG_VERSION_STEP, type ErrorName, type RemoteLogState } from '@milena/model';
 import { noTracer, type Span } from '@milena/platform';
 import { newObjectName, stateOfManifest, writeManifest, writeSegment, type RemoteSegment } from '@milena/remote-log';
 import { partitionAttributes } from '@milena/replica-manager';
@@ -29,12 +29,15 @@ export class RemoteLogWriter {
 
   /** Uploads and commits the next segment, if one is due. */
   async uploadNext(): Promise<AttemptFailure | undefined> {
-    const { partition, traffic } = this.context;
+    const { partition, traffic, storage } = this.context;
     const { tiering, topicPartition } = partition;
     const state = tiering.committed;
     // Only a state makes the deletion of the topic leave a tombstone, so it must precede the first object.
-    if (state === undefined)
-      return this.parts.committer.commit(emptyRemoteLog(1, partition.log.logStartOffset), undefined);
+    if (state === undefined) {
+      // A former owner of the store may have uploaded this partition.
+      const version = storage().generation * REMOTE_LOG_VERSION_STEP + 1;
+      return this.parts.committer.commit(emptyRemoteLog(version, partition.log.logStartOffset), undefined);
+    }
     const source = await tiering.nextUpload();
     if (!source.ok) return { reason: sourceReason(source.error.code), message: source.error.message };
     if (source.value === undefined) return { reason: 'queued', message: 'The segment to upload has changed.' };
@@ -51,12 +54,7 @@ export class RemoteLogWriter {
   async trimManifest(): Promise<AttemptFailure | undefined> {
     const state = this.context.partition.tiering.committed;
     if (state === undefined || !this.parts.manifests.isStale(state)) return undefined;
-    return this.#commitManifest(state, { name: this.#nameAfter(state), added: undefined });
-  }
-
-  #nameAfter({ version }: RemoteLogState): string {
-    const { leaderEpoch, platform } = this.context;
-    return newObjectName({ version: version + 1, leaderEpoch }, platform.random);
+    return this.#commitManifest(state, { name: nameAfter(this.context, state), added: undefined });
   }
 
   async #uploadTraced(state: RemoteLogState, source: UploadSource): Promise<AttemptFailure | undefined> {
@@ -78,12 +76,18 @@ export class RemoteLogWriter {
     // If the manifest cannot be read, the upload cannot be committed.
     const previous = await this.parts.manifests.load(state);
     if (!previous.ok) return remoteFailure(previous.error);
-    const name = this.#nameAfter(state);
+    const name = nameAfter(this.context, state);
     const { isBlocking } = this.parts;
     const pacer = throttle.pacer({ backlogBytes: partition.tiering.backlog.closedBytes, isBlocking });
-    const written = await writeSegment(access, { name, source, chunkBytes: limits.remoteChunkBytes, pacer });
+    const written = await writeSegment(access, {
+      name,
+      previous: previous.value?.segments.at(-1)?.name ?? '',
+      source,
+      chunkBytes: limits.remoteChunkBytes,
+      pacer,
+    });
     if (!written.ok) {
-      this.parts.garbage.suspectGarbage();
+      this.parts.garbage.uploadFailed(name);
       if ('error' in written) return remoteFailure(written.error);
       return { reason: sourceReason(written.sourceError.code), message: written.sourceError.message };
     }
@@ -100,10 +104,12 @@ export class RemoteLogWriter {
     state: RemoteLogState,
     change: { readonly name: string; readonly added: RemoteSegment | undefined; readonly span?: Span },
   ): Promise<AttemptFailure | undefined> {
-    const { access, limits, partition, ownership } = this.context;
+    const { limits, partition, ownership, store } = this.context;
     const { committer, manifests, garbage } = this.parts;
     const failed = (failure: AttemptFailure): AttemptFailure => (garbage.suspectGarbage(), failure);
     const { name, added, span } = change;
+    // Other commits wait for this turn, so only an upload is worth repeating requests for.
+    const access = added === undefined ? { ...this.context.access, store } : this.context.access;
     const previous = await manifests.load(state);
     if (!previous.ok) return failed(remoteFailure(previous.error));
     const expired = manifests.expired(state);
@@ -126,11 +132,17 @@ export class RemoteLogWriter {
     span?.addEvent('manifest written and verified');
     const { manifest, replacedKeys } = written.value;
     manifests.proposed(manifest);
-    const failure = await committer.commit(stateOfManifest(manifest), added?.baseOffset);
+    const next = stateOfManifest(manifest);
+    const failure = await committer.commit(next, added?.baseOffset);
     if (failure !== undefined) return failed(failure);
-    garbage.replaced(replacedKeys, expired);
+    garbage.replaced(next, replacedKeys, expired);
     return undefined;
   }
+}
+
+/** Returns a new name for an object of the commit that follows `state`. */
+export function nameAfter({ leaderEpoch, platform, storage }: LeaderContext, { version }: RemoteLogState): string {
+  return newObjectName({ version: version + 1, leaderEpoch, ownerTag: storage().ownerTag }, platform.random);
 }
 
 /** A segment that retention has deleted meanwhile is no reason for alarm: the next attempt takes the next segment. */

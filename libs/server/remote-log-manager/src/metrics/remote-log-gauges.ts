@@ -36,6 +36,8 @@ const SUMS: readonly (readonly [name: string, read: ReadLeader, help: string])[]
 interface GaugeSources {
   readonly leaders: () => Iterable<RemoteLogLeader>;
   readonly storeStatus: () => StoreStatus;
+  readonly unexplainedBytes: () => number;
+  readonly isRetentionPaused: () => boolean;
 }
 
 /** Registers the gauges of tiered storage. They are computed at each scrape, so they move while the store is down. */
@@ -72,6 +74,16 @@ export function registerRemoteLogGauges(
   meter.gauge(
     'milena_remote_store_available',
     '1 if the object store belongs to this cluster and its last requests succeeded, else 0.',
-    () => (sources.storeStatus().state === 'available' ? 1 : 0),
+    () => (['available', 'waiting'].includes(sources.storeStatus().state) ? 1 : 0),
+  );
+  meter.gauge(
+    'milena_remote_unexplained_bytes',
+    'Bytes of objects that no manifest refers to, and that stay because they may have the only copy of records.',
+    sources.unexplainedBytes,
+  );
+  meter.gauge(
+    'milena_remote_retention_paused',
+    '1 from a restore or a take-over until an operator resumes retention, else 0.',
+    () => Number(sources.isRetentionPaused()),
   );
 }

@@ -50,6 +50,11 @@ export class ObservedStore implements ObjectStore {
     return newest === undefined ? undefined : { state: newest.state, lastError: newest.streak.lastError };
   }
 
+  /** Like `failure`, but for the requests that an upload makes. A store may deny only deletions. */
+  get uploadFailure(): FailingState | undefined {
+    return [...this.#failing].findLast(([operation]) => operation === 'put' || operation === 'get')?.[1].state;
+  }
+
   put(
     key: string,
     body: Uint8Array | ObjectBody,

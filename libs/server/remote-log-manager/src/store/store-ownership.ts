@@ -1,78 +1,86 @@
 import type { RemoteLogClient } from '@milena/controller-client';
-import type { MetadataImage } from '@milena/metadata';
-import { failure, hasRemoteRecords, randomUuid, success, type Result } from '@milena/model';
-import {
-  clipAttribute,
-  SerialQueue,
-  type ObjectStore,
-  type Platform,
-  type StoreResult,
-  type Timer,
-} from '@milena/platform';
+import type { MetadataDelta } from '@milena/metadata';
+import { failure, randomUuid, success, type Result } from '@milena/model';
+import { clipAttribute, SerialQueue, Waiters, type Platform, type StoreResult, type Timer } from '@milena/platform';
 import { BACKUP_PREFIX, TOPICS_PREFIX } from '@milena/remote-log';
 import { FailureStreak } from '../failure-streak';
-import type { LastError, StoreState } from '../remote-log-status';
+import type { LastError } from '../remote-log-status';
+import type { BrokerProofsOptions } from './broker-proofs';
+import { HeartbeatWatch } from './heartbeat-watch';
 import { OWNER_BYTES_MAX, OWNER_KEY, ownerText, parseOwner, type Owner } from './owner-object';
+import { hasAnyRemoteRecords, StoreHistory } from './store-history';
+import { OWNED, unverified, type Ownership, type Verdict } from './verdict';
 
 const TAKE_OVER_ADVICE = 'Run milena restore --take-over to take it over.';
+/** A broker that has just started needs a moment to write its proof. Until then, a missing one is not reported. */
+const PROOF_WAIT_MS = 10_000;
+/** In these states the uploaded records may be gone or belong to another cluster. */
+const DISOWNED: readonly Ownership[] = ['foreign-owner', 'awaiting-restore', 'owner-missing', 'diverged', 'read-only'];
 
-/** What the last check of the owner object found. `unverified` also means that the last check failed. */
-export type Ownership =
-  'owned' | Extract<StoreState, 'unverified' | 'foreign-owner' | 'awaiting-restore' | 'owner-missing'>;
-
-interface Verdict {
-  readonly ownership: Ownership;
-  /** Why the broker may not write; empty if it may. */
-  readonly message: string;
-}
-
-export interface StoreOwnershipOptions {
+export interface StoreOwnershipOptions extends BrokerProofsOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger'>;
-  readonly store: ObjectStore;
   readonly clusterId: string;
   /** Whether `remote.log.restore.url` is the URL of `store`, so that a foreign owner is expected. */
   readonly isRestoreSource: boolean;
-  readonly checkIntervalMs: number;
-  readonly image: () => MetadataImage;
-  readonly controller: Pick<RemoteLogClient, 'claimStorageId'>;
-  readonly signal: AbortSignal;
+  /** `remote.log.storage.read.only`. */
+  readonly isReadOnly: boolean;
+  /** The interval between two checks, and between two heartbeats. */
+  readonly intervalMs: number;
+  readonly controller: Pick<RemoteLogClient, 'claimStorageId' | 'updateStorage'>;
   /** Called when `state` has changed. */
   readonly onChanged: () => void;
 }
 
 /**
  * Decides whether this broker may write to the object store and delete from it: only while the owner object has the
- * storage id of its cluster (decision 86). The first broker creates that object.
+ * storage id of its cluster (decision 86), and `StoreHistory` agrees. The first broker creates that object.
  */
 export class StoreOwnership {
   #state: Ownership = 'unverified';
-  #isDisowned = false;
+  /** The state after the last check that did not fail. */
+  #settled: Ownership | undefined;
+  #notSharedSinceMs: number | undefined;
   readonly #failures: FailureStreak;
+  readonly #watch: HeartbeatWatch;
+  readonly #history: StoreHistory;
   /** Checks and take-overs run one after another. */
   readonly #ownerAccesses = new SerialQueue();
+  readonly #changed = new Waiters();
   #nextCheck: Promise<boolean> | undefined;
   #timer: Timer | undefined;
 
   constructor(private readonly options: StoreOwnershipOptions) {
     this.#failures = new FailureStreak(options.platform);
-    options.signal.addEventListener('abort', () => this.#timer?.cancel());
+    this.#watch = new HeartbeatWatch(options);
+    this.#history = new StoreHistory({ ...options, watch: this.#watch });
+    options.signal.addEventListener('abort', () => {
+      this.#timer?.cancel();
+      this.#changed.wake();
+    });
   }
 
   get state(): Ownership {
     return this.#state;
   }
 
-  /** Whether the last check found this cluster to be the owner. It is at most one interval and one request old. */
+  /** Whether the last check found this cluster to be the owner. It is at most one interval and one check old. */
   get mayWrite(): boolean {
     return this.#state === 'owned' && !this.options.signal.aborted;
   }
 
-  /**
-   * Whether the last check that reached the store found another owner or none. The uploaded records may then be gone,
-   * so that the local segments are their only copies.
-   */
+  /** Whether the last check that reached the store found this cluster to be the owner. An outage does not change it. */
+  get wasOwned(): boolean {
+    return this.#settled === 'owned';
+  }
+
+  /** Whether the last check that reached the store found another owner, another history or none. */
   get isDisowned(): boolean {
-    return this.#isDisowned;
+    return this.#settled !== undefined && DISOWNED.includes(this.#settled);
+  }
+
+  /** Whether every check has failed, and there has been one. */
+  get isUnreachable(): boolean {
+    return this.#settled === undefined && this.lastError !== undefined;
   }
 
   /** Why the broker may not write; undefined if it may, or before the first check has ended. */
@@ -80,7 +88,7 @@ export class StoreOwnership {
     return this.#failures.lastError;
   }
 
-  /** Reads the owner object with a request that begins after this call, and resolves to `mayWrite`. Checks then repeat. */
+  /** Checks the store with requests that begin after this call, and resolves to `mayWrite`. Checks then repeat. */
   check(): Promise<boolean> {
     this.#nextCheck ??= this.#ownerAccesses.run(async () => {
       this.#nextCheck = undefined;
@@ -90,30 +98,82 @@ export class StoreOwnership {
     return this.#nextCheck;
   }
 
+  /** Like `check`, but first lets the state `waiting` end, which takes at most a few intervals. */
+  async checkAfterWait(): Promise<boolean> {
+    const { platform, intervalMs, signal } = this.options;
+    await this.check();
+    let isWoken = true;
+    while (isWoken && this.#state === 'waiting' && !signal.aborted)
+      isWoken = await this.#changed.wait(platform.timers, PROOF_WAIT_MS + 3 * intervalMs);
+    return this.mayWrite;
+  }
+
+  /** Stops writing at once if a broker has joined, and checks again if the metadata may have removed an obstacle. */
+  apply(delta: MetadataDelta): void {
+    const notShared = this.wasOwned && delta.changedBrokers.size > 0 ? this.#history.notShared : undefined;
+    if (notShared !== undefined) this.#record(notShared);
+    const isChanged = (['features', 'restore', 'remoteStorage'] as const).some((part) => delta.hasChanged(part));
+    if ((isChanged || delta.changedBrokers.size > 0) && !this.mayWrite) void this.check();
+  }
+
+  /** Fails with POLICY_VIOLATION if the cluster in the owner object, or a copy of it, still writes heartbeats. */
+  async checkOwnerStopped(): Promise<Result<void>> {
+    const { store, signal, isReadOnly, image } = this.options;
+    if (isReadOnly) return failure('POLICY_VIOLATION', this.#readOnly().message);
+    const stored = await store.get(OWNER_KEY, OWNER_BYTES_MAX, signal);
+    if (!stored.ok && stored.error.kind !== 'not-found') return failure('KAFKA_STORAGE_ERROR', stored.error.message);
+    const storageId = stored.ok ? parseOwner(stored.value)?.storageId : undefined;
+    if (storageId === undefined || (storageId === image().remoteStorage?.storageId && !this.isDisowned))
+      return success(undefined);
+    const running = await this.#watch.isClusterRunning(storageId);
+    if (!running.ok) return failure('KAFKA_STORAGE_ERROR', running.error.message);
+    const message = `Another cluster is running, and still uses ${store.url}. It would go on acknowledging records that are never uploaded. Stop it first.`;
+    return running.value ? failure('POLICY_VIOLATION', message) : success(undefined);
+  }
+
   /** Makes this cluster the owner, whichever cluster was. The brokers of a former owner stop at their next check. */
-  takeOver(): Promise<Result<void>> {
-    return this.#ownerAccesses.run(async () => {
+  takeOverOwner(): Promise<Result<void>> {
+    return this.#takeOver(async () => {
       const { store, signal } = this.options;
       const self = await this.#self();
       if (!self.ok) return self;
       const written = await store.put(OWNER_KEY, Buffer.from(ownerText(self.value)), { signal });
-      if (!written.ok) return failure('KAFKA_STORAGE_ERROR', written.error.message);
+      return written.ok ? success(undefined) : failure('KAFKA_STORAGE_ERROR', written.error.message);
+    });
+  }
+
+  /** Makes this cluster's history that of the store, in a new `generation`. Other copies stop at their next check. */
+  takeOverHistory(generation: number): Promise<Result<void>> {
+    return this.#takeOver(() => this.#history.takeOver(generation));
+  }
+
+  #takeOver(change: () => Promise<Result<unknown>>): Promise<Result<void>> {
+    return this.#ownerAccesses.run(async () => {
+      const changed = await change();
+      if (!changed.ok) return changed;
       const verdict = await this.#verify();
       this.#record(verdict);
-      return this.mayWrite ? success(undefined) : failure('KAFKA_STORAGE_ERROR', verdict.message);
+      return this.#state === 'unverified' || this.isDisowned
+        ? failure('KAFKA_STORAGE_ERROR', verdict.message)
+        : success(undefined);
     });
+  }
+
+  #readOnly(): Verdict {
+    return { ownership: 'read-only', message: `Broker ${this.options.nodeId} has remote.log.storage.read.only=true.` };
   }
 
   async #self(): Promise<Result<Owner>> {
     const { image, controller, platform, clusterId } = this.options;
-    const known = image().remoteStorageId;
+    const known = image().remoteStorage?.storageId;
     if (known !== undefined) return success({ storageId: known, clusterId });
     const claimed = await controller.claimStorageId(randomUuid((count) => platform.random.bytes(count)));
     return claimed.ok ? success({ storageId: claimed.value, clusterId }) : claimed;
   }
 
   async #verify(): Promise<Verdict> {
-    const { store, signal, image } = this.options;
+    const { store, signal, image, isReadOnly } = this.options;
+    if (isReadOnly) return this.#readOnly();
     const self = await this.#self();
     if (!self.ok) return unverified(`Failed to get the storage id from the controller: ${self.error.message}`);
     // The image is taken before the read: records that it shows were uploaded when the owner object already existed.
@@ -126,7 +186,12 @@ export class StoreOwnership {
       stored = await store.get(OWNER_KEY, OWNER_BYTES_MAX, signal);
       if (!stored.ok && stored.error.kind === 'not-found') return this.#missing(self.value);
     }
-    return stored.ok ? this.#compare(self.value, parseOwner(stored.value)) : unverified(stored.error.message);
+    if (!stored.ok) return unverified(stored.error.message);
+    const owner = parseOwner(stored.value);
+    const verdict = this.#compare(self.value, owner);
+    // The take-over then knows at once for how long the source has been silent.
+    if (verdict.ownership === 'awaiting-restore' && owner !== undefined) await this.#watch.list(owner.storageId, '');
+    return verdict === OWNED ? this.#history.verify() : verdict;
   }
 
   /** Creates the owner object, unless the prefix has objects: they may be those of a cluster whose owner object is lost. */
@@ -137,7 +202,12 @@ export class StoreOwnership {
       if (!page.ok || page.value.objects.length > 0) return page;
     }
     // Brokers of one cluster write the same content. If a store ignores `ifAbsent`, the last cluster to write wins.
-    return store.put(OWNER_KEY, Buffer.from(ownerText(self)), { signal, ifAbsent: true });
+    const content = Buffer.from(ownerText(self));
+    const claimed = await store.put(OWNER_KEY, content, { signal, ifAbsent: true });
+    if (claimed.ok || claimed.error.kind !== 'rejected') return claimed;
+    // Some stores reject the condition, for example with HTTP 501.
+    const stored = await store.get(OWNER_KEY, OWNER_BYTES_MAX, signal);
+    return !stored.ok && stored.error.kind === 'not-found' ? store.put(OWNER_KEY, content, { signal }) : stored;
   }
 
   #missing(self: Owner): Verdict {
@@ -155,7 +225,7 @@ export class StoreOwnership {
       return unverified(
         `${store.url}/${OWNER_KEY} is not valid. For this cluster, its content must be ${ownerText(self)}.`,
       );
-    if (owner.storageId === self.storageId) return { ownership: 'owned', message: '' };
+    if (owner.storageId === self.storageId) return OWNED;
     const ids = `cluster id ${clipAttribute(owner.clusterId)}, storage id ${clipAttribute(owner.storageId)}`;
     const foreign = `${store.url} belongs to another cluster (${ids}); this cluster has storage id ${self.storageId}.`;
     if (isRestoreSource) return { ownership: 'awaiting-restore', message: `${foreign} ${TAKE_OVER_ADVICE}` };
@@ -164,34 +234,45 @@ export class StoreOwnership {
     return { ownership: 'foreign-owner', message: `${foreign} ${advice}` };
   }
 
-  #record({ ownership, message }: Verdict): void {
-    const { platform, store, checkIntervalMs, signal, onChanged } = this.options;
+  #record(verdict: Verdict): void {
+    const { platform, signal, onChanged } = this.options;
     if (signal.aborted) return;
+    const nowMs = platform.clock.monotonicMs();
+    if (verdict.ownership !== 'unverified')
+      this.#notSharedSinceMs = verdict.ownership === 'not-shared' ? (this.#notSharedSinceMs ?? nowMs) : undefined;
+    const isEarly = verdict.ownership === 'not-shared' && nowMs - (this.#notSharedSinceMs ?? nowMs) < PROOF_WAIT_MS;
+    const ownership = isEarly ? 'waiting' : verdict.ownership;
     const isChanged = ownership !== this.#state || (ownership !== 'owned' && this.lastError === undefined);
     this.#state = ownership;
-    if (ownership !== 'unverified') this.#isDisowned = ownership !== 'owned';
+    if (ownership !== 'unverified') this.#settled = ownership;
+    else if (!this.wasOwned) this.#watch.reset();
     if (ownership === 'owned') this.#failures.succeeded();
-    else this.#failures.failed(message);
+    else this.#failures.failed(verdict.message);
     this.#timer?.cancel();
-    const delayMs = ownership === 'owned' ? checkIntervalMs : this.#failures.backoffMs(checkIntervalMs);
-    this.#timer = platform.timers.after(delayMs, () => void this.check());
+    this.#timer = platform.timers.after(this.#delayMs(), () => void this.check());
     if (!isChanged) return;
-    const facts = { url: store.url, state: ownership, reason: message };
-    if (ownership === 'owned') platform.logger.info('verified the owner of the object store', { url: store.url });
-    else
-      platform.logger.warn(
-        'failed to verify the owner of the object store; uploads and deletions are suspended',
-        facts,
-      );
+    this.#log(verdict.message);
+    this.#changed.wake();
     onChanged();
   }
-}
 
-function unverified(message: string): Verdict {
-  return { ownership: 'unverified', message };
-}
+  /** The time until the next check. */
+  #delayMs(): number {
+    const { intervalMs } = this.options;
+    if (this.#state === 'waiting') return this.#failures.backoffMs(intervalMs / 4);
+    if (this.#state !== 'owned') return this.#failures.backoffMs(intervalMs);
+    // The next heartbeat is due one interval after the last, also if other callers have checked since.
+    const restMs = Math.ceil(intervalMs - this.#watch.silenceMs);
+    return restMs > 0 ? restMs : intervalMs;
+  }
 
-function hasAnyRemoteRecords(image: MetadataImage): boolean {
-  for (const { state } of image.remoteLogs()) if (hasRemoteRecords(state)) return true;
-  return false;
+  #log(reason: string): void {
+    const { logger } = this.options.platform;
+    const { url } = this.options.store;
+    const facts = { url, state: this.#state, reason };
+    if (this.#state === 'owned') logger.info('verified the owner of the object store', { url });
+    else if (this.#state === 'waiting')
+      logger.info('uploads and deletions wait for the check of the object store', facts);
+    else logger.warn('failed to verify the owner of the object store; uploads and deletions are suspended', facts);
+  }
 }

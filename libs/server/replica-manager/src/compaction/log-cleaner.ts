@@ -101,7 +101,8 @@ export class LogCleaner {
       const isServed = role.kind === 'leader' || role.kind === 'follower';
       if (!settings.isCompacted || settings.compaction.isSuspended || !isServed || log.failure !== undefined) return [];
       if (this.#uncleanable.has(partition) || log.integrity.corruptRanges().length > 0) return [];
-      if (log.integrity.hasStaleState) return [];
+      // The remote log is not compacted. A replica that reads old values there would need the tombstones that follow.
+      if (log.integrity.hasStaleState || log.isTiered) return [];
       try {
         return [cleanableLog(partition, now)];
       } catch (error) {

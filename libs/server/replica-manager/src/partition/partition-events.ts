@@ -17,6 +17,8 @@ export interface PartitionEvents<Partition> {
   onCommitted(partition: Partition): void;
   /** The log start offset may have advanced. */
   onRecordsDeleted(partition: Partition): void;
+  /** `PartitionTiering.finalLocalStart` has changed, which a follower must report to its leader. */
+  onFinalLocalStartChanged(partition: Partition): void;
   /** A follower has reported a higher log start offset to this leader. */
   onFollowerDeletedRecords(partition: Partition): void;
   /** The leader or leader epoch changed, or the partition was closed. Delayed requests must check it again. */

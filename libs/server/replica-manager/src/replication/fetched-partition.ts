@@ -82,6 +82,7 @@ export class FetchedPartition {
       lastFetchedEpoch,
       logStartOffset,
       cleanOffset: log.cleanOffset,
+      localLogStartOffset: this.partition.tiering.finalLocalStart,
       maxBytes,
     };
   }
@@ -144,7 +145,7 @@ export class FetchedPartition {
     const { partition } = this;
     const { divergingEpoch, error } = result;
     if (error === 'OFFSET_OUT_OF_RANGE') return this.#outOfRange(result);
-    if (error === 'OFFSET_MOVED_TO_TIERED_STORAGE') partition.tiering.offsetMoved();
+    if (error === 'OFFSET_MOVED_TO_TIERED_STORAGE') partition.tiering.offsetMoved(result.logStartOffset);
     if (error !== 'NONE') return { ok: false, error: { code: error, message: 'The leader rejected the fetch.' } };
     if (divergingEpoch !== undefined) return this.#truncate(divergingEpoch);
     return partition.asFollower.append(result.records, result);

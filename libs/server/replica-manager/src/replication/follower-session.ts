@@ -84,8 +84,15 @@ export class FollowerSession {
   acknowledgePositions({ replicaId, brokerEpoch }: ReplicaFetchRequest): void {
     for (const [partition, position] of this.#active) {
       if (validateFollowerPosition(partition, replicaId, position) !== undefined) continue;
-      const { fetchOffset, logStartOffset, cleanOffset } = position;
-      partition.asLeader.followerFetched({ replicaId, brokerEpoch, fetchOffset, logStartOffset, cleanOffset });
+      const { fetchOffset, logStartOffset, cleanOffset, localLogStartOffset } = position;
+      partition.asLeader.followerFetched({
+        replicaId,
+        brokerEpoch,
+        fetchOffset,
+        logStartOffset,
+        cleanOffset,
+        localLogStartOffset,
+      });
       if (this.#isIdle(partition, position, replicaId)) this.#active.delete(partition);
     }
   }

@@ -34,7 +34,11 @@ export function validateFollowerPosition(
   const { highWatermark } = partition;
   if (divergence === undefined) {
     if (fetch.fetchOffset >= localLogStartOffset) return undefined;
-    return replicaResult(fetch, { error: 'OFFSET_MOVED_TO_TIERED_STORAGE', highWatermark });
+    return replicaResult(fetch, {
+      error: 'OFFSET_MOVED_TO_TIERED_STORAGE',
+      highWatermark,
+      logStartOffset: localLogStartOffset,
+    });
   }
   return replicaResult(fetch, { highWatermark, logStartOffset, logEndOffset, divergingEpoch: divergence });
 }

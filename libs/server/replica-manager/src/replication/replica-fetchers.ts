@@ -42,8 +42,8 @@ export class ReplicaFetchers {
     this.#byLeader.get(leaderId)?.fetcher.partitions.remove(partition);
   }
 
-  /** Reports a partition's new clean offset to its leader with the next fetch, even if the partition is idle. */
-  compacted(partition: Partition): void {
+  /** Reports a partition's new clean offset or local start to its leader with the next fetch, even if it is idle. */
+  positionChanged(partition: Partition): void {
     const leaderId = this.#leaderOf.get(partition);
     if (leaderId !== undefined) this.#byLeader.get(leaderId)?.fetcher.partitions.markDue(partition);
   }

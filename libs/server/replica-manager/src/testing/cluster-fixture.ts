@@ -3,7 +3,7 @@ import { materializeBytes } from '@milena/bytes';
 import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
 import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
 import type { MetadataRecord, PartitionState } from '@milena/metadata';
-import { NO_EPOCH, offset, uuidFromBytes, uuidToBytes, ZERO_UUID, type Uuid } from '@milena/model';
+import { NO_EPOCH, offset, uuidFromBytes, uuidToBytes, ZERO_UUID, type TimestampMs, type Uuid } from '@milena/model';
 import {
   noMeter,
   noTracer,
@@ -85,11 +85,15 @@ const DATA = '/data';
 export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
   /** Compressor for the brokers that are started from now on. */
   compressor = memoryCompressor;
+  /** Varies the randomness of the brokers that are started from now on, which is otherwise the same in every fixture. */
+  seed = 0;
   readonly time: VirtualTime;
   readonly network: MemoryNetwork;
   readonly log: ScriptedMetadataLog;
   /** The service behind `remote.log.storage.url` and `remote.log.restore.url`. */
   readonly objectService: MemoryObjectService;
+  /** The brokers that use another store than `remote.log.storage.url` from their next start on. */
+  readonly storeUrls = new Map<number, string>();
   readonly server: ServerConfig;
   readonly controller: ScriptedController;
   readonly #disks = new Map<number, FixtureDisk>();
@@ -160,7 +164,7 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
     const process = this.network.join(hostName);
     const processTime = createProcessTime(this.time);
     const logger = createRecordingLogger();
-    const random = createSeededRandom(1000 * this.#incarnations + id);
+    const random = createSeededRandom(1_000_000 * this.seed + 1000 * this.#incarnations + id);
     const platform: Platform = {
       ...processTime,
       random,
@@ -196,7 +200,7 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
       connector: this.options.wrapConnector?.(process.connector) ?? process.connector,
       serviceHost: host,
       ...opened,
-      ...this.#openStores(platform),
+      ...this.#openStores(id, platform),
       stateDir: this.#directories[0] ?? DATA,
       onConfigured: (inForce) => connectionsMax.push(inForce.number('max.connections')),
       onFatal: (error) => fatal.push(error),
@@ -234,11 +238,11 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
     return this.options.directories ?? [DATA];
   }
 
-  #openStores({ timers }: Platform) {
+  #openStores(id: number, { timers }: Platform) {
     const open = (url: string | undefined) =>
       url === undefined ? undefined : this.objectService.open(url, { timers });
     return {
-      remoteStore: open(this.server.string('remote.log.storage.url')),
+      remoteStore: open(this.storeUrls.get(id) ?? this.server.string('remote.log.storage.url')),
       restoreStore: open(this.server.string('remote.log.restore.url')),
     };
   }
@@ -325,19 +329,21 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
       producer,
       onWaiting,
       trace,
+      timestamp = this.time.clock.wallMs(),
     }: {
       acks?: RequiredAcks;
       timeoutMs?: number;
       producer?: { id: number; sequence: number };
       onWaiting?: () => void;
       trace?: TraceContext | undefined;
+      timestamp?: TimestampMs;
     } = {},
   ): { outcome: AppendOutcome | undefined } {
     const response: { outcome: AppendOutcome | undefined } = { outcome: undefined };
     const batches = encodeBatch({
       baseOffset: offset(0),
       partitionLeaderEpoch: NO_EPOCH,
-      timestamp: this.time.clock.wallMs(),
+      timestamp,
       records: values.map((value) => ({ key: null, value: Buffer.from(value), headers: [] })),
       ...(producer === undefined
         ? {}

@@ -7,6 +7,7 @@ import {
   assignDirectoriesRpc,
   brokerHeartbeatRpc,
   claimStorageIdRpc,
+  updateRemoteStorageRpc,
   commitRemoteLogsRpc,
   completeMirrorPromotionRpc,
   createTopicsRpc,
@@ -32,6 +33,7 @@ import {
   brokerHeartbeat,
   BrokerSessions,
   claimStorageId,
+  updateRemoteStorage,
   commitRemoteLogs,
   completeMirrorPromotion,
   controllerDefaults,
@@ -168,6 +170,8 @@ export class ScriptedController {
         return this.#call(commitRemoteLogsRpc, bytes, (request) => commitRemoteLogs(image, request));
       case claimStorageIdRpc.method:
         return this.#call(claimStorageIdRpc, bytes, (request) => claimStorageId(image, request));
+      case updateRemoteStorageRpc.method:
+        return this.#call(updateRemoteStorageRpc, bytes, (request) => updateRemoteStorage(image, request));
       case removeRemoteTombstoneRpc.method:
         return this.#call(removeRemoteTombstoneRpc, bytes, (request) => removeRemoteTombstone(image, request));
       default:

@@ -15,14 +15,15 @@ class ScriptedRemoteLogs implements RemoteLogs<Partition> {
   readonly points = new Map<number, RestartPoint>();
   readonly brokersWithoutTiering = new Set<number>();
   mayDeleteLocalSegments = true;
+  readonly mayApplyRetention = true;
   /** How the brokers that start from now on read remote records. */
   reads: RemoteReads | undefined;
   isDown = false;
   dueCount = 0;
 
-  restartPoint(_partition: Partition, { endOffset }: RemoteLogState) {
+  restartPoint(_partition: Partition, { endOffset }: RemoteLogState, from: number) {
     if (this.isDown) return Promise.resolve(failure('KAFKA_STORAGE_ERROR', 'the store is down'));
-    const point = this.points.get(endOffset);
+    const point = this.points.get([...this.points.keys()].find((end) => end >= from) ?? endOffset);
     return Promise.resolve(point === undefined ? failure('CORRUPT_MESSAGE', 'the object is lost') : success(point));
   }
 

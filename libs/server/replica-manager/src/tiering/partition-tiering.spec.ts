@@ -232,8 +232,11 @@ describe('retention of a tiered partition', () => {
 });
 
 describe('a new replica of a tiered partition', () => {
-  it('copies only the tail, and then leads with the epochs and producers of the remote log', async () => {
+  it('can copy only the tail, and then leads with the epochs and producers of the remote log', async () => {
     const brokers = await withUpload();
+    const name = 'follower.fetch.last.tiered.offset.enable';
+    brokers.log.append([{ type: 'ConfigRecord', resourceType: 'BROKER', resourceName: '', name, value: 'true' }]);
+    await brokers.time.advance(100);
     const { copyBytes = 0, sizeBytes } = brokers.broker(1).server.context.replicaLogs.find(PARTITION)!;
     await brokers.reassign([3]);
     expect([brokers.partition.leader, ...brokers.offsets(3)]).toEqual([3, 0, 3, 4]);

@@ -40,6 +40,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
   /** The state in the latest metadata. Call `apply` after changing it. */
   committed: RemoteLogState | undefined;
   #recovery: RemoteRecovery<Partition> | undefined;
+  #reportedLocalStart: Offset | undefined;
   #isDeleting = false;
   #deletesAgain = false;
   #hasWarned = false;
@@ -78,9 +79,29 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
 
   /** The bytes that a new follower of this leader would copy; undefined if it would not start at the remote end. */
   get newReplicaBytes(): number | undefined {
-    const { log, settings } = this.replica;
-    const skipsAhead = settings.tiering?.startsAtRemoteEnd === true || log.localLogStartOffset > log.logStartOffset;
+    const skipsAhead = this.replica.settings.tiering?.startsAtRemoteEnd === true;
     return this.remoteLog !== undefined && skipsAhead ? this.backlog.bytes : undefined;
+  }
+
+  /**
+   * The first offset on this replica's disk, once tiering is turned off and neither local retention nor a restart of the
+   * log can raise it. Undefined otherwise, and when the remote log has no more records.
+   */
+  get finalLocalStart(): Offset | undefined {
+    const isTurnedOff = this.replica.settings.tiering === undefined && hasRemoteRecords(this.committed);
+    return isTurnedOff && this.agreesWithRemoteLog ? this.replica.log.localLogStartOffset : undefined;
+  }
+
+  /** The lowest and the highest `finalLocalStart` of all replicas; undefined unless this leader knows all of them. */
+  get finalLocalStarts(): { readonly lowest: Offset; readonly highest: Offset } | undefined {
+    const { leaderState } = this.replica;
+    if (leaderState === undefined) return undefined;
+    const starts = [this.finalLocalStart, ...leaderState.followerLocalLogStartOffsets()];
+    if (!starts.every((start) => start !== undefined)) return undefined;
+    return {
+      lowest: starts.reduce((left, right) => minOffset(left, right)),
+      highest: starts.reduce((left, right) => maxOffset(left, right)),
+    };
   }
 
   /** Undefined unless the replica waits for the store, in order to restart its log or to restore its state. */
@@ -145,13 +166,18 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
   apply(): void {
     const { replica, remoteLog } = this;
     const { log, role } = replica;
-    if (role.kind === 'offline' || this.#isClosed || (remoteLog === undefined && !log.isTiered)) return;
+    if (role.kind === 'offline' || this.#isClosed) return;
+    // A tiered log whose tiered topic has no remote log shows that the metadata log has lost commits. Its start must stay.
+    if (remoteLog === undefined && (!log.isTiered || replica.settings.tiering !== undefined)) return;
     const { logStartOffset } = log;
     const applied = replica.onLog(() =>
       remoteLog === undefined ? success(log.tiering.disable()) : this.#adopt(remoteLog),
     );
     if (log.logStartOffset > logStartOffset) replica.options.events.onRecordsDeleted(replica.partition);
     if (!applied.ok || remoteLog === undefined) return;
+    if (this.finalLocalStart !== this.#reportedLocalStart)
+      replica.options.events.onFinalLocalStartChanged(replica.partition);
+    this.#reportedLocalStart = this.finalLocalStart;
     this.#warnIfUnreachable(remoteLog);
     this.recover();
     void this.deleteUploadedSegments();
@@ -161,7 +187,9 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     const { replica } = this;
     const { log } = replica;
     log.tiering.enable(remote);
-    if (!hasRemoteRecords(remote)) log.tiering.dropRemotePart();
+    // No commit has dropped the records of a gap, and an upload that the metadata log has lost may have them.
+    const keepsGap = replica.settings.tiering !== undefined && this.hasGap && !log.isRestarting;
+    if (!hasRemoteRecords(remote) && !keepsGap) log.tiering.dropRemotePart();
     if (!log.tiering.agreesWith(remote)) return success(undefined);
     // Only committed records are uploaded, but a follower learns the high watermark late, and a checkpoint is stale.
     if (replica.leaderState === undefined && replica.followerHighWatermark < remote.endOffset) {
@@ -210,13 +238,14 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     const { log, settings } = this.replica;
     const isEmpty = log.logStartOffset === log.logEndOffset;
     if (isEmpty && settings.tiering?.startsAtRemoteEnd === true && !this.agreesWithRemoteLog)
-      this.#startedRecovery()?.skipAhead({ delaysFetch: true });
+      this.#startedRecovery()?.skipAhead({ to: Infinity, delaysFetch: true });
     return this.#recovery?.delaysFetch(nowMs) === true;
   }
 
   /** Handles OFFSET_MOVED_TO_TIERED_STORAGE: the leader no longer has the next records of this follower. */
-  offsetMoved(): void {
-    this.#startedRecovery()?.skipAhead({ delaysFetch: false });
+  offsetMoved(leaderLocalStart: number): void {
+    const isTailOnly = this.replica.settings.tiering?.startsAtRemoteEnd === true || leaderLocalStart < 0;
+    this.#startedRecovery()?.skipAhead({ to: isTailOnly ? Infinity : leaderLocalStart, delaysFetch: false });
   }
 
   /**
@@ -228,7 +257,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     const { remoteLog, replica } = this;
     const { log, highWatermark, leaderState } = replica;
     if (remoteLog === undefined) return highWatermark;
-    if (leaderState === undefined) return log.logStartOffset;
+    if (leaderState === undefined || replica.options.remoteLogs?.mayApplyRetention === false) return log.logStartOffset;
     if (log.logStartOffset >= remoteLog.endOffset) return highWatermark;
     const { retentionMs = Infinity, retentionBytes = Infinity } = log.config;
     if (now - remoteLog.maxTimestamp <= retentionMs && this.backlog.bytes < retentionBytes) return log.logStartOffset;

@@ -1,27 +1,31 @@
 import type { AbortedTransaction } from '@milena/log-store';
-import type { RemoteLogState, Result } from '@milena/model';
+import type { Offset, RemoteLogState, Result } from '@milena/model';
 import type { EpochEntry } from '@milena/replication';
 
-/** The state of a partition at the end of its remote log: what the index of the last remote segment has. */
+/** The state of a partition at the end of a remote segment: what the index of that segment has. */
 export interface RestartPoint {
+  /** The offset after the segment. */
+  readonly endOffset: Offset;
   /** The leader epochs from the log start offset on. */
   readonly epochs: readonly EpochEntry[];
   /** The producer state, in the format of Kafka's `.snapshot` file. */
   readonly producerSnapshot: Buffer;
-  /** Every aborted transaction that overlaps the last segment, also if its marker is beyond the remote end. */
+  /** Every aborted transaction that overlaps the segment, also if its marker is beyond its end. */
   readonly abortedTransactions: readonly AbortedTransaction[];
 }
 
 /** The port through which the replicas of a broker reach tiered storage. `remote-log-manager` implements it. */
 export interface RemoteLogs<Partition> {
-  /** False while the store belongs to another cluster or has lost its objects, so that local segments may be the only copies. */
+  /** False unless all brokers have proved that they see this cluster's store: local segments may be the only copies. */
   readonly mayDeleteLocalSegments: boolean;
+  /** Whether `retention.ms` and `retention.bytes` apply to partitions that have a remote log. */
+  readonly mayApplyRetention: boolean;
   /**
-   * Downloads the restart point of `state`, which is not empty. It must end within a timeout, and never rejects. Every
+   * Downloads the first restart point of `state`, which is not empty, at or after `from`, or else the last. It must end within a timeout, and never rejects. Every
    * replica of a broker may call it at the same time, so the implementation limits the requests in flight. It fails
    * with CORRUPT_MESSAGE only if the cluster's own store lacks the intact objects, and otherwise with KAFKA_STORAGE_ERROR.
    */
-  restartPoint(partition: Partition, state: RemoteLogState): Promise<Result<RestartPoint>>;
+  restartPoint(partition: Partition, state: RemoteLogState, from: number): Promise<Result<RestartPoint>>;
   /**
    * Reports that a tiered partition that this broker leads may have something to upload or to commit: a closed segment
    * has become stable, the log start offset has advanced, the settings have changed, or the broker has begun to lead. It

@@ -50,8 +50,8 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
   #retry: Timer | undefined;
   #failures = 0;
   #lostDownloads = 0;
-  /** Whether this follower is to skip the records that the remote log has. */
-  #skipsAhead = false;
+  /** The offset up to which this follower is to skip the records that the remote log has; Infinity for all of them. */
+  #skipsTo: number | undefined;
   #fetchDelayedUntilMs = -Infinity;
   #hasRestoredEpochs = false;
   #isClosed = false;
@@ -76,11 +76,14 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     return this.replica.log.isRestarting || (this.#status !== undefined && nowMs < this.#fetchDelayedUntilMs);
   }
 
-  /** Restarts this follower's log at the remote end, unless it reaches that end by itself first. */
-  skipAhead({ delaysFetch }: { readonly delaysFetch: boolean }): void {
+  /**
+   * Restarts this follower's log at the first end of a remote segment from offset `to` on, or else at the remote end,
+   * unless it reaches that end by itself first.
+   */
+  skipAhead({ to, delaysFetch }: { readonly to: number; readonly delaysFetch: boolean }): void {
     if (delaysFetch && this.#status === undefined)
       this.#fetchDelayedUntilMs = this.replica.options.clock.monotonicMs() + FIRST_FETCH_DELAY_MS;
-    this.#skipsAhead = true;
+    this.#skipsTo = to;
     this.start();
   }
 
@@ -103,7 +106,7 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     this.#status = undefined;
     this.#failures = 0;
     this.#lostDownloads = 0;
-    this.#skipsAhead = false;
+    this.#skipsTo = undefined;
   }
 
   /** Returns the remote log if there is something to recover from it. */
@@ -116,7 +119,7 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
 
   #mustRestart(remote: RemoteLogState): boolean {
     const { role, log } = this.replica;
-    const isWanted = role.kind === 'follower' && (this.#skipsAhead || log.isRestarting);
+    const isWanted = role.kind === 'follower' && (this.#skipsTo !== undefined || log.isRestarting);
     return (isWanted || role.kind === 'restarting') && !log.tiering.agreesWith(remote);
   }
 
@@ -153,7 +156,7 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     if (this.#mustRestart(remote)) {
       const restarted = await this.#restart(point, current);
       if (!restarted.ok || this.#isClosed) return restarted;
-      this.#skipsAhead = false;
+      this.#skipsTo = undefined;
     } else if (this.lacksEpochs) {
       this.replica.log.tiering.restoreEpochs(point.epochs);
       this.replica.tieringIsDue();
@@ -168,19 +171,25 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     if (!hasRemoteRecords(remote)) return success({ endOffset, epochs: [], producers: [], abortedTransactions: [] });
     if (options.remoteLogs === undefined)
       return failure('KAFKA_STORAGE_ERROR', 'This broker does not have remote.log.storage.system.enable=true.');
-    const point = await options.remoteLogs.restartPoint(partition, remote);
+    // After a lost index, the remote end serves as well.
+    const isPartial = this.replica.role.kind === 'follower' && this.#mustRestart(remote) && this.#lostDownloads === 0;
+    const point = await options.remoteLogs.restartPoint(
+      partition,
+      remote,
+      (isPartial ? this.#skipsTo : undefined) ?? Infinity,
+    );
     this.#lostDownloads = !point.ok && point.error.code === 'CORRUPT_MESSAGE' ? this.#lostDownloads + 1 : 0;
     if (!point.ok) {
       const givesUp = this.#lostDownloads >= LOST_DOWNLOADS && this.replica.role.kind === 'restarting';
       return givesUp ? success(this.#pointWithoutIndex(remote, point.error.message)) : point;
     }
     try {
-      return success({ ...point.value, endOffset, producers: decodeProducerSnapshot(point.value.producerSnapshot) });
+      return success({ ...point.value, producers: decodeProducerSnapshot(point.value.producerSnapshot) });
     } catch (error) {
       if (!(error instanceof MalformedInput)) throw error;
       return failure(
         'CORRUPT_MESSAGE',
-        `The remote producer snapshot at offset ${endOffset} is corrupt: ${error.message}`,
+        `The remote producer snapshot at offset ${point.value.endOffset} is corrupt: ${error.message}`,
       );
     }
   }
@@ -209,7 +218,7 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     const facts = { ...options.topicPartition, logEndOffset: log.logEndOffset, remoteEndOffset: endOffset };
     // An empty leader, as after a restore, discards nothing.
     if (role.kind === 'follower' || log.sizeInBytes === 0)
-      options.logger.info('restarting log at the end of the remote log', facts);
+      options.logger.info('restarting log at the end of a remote segment', facts);
     else
       options.logger.warn('leader log is behind the remote log or has diverged from it; restarting at its end', facts);
     // The log's own start may come from records that an unclean election has replaced.

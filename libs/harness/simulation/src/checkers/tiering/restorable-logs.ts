@@ -23,13 +23,19 @@ export async function checkRestorable(
   const frozen = createMemoryObjectService(timers);
   const where = { topicId, partition };
   objects.copyTo(frozen, partitionPrefix(where));
-  const caller = { platform: { timers }, signal: new AbortController().signal };
-  const found = await findRemoteLog(caller, { store: frozen.open(STORE_URL), partition: where, known });
+  const found = await findRemoteLog(
+    { store: frozen.open(STORE_URL), partition: where, known },
+    new AbortController().signal,
+  );
   if (!found.ok) return history.report(TIERING.restore, found.error.message);
   const { state, losses } = found.value;
   const report = (text: string): void => history.report(TIERING.restore, `the manifest '${state.manifest}' ${text}`);
   try {
-    const segments = state.manifest === '' ? [] : new StoredObjects(frozen).readLog(where, state).segments;
+    const stored = new StoredObjects(frozen);
+    const isListed = state.manifest !== '' && !found.value.needsManifest;
+    const segments = isListed
+      ? stored.readLog(where, state).segments
+      : found.value.segments.map((segment) => stored.readSegment(where, segment));
     const batches = segments.flatMap((segment) => batchesOfSegment(history, segment) ?? [undefined]);
     if (batches.some((batch) => batch?.isCommitted !== true)) return report('has a batch that was not committed');
     if (remoteLast === undefined) return;

@@ -67,11 +67,12 @@ export class StoredObjects {
     const paged = manifest.pages.flatMap((page) =>
       valueOf(decodePage(partition, page, this.#take(listings, objectKey(partition, page.name, 'page')))),
     );
-    const segments = [...paged, ...manifest.segments].map((segment) => this.#readSegment(partition, segment));
+    const segments = [...paged, ...manifest.segments].map((segment) => this.readSegment(partition, segment));
     return { segments, listings };
   }
 
-  #readSegment(partition: RemotePartition, segment: RemoteSegment): StoredSegment {
+  /** Reads the objects of one segment. Throws BrokenRemoteLog. */
+  readSegment(partition: RemotePartition, segment: RemoteSegment): StoredSegment {
     const known = this.#segments.get(segment.name);
     if (known !== undefined && [...known.objects].every(([key, bytes]) => this.content(key) === bytes)) return known;
     const objects = new Map<string, Buffer>();

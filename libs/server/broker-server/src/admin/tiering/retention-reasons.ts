@@ -22,8 +22,13 @@ export const RETENTION_REASONS: Readonly<Record<LocalRetentionReason, RetentionR
     kind: 'configured',
     cause: 'they are within the local retention',
     action:
-      'To free disk space without losing records, run `milena config set topic TOPIC local.retention.ms=DURATION`. ' +
-      'For records with timestamps in the future, set `local.retention.bytes` instead.',
+      'To free disk space without losing records, run `milena config set topic TOPIC local.retention.ms=DURATION`.',
+  },
+  'retention-paused': {
+    reason: Reason.RETENTION_PAUSED,
+    kind: 'configured',
+    cause: 'a restore or a take-over has paused retention',
+    action: 'Check the retention of the tiered topics, and run `milena cluster resume-retention`.',
   },
   'active-segment': {
     reason: Reason.ACTIVE_SEGMENT,
@@ -87,16 +92,13 @@ export const RETENTION_REASONS: Readonly<Record<LocalRetentionReason, RetentionR
     cause: 'the next segment to upload cannot be read',
     action:
       'Run `milena topic verify TOPIC`, which starts a repair from other replicas. ' +
-      "If the leader's records begin later than the remote ones end, make another replica the leader, " +
-      'or give up all earlier records with `milena topic delete-records`.',
+      "If the leader's records begin later than the remote ones end, run `milena topic rebuild-manifest TOPIC`.",
   },
   'remote-corruption': {
     reason: Reason.REMOTE_CORRUPTION,
     kind: 'blocked',
     cause: 'an object in the store is corrupt or missing',
-    action:
-      'Put the object back from a copy of the bucket, and check that nothing but the brokers changes the prefix. ' +
-      'Without a copy, give up the remote records with `milena topic delete-records`, up to the offset after the remote ones.',
+    action: 'Run `milena topic rebuild-manifest TOPIC`, and check that nothing but the brokers changes the prefix.',
   },
   'restarting-log': {
     reason: Reason.RESTARTING_LOG,
@@ -110,6 +112,9 @@ export const RETENTION_REASONS: Readonly<Record<LocalRetentionReason, RetentionR
   'store-rejected': { ...STORE_STATES.rejected, reason: Reason.STORE_REJECTED, kind: 'store' },
   'foreign-owner': { ...STORE_STATES['foreign-owner'], reason: Reason.FOREIGN_OWNER, kind: 'store' },
   'owner-missing': { ...STORE_STATES['owner-missing'], reason: Reason.OWNER_MISSING, kind: 'store' },
+  diverged: { ...STORE_STATES.diverged, reason: Reason.DIVERGED, kind: 'store' },
+  'not-shared': { ...STORE_STATES['not-shared'], reason: Reason.NOT_SHARED, kind: 'store' },
+  'read-only': { ...STORE_STATES['read-only'], reason: Reason.READ_ONLY, kind: 'store' },
 };
 
 /** Stands for all `busy` reasons in a health report, because they alternate while a broker works through a backlog. */

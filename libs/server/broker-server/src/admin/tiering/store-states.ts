@@ -55,4 +55,28 @@ export const STORE_STATES: Readonly<Record<StoreState, Obstacle & { readonly sta
     cause: 'the prefix in the object store has no `owner.json`',
     action: 'Check that `remote.log.storage.url` has not changed. If objects were deleted, put them back.',
   },
+  diverged: {
+    state: State.DIVERGED,
+    cause: 'the object store has another history than this cluster',
+    action:
+      'If this cluster is a copy of one that is in use, stop it, or set `remote.log.storage.read.only=true`. ' +
+      'If it is to replace the other for good, see `milena cluster take-over-store --dry-run`.',
+  },
+  'not-shared': {
+    state: State.NOT_SHARED,
+    cause: 'not all brokers see the same object store',
+    action:
+      'Give all brokers the same `remote.log.storage.url` and write access to it, and mount a `file://` directory on each. ' +
+      'The others continue once the misconfigured broker is restarted or stopped.',
+  },
+  waiting: {
+    state: State.WAITING,
+    cause: 'a broker has just started, and is still checking the object store',
+    action: 'Wait for twice `remote.log.manager.task.interval.ms`.',
+  },
+  'read-only': {
+    state: State.READ_ONLY,
+    cause: '`remote.log.storage.read.only` is true',
+    action: 'Remove that config only if this cluster is to write to the object store.',
+  },
 };

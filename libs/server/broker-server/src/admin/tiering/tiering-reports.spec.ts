@@ -33,6 +33,7 @@ function reportsOf(statuses: readonly RemotePartitionStatus[], options: Partial<
     clock,
     status: {
       storeStatus: () => ({ url: 's3://b/p', state: 'available', lastError: undefined, topicDeletionError: undefined }),
+      retainedData: () => ({ unexplained: [], unknown: new Map(), turnedOff: [] }),
       partitionStatus: ({ topic, partition }) => byName.get(`${topic} ${partition}`),
       partitionStatuses: () => [...statuses],
     },

@@ -8,7 +8,7 @@ import { quantityText } from '@milena/model/quantity';
 import type { Clock } from '@milena/platform';
 import { PartitionTieringSchema } from '@milena/proto/admin/tiered_storage';
 import type { DelayedUploads, GetRemoteStorageResponse, PartitionSummary } from '@milena/proto/broker/remote_storage';
-import type { RemoteLogStatus, RemotePartitionStatus } from '@milena/remote-log-manager';
+import type { RemoteLogStatus, RemotePartitionStatus, RetainedData } from '@milena/remote-log-manager';
 import { BACKLOG, RETENTION_REASONS } from './retention-reasons';
 import { STORE_STATES, type Obstacle } from './store-states';
 
@@ -61,6 +61,7 @@ export class TieringReports {
       uploadLagBytes: led.reduce((sum, { copyLagBytes }) => sum + copyLagBytes, 0),
       delayedUploads: delayedUploads(led.filter(({ waitingSinceMs = Infinity }) => waitingSinceMs <= dueMs)),
       corrupt: summarize(corrupt),
+      ...summarizeRetained(status.retainedData()),
       waitingLeaders: summarize(waiting.filter(({ isLeader }) => isLeader).map(({ topicPartition }) => topicPartition)),
       waitingFollowers: summarize(
         waiting.filter(({ isLeader }) => !isLeader).map(({ topicPartition }) => topicPartition),
@@ -133,6 +134,18 @@ function delayedUploads(delayed: readonly RemotePartitionStatus[]): readonly Pla
     needsStore,
     partitions: summarize(partitions),
   }));
+}
+
+function summarizeRetained({ unexplained, unknown, turnedOff }: RetainedData) {
+  return {
+    unexplained: summarize(unexplained),
+    unexplainedBytes: unexplained.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+    unknownTopicIds: [...unknown.keys()].sort().slice(0, TOPICS_MAX),
+    unknownBytes: [...unknown.values()].reduce((sum, sizeBytes) => sum + sizeBytes, 0),
+    retained: turnedOff
+      .slice(0, TOPICS_MAX)
+      .map(({ topic, partition, from, before }) => ({ topic, partition, startOffset: from, endOffset: before })),
+  };
 }
 
 function summarize(partitions: readonly TopicPartition[]): Plain<PartitionSummary> {

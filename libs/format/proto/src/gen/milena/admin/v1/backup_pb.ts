@@ -6,15 +6,17 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
+import { file_buf_validate_validate } from "@bufbuild/protovalidate/gen/buf/validate/validate_pb.js";
 import type { Duration, Timestamp } from "@bufbuild/protobuf/wkt";
 import { file_google_protobuf_duration, file_google_protobuf_timestamp } from "@bufbuild/protobuf/wkt";
+import { file_milena_admin_v1_validation } from "./validation_pb";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file milena/admin/v1/backup.proto.
  */
 export const file_milena_admin_v1_backup: GenFile = /*@__PURE__*/
-  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvYmFja3VwLnByb3RvEg9taWxlbmEuYWRtaW4udjEikQEKBkJhY2t1cBILCgN1cmwYASABKAkSKAoEdGltZRgCIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASKwoIaW50ZXJ2YWwYAyABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24SEQoJZW5jcnlwdGVkGAQgASgIEhAKCHByb2JsZW1zGAUgAygJIhIKEEdldEJhY2t1cFJlcXVlc3QiPAoRR2V0QmFja3VwUmVzcG9uc2USJwoGYmFja3VwGAEgASgLMhcubWlsZW5hLmFkbWluLnYxLkJhY2t1cCIVChNDcmVhdGVCYWNrdXBSZXF1ZXN0Ij8KFENyZWF0ZUJhY2t1cFJlc3BvbnNlEicKBmJhY2t1cBgBIAEoCzIXLm1pbGVuYS5hZG1pbi52MS5CYWNrdXAidwoVUmVzdG9yZUNsdXN0ZXJSZXF1ZXN0EhUKDXZhbGlkYXRlX29ubHkYASABKAgSEQoJdGFrZV9vdmVyGAIgASgIEhcKD2FsbG93X2RhdGFfbG9zcxgDIAEoCBIbChN1bmxpbWl0ZWRfcmV0ZW50aW9uGAQgASgIIvoBChZSZXN0b3JlQ2x1c3RlclJlc3BvbnNlEjQKCHByb2dyZXNzGAEgASgLMiAubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVQcm9ncmVzc0gAEjgKDnJlc3RvcmVkX3RvcGljGAIgASgLMh4ubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVkVG9waWNIABIyCgd3YXJuaW5nGAMgASgLMh8ubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVXYXJuaW5nSAASMgoHc3VtbWFyeRgEIAEoCzIfLm1pbGVuYS5hZG1pbi52MS5SZXN0b3JlU3VtbWFyeUgAQggKBnJlcG9ydCJICg9SZXN0b3JlUHJvZ3Jlc3MSDAoEc3RlcBgBIAEoCRISCgpkb25lX2NvdW50GAIgASgFEhMKC3RvdGFsX2NvdW50GAMgASgFIpoBCg1SZXN0b3JlZFRvcGljEgwKBG5hbWUYASABKAkSFwoPcGFydGl0aW9uX2NvdW50GAIgASgFEhoKEnJlcGxpY2F0aW9uX2ZhY3RvchgDIAEoBRIOCgZ0aWVyZWQYBCABKAgSNgoKcGFydGl0aW9ucxgFIAMoCzIiLm1pbGVuYS5hZG1pbi52MS5SZXN0b3JlZFBhcnRpdGlvbiL6AQoRUmVzdG9yZWRQYXJ0aXRpb24SHAoPcGFydGl0aW9uX2luZGV4GAEgASgFSACIAQESGQoMc3RhcnRfb2Zmc2V0GAIgASgDSAGIAQESFwoKZW5kX29mZnNldBgDIAEoA0gCiAEBEhIKCnNpemVfYnl0ZXMYBCABKAMSNAoQbGFzdF9yZWNvcmRfdGltZRgFIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASFQoNZXhwaXJlZF9ieXRlcxgGIAEoA0ISChBfcGFydGl0aW9uX2luZGV4Qg8KDV9zdGFydF9vZmZzZXRCDQoLX2VuZF9vZmZzZXQiNAoOUmVzdG9yZVdhcm5pbmcSDwoHbWVzc2FnZRgBIAEoCRIRCglkYXRhX2xvc3MYAiABKAgivwMKDlJlc3RvcmVTdW1tYXJ5EhIKCnNvdXJjZV91cmwYASABKAkSLwoLYmFja3VwX3RpbWUYAiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEhEKCWVuY3J5cHRlZBgDIAEoCBITCgt0b3BpY19jb3VudBgEIAEoBRITCgtncm91cF9jb3VudBgFIAEoBRIVCg1jbGFtcGVkX2NvdW50GAYgASgFEhIKCnVzZXJfY291bnQYByABKAUSEQoJYWNsX2NvdW50GAggASgFEhMKC3F1b3RhX2NvdW50GAkgASgFEhsKE3NjaGVtYV9yZWNvcmRfY291bnQYCiABKAUSFwoPZGF0YV9sb3NzX2NvdW50GAsgASgFEjcKE29sZGVzdF9vZmZzZXRzX3RpbWUYDCABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEjcKE25ld2VzdF9vZmZzZXRzX3RpbWUYDSABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEjAKDHNjaGVtYXNfdGltZRgOIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXAyqgIKDUJhY2t1cFNlcnZpY2USVwoJR2V0QmFja3VwEiEubWlsZW5hLmFkbWluLnYxLkdldEJhY2t1cFJlcXVlc3QaIi5taWxlbmEuYWRtaW4udjEuR2V0QmFja3VwUmVzcG9uc2UiA5ACARJbCgxDcmVhdGVCYWNrdXASJC5taWxlbmEuYWRtaW4udjEuQ3JlYXRlQmFja3VwUmVxdWVzdBolLm1pbGVuYS5hZG1pbi52MS5DcmVhdGVCYWNrdXBSZXNwb25zZRJjCg5SZXN0b3JlQ2x1c3RlchImLm1pbGVuYS5hZG1pbi52MS5SZXN0b3JlQ2x1c3RlclJlcXVlc3QaJy5taWxlbmEuYWRtaW4udjEuUmVzdG9yZUNsdXN0ZXJSZXNwb25zZTABYgZwcm90bzM", [file_google_protobuf_duration, file_google_protobuf_timestamp]);
+  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvYmFja3VwLnByb3RvEg9taWxlbmEuYWRtaW4udjEikQEKBkJhY2t1cBILCgN1cmwYASABKAkSKAoEdGltZRgCIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASKwoIaW50ZXJ2YWwYAyABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24SEQoJZW5jcnlwdGVkGAQgASgIEhAKCHByb2JsZW1zGAUgAygJIhIKEEdldEJhY2t1cFJlcXVlc3QiPAoRR2V0QmFja3VwUmVzcG9uc2USJwoGYmFja3VwGAEgASgLMhcubWlsZW5hLmFkbWluLnYxLkJhY2t1cCIVChNDcmVhdGVCYWNrdXBSZXF1ZXN0Ij8KFENyZWF0ZUJhY2t1cFJlc3BvbnNlEicKBmJhY2t1cBgBIAEoCzIXLm1pbGVuYS5hZG1pbi52MS5CYWNrdXAidwoVUmVzdG9yZUNsdXN0ZXJSZXF1ZXN0EhUKDXZhbGlkYXRlX29ubHkYASABKAgSEQoJdGFrZV9vdmVyGAIgASgIEhcKD2FsbG93X2RhdGFfbG9zcxgDIAEoCBIbChN1bmxpbWl0ZWRfcmV0ZW50aW9uGAQgASgIIvoBChZSZXN0b3JlQ2x1c3RlclJlc3BvbnNlEjQKCHByb2dyZXNzGAEgASgLMiAubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVQcm9ncmVzc0gAEjgKDnJlc3RvcmVkX3RvcGljGAIgASgLMh4ubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVkVG9waWNIABIyCgd3YXJuaW5nGAMgASgLMh8ubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVXYXJuaW5nSAASMgoHc3VtbWFyeRgEIAEoCzIfLm1pbGVuYS5hZG1pbi52MS5SZXN0b3JlU3VtbWFyeUgAQggKBnJlcG9ydCJICg9SZXN0b3JlUHJvZ3Jlc3MSDAoEc3RlcBgBIAEoCRISCgpkb25lX2NvdW50GAIgASgFEhMKC3RvdGFsX2NvdW50GAMgASgFIpoBCg1SZXN0b3JlZFRvcGljEgwKBG5hbWUYASABKAkSFwoPcGFydGl0aW9uX2NvdW50GAIgASgFEhoKEnJlcGxpY2F0aW9uX2ZhY3RvchgDIAEoBRIOCgZ0aWVyZWQYBCABKAgSNgoKcGFydGl0aW9ucxgFIAMoCzIiLm1pbGVuYS5hZG1pbi52MS5SZXN0b3JlZFBhcnRpdGlvbiL6AQoRUmVzdG9yZWRQYXJ0aXRpb24SHAoPcGFydGl0aW9uX2luZGV4GAEgASgFSACIAQESGQoMc3RhcnRfb2Zmc2V0GAIgASgDSAGIAQESFwoKZW5kX29mZnNldBgDIAEoA0gCiAEBEhIKCnNpemVfYnl0ZXMYBCABKAMSNAoQbGFzdF9yZWNvcmRfdGltZRgFIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASFQoNZXhwaXJlZF9ieXRlcxgGIAEoA0ISChBfcGFydGl0aW9uX2luZGV4Qg8KDV9zdGFydF9vZmZzZXRCDQoLX2VuZF9vZmZzZXQiNAoOUmVzdG9yZVdhcm5pbmcSDwoHbWVzc2FnZRgBIAEoCRIRCglkYXRhX2xvc3MYAiABKAgivwMKDlJlc3RvcmVTdW1tYXJ5EhIKCnNvdXJjZV91cmwYASABKAkSLwoLYmFja3VwX3RpbWUYAiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEhEKCWVuY3J5cHRlZBgDIAEoCBITCgt0b3BpY19jb3VudBgEIAEoBRITCgtncm91cF9jb3VudBgFIAEoBRIVCg1jbGFtcGVkX2NvdW50GAYgASgFEhIKCnVzZXJfY291bnQYByABKAUSEQoJYWNsX2NvdW50GAggASgFEhMKC3F1b3RhX2NvdW50GAkgASgFEhsKE3NjaGVtYV9yZWNvcmRfY291bnQYCiABKAUSFwoPZGF0YV9sb3NzX2NvdW50GAsgASgFEjcKE29sZGVzdF9vZmZzZXRzX3RpbWUYDCABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEjcKE25ld2VzdF9vZmZzZXRzX3RpbWUYDSABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEjAKDHNjaGVtYXNfdGltZRgOIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXAiLQoUVGFrZU92ZXJTdG9yZVJlcXVlc3QSFQoNdmFsaWRhdGVfb25seRgBIAEoCCI9ChVUYWtlT3ZlclN0b3JlUmVzcG9uc2USCwoDdXJsGAEgASgJEhcKD3JldGFpbmVkX3RvcGljcxgCIAMoCSJHChZSZXN1bWVSZXRlbnRpb25SZXF1ZXN0EhUKDXZhbGlkYXRlX29ubHkYASABKAgSFgoOZGVsZXRlX2V4cGlyZWQYAiABKAgiXwoXUmVzdW1lUmV0ZW50aW9uUmVzcG9uc2USEgoKd2FzX3BhdXNlZBgBIAEoCBIwCgdleHBpcmVkGAIgAygLMh8ubWlsZW5hLmFkbWluLnYxLkV4cGlyZWRSZWNvcmRzIjUKDkV4cGlyZWRSZWNvcmRzEg0KBXRvcGljGAEgASgJEhQKDG9mZnNldF9jb3VudBgCIAEoAyJHChZSZWJ1aWxkTWFuaWZlc3RSZXF1ZXN0EhYKBG5hbWUYASABKAlCCLpIBXID0D4BEhUKDXZhbGlkYXRlX29ubHkYAiABKAgilAEKF1JlYnVpbGRNYW5pZmVzdFJlc3BvbnNlEg4KBm5lZWRlZBgBIAEoCBIZCgxzdGFydF9vZmZzZXQYAiABKANIAIgBARIXCgplbmRfb2Zmc2V0GAMgASgDSAGIAQESFQoNc2VnbWVudF9jb3VudBgEIAEoBUIPCg1fc3RhcnRfb2Zmc2V0Qg0KC19lbmRfb2Zmc2V0MtYECg1CYWNrdXBTZXJ2aWNlElcKCUdldEJhY2t1cBIhLm1pbGVuYS5hZG1pbi52MS5HZXRCYWNrdXBSZXF1ZXN0GiIubWlsZW5hLmFkbWluLnYxLkdldEJhY2t1cFJlc3BvbnNlIgOQAgESWwoMQ3JlYXRlQmFja3VwEiQubWlsZW5hLmFkbWluLnYxLkNyZWF0ZUJhY2t1cFJlcXVlc3QaJS5taWxlbmEuYWRtaW4udjEuQ3JlYXRlQmFja3VwUmVzcG9uc2USYwoOUmVzdG9yZUNsdXN0ZXISJi5taWxlbmEuYWRtaW4udjEuUmVzdG9yZUNsdXN0ZXJSZXF1ZXN0GicubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVDbHVzdGVyUmVzcG9uc2UwARJeCg1UYWtlT3ZlclN0b3JlEiUubWlsZW5hLmFkbWluLnYxLlRha2VPdmVyU3RvcmVSZXF1ZXN0GiYubWlsZW5hLmFkbWluLnYxLlRha2VPdmVyU3RvcmVSZXNwb25zZRJkCg9SZXN1bWVSZXRlbnRpb24SJy5taWxlbmEuYWRtaW4udjEuUmVzdW1lUmV0ZW50aW9uUmVxdWVzdBooLm1pbGVuYS5hZG1pbi52MS5SZXN1bWVSZXRlbnRpb25SZXNwb25zZRJkCg9SZWJ1aWxkTWFuaWZlc3QSJy5taWxlbmEuYWRtaW4udjEuUmVidWlsZE1hbmlmZXN0UmVxdWVzdBooLm1pbGVuYS5hZG1pbi52MS5SZWJ1aWxkTWFuaWZlc3RSZXNwb25zZWIGcHJvdG8z", [file_buf_validate_validate, file_google_protobuf_duration, file_google_protobuf_timestamp, file_milena_admin_v1_validation]);
 
 /**
  * State of the cluster's backup.
@@ -155,7 +157,7 @@ export type RestoreClusterRequest = Message<"milena.admin.v1.RestoreClusterReque
 
   /**
    * Required if `remote.log.restore.url` equals `remote.log.storage.url`, and rejected otherwise. This cluster becomes
-   * the owner of the objects, and the source cluster stops writing and deleting them.
+   * the owner of the objects. The source cluster must be stopped, and cannot use them afterwards.
    *
    * @generated from field: bool take_over = 2;
    */
@@ -169,7 +171,8 @@ export type RestoreClusterRequest = Message<"milena.admin.v1.RestoreClusterReque
   allowDataLoss: boolean;
 
   /**
-   * If true, tiered topics get `retention.ms=-1`, so that the restored cluster does not delete old records at once.
+   * If true, tiered topics get `retention.ms=-1` and `retention.bytes=-1`, so that no record expires after retention
+   * is resumed.
    *
    * @generated from field: bool unlimited_retention = 4;
    */
@@ -518,7 +521,210 @@ export const RestoreSummarySchema: GenMessage<RestoreSummary> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_backup, 11);
 
 /**
- * Backs up a cluster with tiered storage to its object store, and restores such a backup into a new cluster. Every
+ * Request to take the object store over.
+ *
+ * @generated from message milena.admin.v1.TakeOverStoreRequest
+ */
+export type TakeOverStoreRequest = Message<"milena.admin.v1.TakeOverStoreRequest"> & {
+  /**
+   * If true, changes nothing, and only checks that the take-over is needed and allowed.
+   *
+   * @generated from field: bool validate_only = 1;
+   */
+  validateOnly: boolean;
+};
+
+/**
+ * Describes the message milena.admin.v1.TakeOverStoreRequest.
+ * Use `create(TakeOverStoreRequestSchema)` to create a new message.
+ */
+export const TakeOverStoreRequestSchema: GenMessage<TakeOverStoreRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 12);
+
+/**
+ * Confirms a take-over or its dry run.
+ *
+ * @generated from message milena.admin.v1.TakeOverStoreResponse
+ */
+export type TakeOverStoreResponse = Message<"milena.admin.v1.TakeOverStoreResponse"> & {
+  /**
+   * URL of the object store.
+   *
+   * @generated from field: string url = 1;
+   */
+  url: string;
+
+  /**
+   * Names of the topics that this cluster has deleted while it only read the store. Their objects stay.
+   *
+   * @generated from field: repeated string retained_topics = 2;
+   */
+  retainedTopics: string[];
+};
+
+/**
+ * Describes the message milena.admin.v1.TakeOverStoreResponse.
+ * Use `create(TakeOverStoreResponseSchema)` to create a new message.
+ */
+export const TakeOverStoreResponseSchema: GenMessage<TakeOverStoreResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 13);
+
+/**
+ * Request to resume retention.
+ *
+ * @generated from message milena.admin.v1.ResumeRetentionRequest
+ */
+export type ResumeRetentionRequest = Message<"milena.admin.v1.ResumeRetentionRequest"> & {
+  /**
+   * If true, changes nothing, and reports what retention would delete.
+   *
+   * @generated from field: bool validate_only = 1;
+   */
+  validateOnly: boolean;
+
+  /**
+   * If true, resumes retention although it deletes records at once.
+   *
+   * @generated from field: bool delete_expired = 2;
+   */
+  deleteExpired: boolean;
+};
+
+/**
+ * Describes the message milena.admin.v1.ResumeRetentionRequest.
+ * Use `create(ResumeRetentionRequestSchema)` to create a new message.
+ */
+export const ResumeRetentionRequestSchema: GenMessage<ResumeRetentionRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 14);
+
+/**
+ * What resumed retention deletes.
+ *
+ * @generated from message milena.admin.v1.ResumeRetentionResponse
+ */
+export type ResumeRetentionResponse = Message<"milena.admin.v1.ResumeRetentionResponse"> & {
+  /**
+   * False if retention was not paused.
+   *
+   * @generated from field: bool was_paused = 1;
+   */
+  wasPaused: boolean;
+
+  /**
+   * The tiered topics that have expired records, sorted by name.
+   *
+   * @generated from field: repeated milena.admin.v1.ExpiredRecords expired = 2;
+   */
+  expired: ExpiredRecords[];
+};
+
+/**
+ * Describes the message milena.admin.v1.ResumeRetentionResponse.
+ * Use `create(ResumeRetentionResponseSchema)` to create a new message.
+ */
+export const ResumeRetentionResponseSchema: GenMessage<ResumeRetentionResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 15);
+
+/**
+ * The records of one topic that exceed its `retention.ms` or `retention.bytes`.
+ *
+ * @generated from message milena.admin.v1.ExpiredRecords
+ */
+export type ExpiredRecords = Message<"milena.admin.v1.ExpiredRecords"> & {
+  /**
+   * Resource name of the topic, e.g. `topics/orders`.
+   *
+   * @generated from field: string topic = 1;
+   */
+  topic: string;
+
+  /**
+   * Number of offsets in the object store that retention deletes at least.
+   *
+   * @generated from field: int64 offset_count = 2;
+   */
+  offsetCount: bigint;
+};
+
+/**
+ * Describes the message milena.admin.v1.ExpiredRecords.
+ * Use `create(ExpiredRecordsSchema)` to create a new message.
+ */
+export const ExpiredRecordsSchema: GenMessage<ExpiredRecords> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 16);
+
+/**
+ * Request to rebuild the manifest of a partition.
+ *
+ * @generated from message milena.admin.v1.RebuildManifestRequest
+ */
+export type RebuildManifestRequest = Message<"milena.admin.v1.RebuildManifestRequest"> & {
+  /**
+   * Resource name of the partition, e.g. `topics/orders/partitions/0`.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * If true, changes nothing, and reports the remote log that a rebuild would give.
+   *
+   * @generated from field: bool validate_only = 2;
+   */
+  validateOnly: boolean;
+};
+
+/**
+ * Describes the message milena.admin.v1.RebuildManifestRequest.
+ * Use `create(RebuildManifestRequestSchema)` to create a new message.
+ */
+export const RebuildManifestRequestSchema: GenMessage<RebuildManifestRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 17);
+
+/**
+ * The remote log of a partition after the rebuild of its manifest.
+ *
+ * @generated from message milena.admin.v1.RebuildManifestResponse
+ */
+export type RebuildManifestResponse = Message<"milena.admin.v1.RebuildManifestResponse"> & {
+  /**
+   * False if the manifest is intact, so that nothing was or would be changed.
+   *
+   * @generated from field: bool needed = 1;
+   */
+  needed: boolean;
+
+  /**
+   * First offset of the remote log.
+   *
+   * @generated from field: optional int64 start_offset = 2;
+   */
+  startOffset?: bigint | undefined;
+
+  /**
+   * Offset after the last record of the remote log; equal to `start_offset` if it is empty.
+   *
+   * @generated from field: optional int64 end_offset = 3;
+   */
+  endOffset?: bigint | undefined;
+
+  /**
+   * Number of segments in the remote log.
+   *
+   * @generated from field: int32 segment_count = 4;
+   */
+  segmentCount: number;
+};
+
+/**
+ * Describes the message milena.admin.v1.RebuildManifestResponse.
+ * Use `create(RebuildManifestResponseSchema)` to create a new message.
+ */
+export const RebuildManifestResponseSchema: GenMessage<RebuildManifestResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 18);
+
+/**
+ * Backs up a cluster with tiered storage to its object store, restores such a backup, and repairs the store. Every
  * method fails with INVALID_CONFIG if no running broker has tiered storage.
  *
  * @generated from service milena.admin.v1.BackupService
@@ -548,7 +754,7 @@ export const BackupService: GenService<{
   /**
    * Restores the backup at the brokers' `remote.log.restore.url` into this cluster, and streams a report. A broker does
    * the work, and continues if the stream ends. The same request then shows the report again, or resumes a restore that
-   * has failed. Nothing changes until all checks of the dry run have passed.
+   * has failed. Nothing changes until all checks of the dry run have passed. Retention is then paused.
    *
    * @generated from rpc milena.admin.v1.BackupService.RestoreCluster
    */
@@ -556,6 +762,40 @@ export const BackupService: GenService<{
     methodKind: "server_streaming";
     input: typeof RestoreClusterRequestSchema;
     output: typeof RestoreClusterResponseSchema;
+  },
+  /**
+   * Lets a cluster in the state `STATE_DIVERGED` write to its object store again, for example after the restore of a cold
+   * backup. It deletes nothing, and pauses retention. Fails with POLICY_VIOLATION in any other state, and while another
+   * copy of the cluster is running, which can take twice `remote.log.manager.task.interval.ms` to rule out.
+   *
+   * @generated from rpc milena.admin.v1.BackupService.TakeOverStore
+   */
+  takeOverStore: {
+    methodKind: "unary";
+    input: typeof TakeOverStoreRequestSchema;
+    output: typeof TakeOverStoreResponseSchema;
+  },
+  /**
+   * Resumes the retention of tiered topics, which a restore or a take-over has paused. Fails with POLICY_VIOLATION if
+   * retention would delete records at once, unless `delete_expired` is set.
+   *
+   * @generated from rpc milena.admin.v1.BackupService.ResumeRetention
+   */
+  resumeRetention: {
+    methodKind: "unary";
+    input: typeof ResumeRetentionRequestSchema;
+    output: typeof ResumeRetentionResponseSchema;
+  },
+  /**
+   * Rebuilds the lost manifest or pages of a partition from the indexes of its segments, and adds uploaded segments whose
+   * commit was lost. It drops no offset, and fails with CORRUPT_MESSAGE if a segment is missing.
+   *
+   * @generated from rpc milena.admin.v1.BackupService.RebuildManifest
+   */
+  rebuildManifest: {
+    methodKind: "unary";
+    input: typeof RebuildManifestRequestSchema;
+    output: typeof RebuildManifestResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_milena_admin_v1_backup, 0);

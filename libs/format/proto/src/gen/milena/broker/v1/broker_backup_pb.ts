@@ -10,7 +10,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/broker/v1/broker_backup.proto.
  */
 export const file_milena_broker_v1_broker_backup: GenFile = /*@__PURE__*/
-  fileDesc("CiRtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9iYWNrdXAucHJvdG8SEG1pbGVuYS5icm9rZXIudjEi+gEKDEJhY2t1cFN0YXR1cxIYChB1cGxvYWRzX21ldGFkYXRhGAEgASgIEh8KF29mZnNldHNfcGFydGl0aW9uX2NvdW50GAIgASgFEhcKD3VwbG9hZHNfc2NoZW1hcxgDIAEoCBIXCg9sYXN0X3N1Y2Nlc3NfbXMYBCABKBISDQoFZXJyb3IYBSABKAkSGAoQc3VzcGVuZGVkX3JlYXNvbhgGIAEoCRIRCgllbmNyeXB0ZWQYByABKAgSEwoLaW50ZXJ2YWxfbXMYCCABKBISCwoDdXJsGAkgASgJEhEKCXJlc3RvcmluZxgKIAEoCBIMCgRwaW5zGAsgAygJIhgKFkdldEJhY2t1cFN0YXR1c1JlcXVlc3QiSQoXR2V0QmFja3VwU3RhdHVzUmVzcG9uc2USLgoGc3RhdHVzGAEgASgLMh4ubWlsZW5hLmJyb2tlci52MS5CYWNrdXBTdGF0dXMiDwoNQmFja1VwUmVxdWVzdCJACg5CYWNrVXBSZXNwb25zZRIuCgZzdGF0dXMYASABKAsyHi5taWxlbmEuYnJva2VyLnYxLkJhY2t1cFN0YXR1cyKgAQoTU3RhcnRSZXN0b3JlUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSFgoOcmVtb3RlX2FkZHJlc3MYAiABKAkSFQoNdmFsaWRhdGVfb25seRgDIAEoCBIRCgl0YWtlX292ZXIYBCABKAgSFwoPYWxsb3dfZGF0YV9sb3NzGAUgASgIEhsKE3VubGltaXRlZF9yZXRlbnRpb24YBiABKAgiJgoUU3RhcnRSZXN0b3JlUmVzcG9uc2USDgoGcnVuX2lkGAEgASgJIjwKGFJlYWRSZXN0b3JlUmVwb3J0UmVxdWVzdBIOCgZydW5faWQYASABKAkSEAoIcG9zaXRpb24YAiABKAUiPwoZUmVhZFJlc3RvcmVSZXBvcnRSZXNwb25zZRIQCghtZXNzYWdlcxgBIAMoDBIQCghjb21wbGV0ZRgCIAEoCCJNChVSZXN0b3JlT2Zmc2V0c1JlcXVlc3QSNAoHb2Zmc2V0cxgBIAEoCzIjLm1pbGVuYS5icm9rZXIudjEuR3JvdXBUb3BpY09mZnNldHMiKwoWUmVzdG9yZU9mZnNldHNSZXNwb25zZRIRCglyZWplY3Rpb24YASABKAkitQEKEUdyb3VwVG9waWNPZmZzZXRzEhAKCGdyb3VwX2lkGAEgASgJEg0KBXRvcGljGAIgASgJEkEKCnBhcnRpdGlvbnMYAyADKAsyLS5taWxlbmEuYnJva2VyLnYxLkdyb3VwVG9waWNPZmZzZXRzLlBhcnRpdGlvbho8CglQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSDgoGb2Zmc2V0GAIgASgDEhAKCG1ldGFkYXRhGAMgASgJIjsKFVJlc3RvcmVTY2hlbWFzUmVxdWVzdBILCgNrZXkYASABKAkSFQoNdmFsaWRhdGVfb25seRgCIAEoCCJBChZSZXN0b3JlU2NoZW1hc1Jlc3BvbnNlEhEKCXJlamVjdGlvbhgBIAEoCRIUCgxyZWNvcmRfY291bnQYAiABKAUy4QQKE0Jyb2tlckJhY2t1cFNlcnZpY2USZgoPR2V0QmFja3VwU3RhdHVzEigubWlsZW5hLmJyb2tlci52MS5HZXRCYWNrdXBTdGF0dXNSZXF1ZXN0GikubWlsZW5hLmJyb2tlci52MS5HZXRCYWNrdXBTdGF0dXNSZXNwb25zZRJLCgZCYWNrVXASHy5taWxlbmEuYnJva2VyLnYxLkJhY2tVcFJlcXVlc3QaIC5taWxlbmEuYnJva2VyLnYxLkJhY2tVcFJlc3BvbnNlEl0KDFN0YXJ0UmVzdG9yZRIlLm1pbGVuYS5icm9rZXIudjEuU3RhcnRSZXN0b3JlUmVxdWVzdBomLm1pbGVuYS5icm9rZXIudjEuU3RhcnRSZXN0b3JlUmVzcG9uc2USbAoRUmVhZFJlc3RvcmVSZXBvcnQSKi5taWxlbmEuYnJva2VyLnYxLlJlYWRSZXN0b3JlUmVwb3J0UmVxdWVzdBorLm1pbGVuYS5icm9rZXIudjEuUmVhZFJlc3RvcmVSZXBvcnRSZXNwb25zZRJjCg5SZXN0b3JlT2Zmc2V0cxInLm1pbGVuYS5icm9rZXIudjEuUmVzdG9yZU9mZnNldHNSZXF1ZXN0GigubWlsZW5hLmJyb2tlci52MS5SZXN0b3JlT2Zmc2V0c1Jlc3BvbnNlEmMKDlJlc3RvcmVTY2hlbWFzEicubWlsZW5hLmJyb2tlci52MS5SZXN0b3JlU2NoZW1hc1JlcXVlc3QaKC5taWxlbmEuYnJva2VyLnYxLlJlc3RvcmVTY2hlbWFzUmVzcG9uc2ViBnByb3RvMw");
+  fileDesc("CiRtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9iYWNrdXAucHJvdG8SEG1pbGVuYS5icm9rZXIudjEi+gEKDEJhY2t1cFN0YXR1cxIYChB1cGxvYWRzX21ldGFkYXRhGAEgASgIEh8KF29mZnNldHNfcGFydGl0aW9uX2NvdW50GAIgASgFEhcKD3VwbG9hZHNfc2NoZW1hcxgDIAEoCBIXCg9sYXN0X3N1Y2Nlc3NfbXMYBCABKBISDQoFZXJyb3IYBSABKAkSGAoQc3VzcGVuZGVkX3JlYXNvbhgGIAEoCRIRCgllbmNyeXB0ZWQYByABKAgSEwoLaW50ZXJ2YWxfbXMYCCABKBISCwoDdXJsGAkgASgJEhEKCXJlc3RvcmluZxgKIAEoCBIMCgRwaW5zGAsgAygJIhgKFkdldEJhY2t1cFN0YXR1c1JlcXVlc3QiSQoXR2V0QmFja3VwU3RhdHVzUmVzcG9uc2USLgoGc3RhdHVzGAEgASgLMh4ubWlsZW5hLmJyb2tlci52MS5CYWNrdXBTdGF0dXMiDwoNQmFja1VwUmVxdWVzdCJACg5CYWNrVXBSZXNwb25zZRIuCgZzdGF0dXMYASABKAsyHi5taWxlbmEuYnJva2VyLnYxLkJhY2t1cFN0YXR1cyKgAQoTU3RhcnRSZXN0b3JlUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSFgoOcmVtb3RlX2FkZHJlc3MYAiABKAkSFQoNdmFsaWRhdGVfb25seRgDIAEoCBIRCgl0YWtlX292ZXIYBCABKAgSFwoPYWxsb3dfZGF0YV9sb3NzGAUgASgIEhsKE3VubGltaXRlZF9yZXRlbnRpb24YBiABKAgiJgoUU3RhcnRSZXN0b3JlUmVzcG9uc2USDgoGcnVuX2lkGAEgASgJIjwKGFJlYWRSZXN0b3JlUmVwb3J0UmVxdWVzdBIOCgZydW5faWQYASABKAkSEAoIcG9zaXRpb24YAiABKAUiPwoZUmVhZFJlc3RvcmVSZXBvcnRSZXNwb25zZRIQCghtZXNzYWdlcxgBIAMoDBIQCghjb21wbGV0ZRgCIAEoCCItChRUYWtlT3ZlclN0b3JlUmVxdWVzdBIVCg12YWxpZGF0ZV9vbmx5GAEgASgIIj0KFVRha2VPdmVyU3RvcmVSZXNwb25zZRILCgN1cmwYASABKAkSFwoPcmV0YWluZWRfdG9waWNzGAIgAygJIi8KFlJlc3VtZVJldGVudGlvblJlcXVlc3QSFQoNdmFsaWRhdGVfb25seRgBIAEoCCKHAQoXUmVzdW1lUmV0ZW50aW9uUmVzcG9uc2USPwoGdG9waWNzGAEgAygLMi8ubWlsZW5hLmJyb2tlci52MS5SZXN1bWVSZXRlbnRpb25SZXNwb25zZS5Ub3BpYxorCgVUb3BpYxIMCgRuYW1lGAEgASgJEhQKDG9mZnNldF9jb3VudBgCIAEoAyJUChZSZWJ1aWxkTWFuaWZlc3RSZXF1ZXN0EhAKCHRvcGljX2lkGAEgASgJEhEKCXBhcnRpdGlvbhgCIAEoBRIVCg12YWxpZGF0ZV9vbmx5GAMgASgIImoKF1JlYnVpbGRNYW5pZmVzdFJlc3BvbnNlEg4KBm5lZWRlZBgBIAEoCBIUCgxzdGFydF9vZmZzZXQYAiABKAMSEgoKZW5kX29mZnNldBgDIAEoAxIVCg1zZWdtZW50X2NvdW50GAQgASgFIk0KFVJlc3RvcmVPZmZzZXRzUmVxdWVzdBI0CgdvZmZzZXRzGAEgASgLMiMubWlsZW5hLmJyb2tlci52MS5Hcm91cFRvcGljT2Zmc2V0cyIrChZSZXN0b3JlT2Zmc2V0c1Jlc3BvbnNlEhEKCXJlamVjdGlvbhgBIAEoCSK1AQoRR3JvdXBUb3BpY09mZnNldHMSEAoIZ3JvdXBfaWQYASABKAkSDQoFdG9waWMYAiABKAkSQQoKcGFydGl0aW9ucxgDIAMoCzItLm1pbGVuYS5icm9rZXIudjEuR3JvdXBUb3BpY09mZnNldHMuUGFydGl0aW9uGjwKCVBhcnRpdGlvbhINCgVpbmRleBgBIAEoBRIOCgZvZmZzZXQYAiABKAMSEAoIbWV0YWRhdGEYAyABKAkiOwoVUmVzdG9yZVNjaGVtYXNSZXF1ZXN0EgsKA2tleRgBIAEoCRIVCg12YWxpZGF0ZV9vbmx5GAIgASgIIkEKFlJlc3RvcmVTY2hlbWFzUmVzcG9uc2USEQoJcmVqZWN0aW9uGAEgASgJEhQKDHJlY29yZF9jb3VudBgCIAEoBTKTBwoTQnJva2VyQmFja3VwU2VydmljZRJmCg9HZXRCYWNrdXBTdGF0dXMSKC5taWxlbmEuYnJva2VyLnYxLkdldEJhY2t1cFN0YXR1c1JlcXVlc3QaKS5taWxlbmEuYnJva2VyLnYxLkdldEJhY2t1cFN0YXR1c1Jlc3BvbnNlEksKBkJhY2tVcBIfLm1pbGVuYS5icm9rZXIudjEuQmFja1VwUmVxdWVzdBogLm1pbGVuYS5icm9rZXIudjEuQmFja1VwUmVzcG9uc2USXQoMU3RhcnRSZXN0b3JlEiUubWlsZW5hLmJyb2tlci52MS5TdGFydFJlc3RvcmVSZXF1ZXN0GiYubWlsZW5hLmJyb2tlci52MS5TdGFydFJlc3RvcmVSZXNwb25zZRJsChFSZWFkUmVzdG9yZVJlcG9ydBIqLm1pbGVuYS5icm9rZXIudjEuUmVhZFJlc3RvcmVSZXBvcnRSZXF1ZXN0GisubWlsZW5hLmJyb2tlci52MS5SZWFkUmVzdG9yZVJlcG9ydFJlc3BvbnNlEmAKDVRha2VPdmVyU3RvcmUSJi5taWxlbmEuYnJva2VyLnYxLlRha2VPdmVyU3RvcmVSZXF1ZXN0GicubWlsZW5hLmJyb2tlci52MS5UYWtlT3ZlclN0b3JlUmVzcG9uc2USZgoPUmVzdW1lUmV0ZW50aW9uEigubWlsZW5hLmJyb2tlci52MS5SZXN1bWVSZXRlbnRpb25SZXF1ZXN0GikubWlsZW5hLmJyb2tlci52MS5SZXN1bWVSZXRlbnRpb25SZXNwb25zZRJmCg9SZWJ1aWxkTWFuaWZlc3QSKC5taWxlbmEuYnJva2VyLnYxLlJlYnVpbGRNYW5pZmVzdFJlcXVlc3QaKS5taWxlbmEuYnJva2VyLnYxLlJlYnVpbGRNYW5pZmVzdFJlc3BvbnNlEmMKDlJlc3RvcmVPZmZzZXRzEicubWlsZW5hLmJyb2tlci52MS5SZXN0b3JlT2Zmc2V0c1JlcXVlc3QaKC5taWxlbmEuYnJva2VyLnYxLlJlc3RvcmVPZmZzZXRzUmVzcG9uc2USYwoOUmVzdG9yZVNjaGVtYXMSJy5taWxlbmEuYnJva2VyLnYxLlJlc3RvcmVTY2hlbWFzUmVxdWVzdBooLm1pbGVuYS5icm9rZXIudjEuUmVzdG9yZVNjaGVtYXNSZXNwb25zZWIGcHJvdG8z");
 
 /**
  * The state of one broker's part of the backup.
@@ -219,7 +219,7 @@ export type StartRestoreRequest = Message<"milena.broker.v1.StartRestoreRequest"
   allowDataLoss: boolean;
 
   /**
-   * Whether tiered topics get `retention.ms=-1`.
+   * Whether tiered topics get `retention.ms=-1` and `retention.bytes=-1`.
    *
    * @generated from field: bool unlimited_retention = 6;
    */
@@ -311,6 +311,202 @@ export const ReadRestoreReportResponseSchema: GenMessage<ReadRestoreReportRespon
   messageDesc(file_milena_broker_v1_broker_backup, 8);
 
 /**
+ * Request to take the object store over.
+ *
+ * @generated from message milena.broker.v1.TakeOverStoreRequest
+ */
+export type TakeOverStoreRequest = Message<"milena.broker.v1.TakeOverStoreRequest"> & {
+  /**
+   * If true, only checks that the take-over is needed and allowed.
+   *
+   * @generated from field: bool validate_only = 1;
+   */
+  validateOnly: boolean;
+};
+
+/**
+ * Describes the message milena.broker.v1.TakeOverStoreRequest.
+ * Use `create(TakeOverStoreRequestSchema)` to create a new message.
+ */
+export const TakeOverStoreRequestSchema: GenMessage<TakeOverStoreRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 9);
+
+/**
+ * The outcome of TakeOverStore.
+ *
+ * @generated from message milena.broker.v1.TakeOverStoreResponse
+ */
+export type TakeOverStoreResponse = Message<"milena.broker.v1.TakeOverStoreResponse"> & {
+  /**
+   * URL of the object store.
+   *
+   * @generated from field: string url = 1;
+   */
+  url: string;
+
+  /**
+   * Names of the deleted topics whose objects now stay in the store.
+   *
+   * @generated from field: repeated string retained_topics = 2;
+   */
+  retainedTopics: string[];
+};
+
+/**
+ * Describes the message milena.broker.v1.TakeOverStoreResponse.
+ * Use `create(TakeOverStoreResponseSchema)` to create a new message.
+ */
+export const TakeOverStoreResponseSchema: GenMessage<TakeOverStoreResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 10);
+
+/**
+ * Request to resume retention.
+ *
+ * @generated from message milena.broker.v1.ResumeRetentionRequest
+ */
+export type ResumeRetentionRequest = Message<"milena.broker.v1.ResumeRetentionRequest"> & {
+  /**
+   * If true, changes nothing.
+   *
+   * @generated from field: bool validate_only = 1;
+   */
+  validateOnly: boolean;
+};
+
+/**
+ * Describes the message milena.broker.v1.ResumeRetentionRequest.
+ * Use `create(ResumeRetentionRequestSchema)` to create a new message.
+ */
+export const ResumeRetentionRequestSchema: GenMessage<ResumeRetentionRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 11);
+
+/**
+ * With `validate_only`, what retention would delete in the partitions that a broker leads.
+ *
+ * @generated from message milena.broker.v1.ResumeRetentionResponse
+ */
+export type ResumeRetentionResponse = Message<"milena.broker.v1.ResumeRetentionResponse"> & {
+  /**
+   * The topics that have expired records.
+   *
+   * @generated from field: repeated milena.broker.v1.ResumeRetentionResponse.Topic topics = 1;
+   */
+  topics: ResumeRetentionResponse_Topic[];
+};
+
+/**
+ * Describes the message milena.broker.v1.ResumeRetentionResponse.
+ * Use `create(ResumeRetentionResponseSchema)` to create a new message.
+ */
+export const ResumeRetentionResponseSchema: GenMessage<ResumeRetentionResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 12);
+
+/**
+ * The expired records of one topic.
+ *
+ * @generated from message milena.broker.v1.ResumeRetentionResponse.Topic
+ */
+export type ResumeRetentionResponse_Topic = Message<"milena.broker.v1.ResumeRetentionResponse.Topic"> & {
+  /**
+   * Topic name.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * Number of offsets that retention deletes at least.
+   *
+   * @generated from field: int64 offset_count = 2;
+   */
+  offsetCount: bigint;
+};
+
+/**
+ * Describes the message milena.broker.v1.ResumeRetentionResponse.Topic.
+ * Use `create(ResumeRetentionResponse_TopicSchema)` to create a new message.
+ */
+export const ResumeRetentionResponse_TopicSchema: GenMessage<ResumeRetentionResponse_Topic> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 12, 0);
+
+/**
+ * Request to rebuild a manifest.
+ *
+ * @generated from message milena.broker.v1.RebuildManifestRequest
+ */
+export type RebuildManifestRequest = Message<"milena.broker.v1.RebuildManifestRequest"> & {
+  /**
+   * Topic id (UUID).
+   *
+   * @generated from field: string topic_id = 1;
+   */
+  topicId: string;
+
+  /**
+   * Partition index.
+   *
+   * @generated from field: int32 partition = 2;
+   */
+  partition: number;
+
+  /**
+   * If true, changes nothing.
+   *
+   * @generated from field: bool validate_only = 3;
+   */
+  validateOnly: boolean;
+};
+
+/**
+ * Describes the message milena.broker.v1.RebuildManifestRequest.
+ * Use `create(RebuildManifestRequestSchema)` to create a new message.
+ */
+export const RebuildManifestRequestSchema: GenMessage<RebuildManifestRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 13);
+
+/**
+ * The remote log after RebuildManifest. `milena.admin.v1.RebuildManifestResponse` describes the fields.
+ *
+ * @generated from message milena.broker.v1.RebuildManifestResponse
+ */
+export type RebuildManifestResponse = Message<"milena.broker.v1.RebuildManifestResponse"> & {
+  /**
+   * Whether the manifest had to be rebuilt.
+   *
+   * @generated from field: bool needed = 1;
+   */
+  needed: boolean;
+
+  /**
+   * First offset of the remote log.
+   *
+   * @generated from field: int64 start_offset = 2;
+   */
+  startOffset: bigint;
+
+  /**
+   * Offset after its last record.
+   *
+   * @generated from field: int64 end_offset = 3;
+   */
+  endOffset: bigint;
+
+  /**
+   * Number of its segments.
+   *
+   * @generated from field: int32 segment_count = 4;
+   */
+  segmentCount: number;
+};
+
+/**
+ * Describes the message milena.broker.v1.RebuildManifestResponse.
+ * Use `create(RebuildManifestResponseSchema)` to create a new message.
+ */
+export const RebuildManifestResponseSchema: GenMessage<RebuildManifestResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 14);
+
+/**
  * Request to commit restored offsets.
  *
  * @generated from message milena.broker.v1.RestoreOffsetsRequest
@@ -329,7 +525,7 @@ export type RestoreOffsetsRequest = Message<"milena.broker.v1.RestoreOffsetsRequ
  * Use `create(RestoreOffsetsRequestSchema)` to create a new message.
  */
 export const RestoreOffsetsRequestSchema: GenMessage<RestoreOffsetsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 9);
+  messageDesc(file_milena_broker_v1_broker_backup, 15);
 
 /**
  * The outcome of RestoreOffsets. The call itself fails only with errors that a retry may remove.
@@ -350,7 +546,7 @@ export type RestoreOffsetsResponse = Message<"milena.broker.v1.RestoreOffsetsRes
  * Use `create(RestoreOffsetsResponseSchema)` to create a new message.
  */
 export const RestoreOffsetsResponseSchema: GenMessage<RestoreOffsetsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 10);
+  messageDesc(file_milena_broker_v1_broker_backup, 16);
 
 /**
  * Committed offsets of one group in one topic.
@@ -385,7 +581,7 @@ export type GroupTopicOffsets = Message<"milena.broker.v1.GroupTopicOffsets"> & 
  * Use `create(GroupTopicOffsetsSchema)` to create a new message.
  */
 export const GroupTopicOffsetsSchema: GenMessage<GroupTopicOffsets> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 11);
+  messageDesc(file_milena_broker_v1_broker_backup, 17);
 
 /**
  * The committed offset of one partition.
@@ -420,7 +616,7 @@ export type GroupTopicOffsets_Partition = Message<"milena.broker.v1.GroupTopicOf
  * Use `create(GroupTopicOffsets_PartitionSchema)` to create a new message.
  */
 export const GroupTopicOffsets_PartitionSchema: GenMessage<GroupTopicOffsets_Partition> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 11, 0);
+  messageDesc(file_milena_broker_v1_broker_backup, 17, 0);
 
 /**
  * Request to restore the schemas.
@@ -448,7 +644,7 @@ export type RestoreSchemasRequest = Message<"milena.broker.v1.RestoreSchemasRequ
  * Use `create(RestoreSchemasRequestSchema)` to create a new message.
  */
 export const RestoreSchemasRequestSchema: GenMessage<RestoreSchemasRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 12);
+  messageDesc(file_milena_broker_v1_broker_backup, 18);
 
 /**
  * The outcome of RestoreSchemas. The call itself fails only with errors that a retry may remove.
@@ -476,7 +672,7 @@ export type RestoreSchemasResponse = Message<"milena.broker.v1.RestoreSchemasRes
  * Use `create(RestoreSchemasResponseSchema)` to create a new message.
  */
 export const RestoreSchemasResponseSchema: GenMessage<RestoreSchemasResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 13);
+  messageDesc(file_milena_broker_v1_broker_backup, 19);
 
 /**
  * Backs a cluster up to its object store, and restores one from there (decision 87). Every broker serves it on its
@@ -524,6 +720,36 @@ export const BrokerBackupService: GenService<{
     methodKind: "unary";
     input: typeof ReadRestoreReportRequestSchema;
     output: typeof ReadRestoreReportResponseSchema;
+  },
+  /**
+   * Makes this cluster the owner of a store that has diverged from it. It can take two task intervals.
+   *
+   * @generated from rpc milena.broker.v1.BrokerBackupService.TakeOverStore
+   */
+  takeOverStore: {
+    methodKind: "unary";
+    input: typeof TakeOverStoreRequestSchema;
+    output: typeof TakeOverStoreResponseSchema;
+  },
+  /**
+   * Resumes retention in the whole cluster, or returns what it would delete in the partitions that this broker leads.
+   *
+   * @generated from rpc milena.broker.v1.BrokerBackupService.ResumeRetention
+   */
+  resumeRetention: {
+    methodKind: "unary";
+    input: typeof ResumeRetentionRequestSchema;
+    output: typeof ResumeRetentionResponseSchema;
+  },
+  /**
+   * Rebuilds the manifest of a partition that this broker leads.
+   *
+   * @generated from rpc milena.broker.v1.BrokerBackupService.RebuildManifest
+   */
+  rebuildManifest: {
+    methodKind: "unary";
+    input: typeof RebuildManifestRequestSchema;
+    output: typeof RebuildManifestResponseSchema;
   },
   /**
    * Commits restored offsets of a group that this broker coordinates.

@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/broker/v1/remote_storage.proto.
  */
 export const file_milena_broker_v1_remote_storage: GenFile = /*@__PURE__*/
-  fileDesc("CiVtaWxlbmEvYnJva2VyL3YxL3JlbW90ZV9zdG9yYWdlLnByb3RvEhBtaWxlbmEuYnJva2VyLnYxIjIKF0dldFJlbW90ZVN0b3JhZ2VSZXF1ZXN0EhcKD3VwbG9hZF9kZWxheV9tcxgBIAEoAyK7AwoYR2V0UmVtb3RlU3RvcmFnZVJlc3BvbnNlEgsKA3VybBgBIAEoCRINCgVzdGF0ZRgCIAEoBRIwCgdmYWlsdXJlGAMgASgLMh8ubWlsZW5hLmJyb2tlci52MS5SZW1vdGVGYWlsdXJlEhYKDmRlbGV0aW9uX2Vycm9yGAQgASgJEhQKDGxlYWRlcl9jb3VudBgFIAEoBRIYChB1cGxvYWRfbGFnX2J5dGVzGAYgASgDEjkKD2RlbGF5ZWRfdXBsb2FkcxgHIAMoCzIgLm1pbGVuYS5icm9rZXIudjEuRGVsYXllZFVwbG9hZHMSMwoHY29ycnVwdBgIIAEoCzIiLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uU3VtbWFyeRI7Cg93YWl0aW5nX2xlYWRlcnMYCSABKAsyIi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvblN1bW1hcnkSPQoRd2FpdGluZ19mb2xsb3dlcnMYCiABKAsyIi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvblN1bW1hcnkSDQoFY2F1c2UYCyABKAkSDgoGYWN0aW9uGAwgASgJIkEKDVJlbW90ZUZhaWx1cmUSDwoHbWVzc2FnZRgBIAEoCRINCgVhdF9tcxgCIAEoAxIQCghzaW5jZV9tcxgDIAEoAyJ8Cg5EZWxheWVkVXBsb2FkcxINCgVjYXVzZRgBIAEoCRIOCgZhY3Rpb24YAiABKAkSEwoLbmVlZHNfc3RvcmUYAyABKAgSNgoKcGFydGl0aW9ucxgEIAEoCzIiLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uU3VtbWFyeSIxChBQYXJ0aXRpb25TdW1tYXJ5Eg0KBWNvdW50GAEgASgFEg4KBnRvcGljcxgCIAMoCSI+ChlEZXNjcmliZVJlbW90ZUxvZ3NSZXF1ZXN0Eg0KBXRvcGljGAEgASgJEhIKCnBhcnRpdGlvbnMYAiADKAUiVgoaRGVzY3JpYmVSZW1vdGVMb2dzUmVzcG9uc2USOAoKcGFydGl0aW9ucxgBIAMoCzIkLm1pbGVuYS5icm9rZXIudjEuRGVzY3JpYmVkUmVtb3RlTG9nIjgKEkRlc2NyaWJlZFJlbW90ZUxvZxIRCglwYXJ0aXRpb24YASABKAUSDwoHdGllcmluZxgCIAEoDGIGcHJvdG8z");
+  fileDesc("CiVtaWxlbmEvYnJva2VyL3YxL3JlbW90ZV9zdG9yYWdlLnByb3RvEhBtaWxlbmEuYnJva2VyLnYxIjIKF0dldFJlbW90ZVN0b3JhZ2VSZXF1ZXN0EhcKD3VwbG9hZF9kZWxheV9tcxgBIAEoAyL4BAoYR2V0UmVtb3RlU3RvcmFnZVJlc3BvbnNlEgsKA3VybBgBIAEoCRINCgVzdGF0ZRgCIAEoBRIwCgdmYWlsdXJlGAMgASgLMh8ubWlsZW5hLmJyb2tlci52MS5SZW1vdGVGYWlsdXJlEhYKDmRlbGV0aW9uX2Vycm9yGAQgASgJEhQKDGxlYWRlcl9jb3VudBgFIAEoBRIYChB1cGxvYWRfbGFnX2J5dGVzGAYgASgDEjkKD2RlbGF5ZWRfdXBsb2FkcxgHIAMoCzIgLm1pbGVuYS5icm9rZXIudjEuRGVsYXllZFVwbG9hZHMSMwoHY29ycnVwdBgIIAEoCzIiLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uU3VtbWFyeRI7Cg93YWl0aW5nX2xlYWRlcnMYCSABKAsyIi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvblN1bW1hcnkSPQoRd2FpdGluZ19mb2xsb3dlcnMYCiABKAsyIi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvblN1bW1hcnkSDQoFY2F1c2UYCyABKAkSDgoGYWN0aW9uGAwgASgJEjcKC3VuZXhwbGFpbmVkGA0gASgLMiIubWlsZW5hLmJyb2tlci52MS5QYXJ0aXRpb25TdW1tYXJ5EhkKEXVuZXhwbGFpbmVkX2J5dGVzGA4gASgDEhkKEXVua25vd25fdG9waWNfaWRzGA8gAygJEhUKDXVua25vd25fYnl0ZXMYECABKAMSNQoIcmV0YWluZWQYESADKAsyIy5taWxlbmEuYnJva2VyLnYxLlJldGFpbmVkUmVtb3RlTG9nIl8KEVJldGFpbmVkUmVtb3RlTG9nEg0KBXRvcGljGAEgASgJEhEKCXBhcnRpdGlvbhgCIAEoBRIUCgxzdGFydF9vZmZzZXQYAyABKAMSEgoKZW5kX29mZnNldBgEIAEoAyJBCg1SZW1vdGVGYWlsdXJlEg8KB21lc3NhZ2UYASABKAkSDQoFYXRfbXMYAiABKAMSEAoIc2luY2VfbXMYAyABKAMifAoORGVsYXllZFVwbG9hZHMSDQoFY2F1c2UYASABKAkSDgoGYWN0aW9uGAIgASgJEhMKC25lZWRzX3N0b3JlGAMgASgIEjYKCnBhcnRpdGlvbnMYBCABKAsyIi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvblN1bW1hcnkiMQoQUGFydGl0aW9uU3VtbWFyeRINCgVjb3VudBgBIAEoBRIOCgZ0b3BpY3MYAiADKAkiPgoZRGVzY3JpYmVSZW1vdGVMb2dzUmVxdWVzdBINCgV0b3BpYxgBIAEoCRISCgpwYXJ0aXRpb25zGAIgAygFIlYKGkRlc2NyaWJlUmVtb3RlTG9nc1Jlc3BvbnNlEjgKCnBhcnRpdGlvbnMYASADKAsyJC5taWxlbmEuYnJva2VyLnYxLkRlc2NyaWJlZFJlbW90ZUxvZyI4ChJEZXNjcmliZWRSZW1vdGVMb2cSEQoJcGFydGl0aW9uGAEgASgFEg8KB3RpZXJpbmcYAiABKAxiBnByb3RvMw");
 
 /**
  * Request for a broker's summary of tiered storage.
@@ -125,6 +125,41 @@ export type GetRemoteStorageResponse = Message<"milena.broker.v1.GetRemoteStorag
    * @generated from field: string action = 12;
    */
   action: string;
+
+  /**
+   * The partitions that the broker leads and that have unexplained segments.
+   *
+   * @generated from field: milena.broker.v1.PartitionSummary unexplained = 13;
+   */
+  unexplained?: PartitionSummary | undefined;
+
+  /**
+   * Size of those segments, in bytes.
+   *
+   * @generated from field: int64 unexplained_bytes = 14;
+   */
+  unexplainedBytes: bigint;
+
+  /**
+   * Ids of up to 100 topics with objects of partitions that have no remote log, sorted. Only one broker lists them.
+   *
+   * @generated from field: repeated string unknown_topic_ids = 15;
+   */
+  unknownTopicIds: string[];
+
+  /**
+   * Size of all such objects, in bytes.
+   *
+   * @generated from field: int64 unknown_bytes = 16;
+   */
+  unknownBytes: bigint;
+
+  /**
+   * Up to 100 partitions that the broker leads, and whose remote log stays although their tiering is turned off.
+   *
+   * @generated from field: repeated milena.broker.v1.RetainedRemoteLog retained = 17;
+   */
+  retained: RetainedRemoteLog[];
 };
 
 /**
@@ -133,6 +168,48 @@ export type GetRemoteStorageResponse = Message<"milena.broker.v1.GetRemoteStorag
  */
 export const GetRemoteStorageResponseSchema: GenMessage<GetRemoteStorageResponse> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_remote_storage, 1);
+
+/**
+ * A remote log that stays after tiering was turned off, because a replica lacks records that another one has.
+ *
+ * @generated from message milena.broker.v1.RetainedRemoteLog
+ */
+export type RetainedRemoteLog = Message<"milena.broker.v1.RetainedRemoteLog"> & {
+  /**
+   * Topic name.
+   *
+   * @generated from field: string topic = 1;
+   */
+  topic: string;
+
+  /**
+   * Partition index.
+   *
+   * @generated from field: int32 partition = 2;
+   */
+  partition: number;
+
+  /**
+   * First offset that a replica may lack.
+   *
+   * @generated from field: int64 start_offset = 3;
+   */
+  startOffset: bigint;
+
+  /**
+   * Offset after the last one that a replica may lack.
+   *
+   * @generated from field: int64 end_offset = 4;
+   */
+  endOffset: bigint;
+};
+
+/**
+ * Describes the message milena.broker.v1.RetainedRemoteLog.
+ * Use `create(RetainedRemoteLogSchema)` to create a new message.
+ */
+export const RetainedRemoteLogSchema: GenMessage<RetainedRemoteLog> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_remote_storage, 2);
 
 /**
  * The latest of consecutive failures.
@@ -167,7 +244,7 @@ export type RemoteFailure = Message<"milena.broker.v1.RemoteFailure"> & {
  * Use `create(RemoteFailureSchema)` to create a new message.
  */
 export const RemoteFailureSchema: GenMessage<RemoteFailure> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_remote_storage, 2);
+  messageDesc(file_milena_broker_v1_remote_storage, 3);
 
 /**
  * The partitions whose uploads are delayed for one reason.
@@ -209,7 +286,7 @@ export type DelayedUploads = Message<"milena.broker.v1.DelayedUploads"> & {
  * Use `create(DelayedUploadsSchema)` to create a new message.
  */
 export const DelayedUploadsSchema: GenMessage<DelayedUploads> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_remote_storage, 3);
+  messageDesc(file_milena_broker_v1_remote_storage, 4);
 
 /**
  * A set of partitions, in bounded space.
@@ -237,7 +314,7 @@ export type PartitionSummary = Message<"milena.broker.v1.PartitionSummary"> & {
  * Use `create(PartitionSummarySchema)` to create a new message.
  */
 export const PartitionSummarySchema: GenMessage<PartitionSummary> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_remote_storage, 4);
+  messageDesc(file_milena_broker_v1_remote_storage, 5);
 
 /**
  * Request for the tiering of partitions of one topic.
@@ -265,7 +342,7 @@ export type DescribeRemoteLogsRequest = Message<"milena.broker.v1.DescribeRemote
  * Use `create(DescribeRemoteLogsRequestSchema)` to create a new message.
  */
 export const DescribeRemoteLogsRequestSchema: GenMessage<DescribeRemoteLogsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_remote_storage, 5);
+  messageDesc(file_milena_broker_v1_remote_storage, 6);
 
 /**
  * The tiering of the requested partitions that the broker leads.
@@ -286,7 +363,7 @@ export type DescribeRemoteLogsResponse = Message<"milena.broker.v1.DescribeRemot
  * Use `create(DescribeRemoteLogsResponseSchema)` to create a new message.
  */
 export const DescribeRemoteLogsResponseSchema: GenMessage<DescribeRemoteLogsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_remote_storage, 6);
+  messageDesc(file_milena_broker_v1_remote_storage, 7);
 
 /**
  * The tiering of one partition, as its leader sees it.
@@ -314,5 +391,5 @@ export type DescribedRemoteLog = Message<"milena.broker.v1.DescribedRemoteLog"> 
  * Use `create(DescribedRemoteLogSchema)` to create a new message.
  */
 export const DescribedRemoteLogSchema: GenMessage<DescribedRemoteLog> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_remote_storage, 7);
+  messageDesc(file_milena_broker_v1_remote_storage, 8);
 

@@ -6,7 +6,7 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
-import type { RemoteLogState } from "../../metadata/v1/remote_log_records_pb";
+import type { RemoteLogState, RemoteStorageRecord } from "../../metadata/v1/remote_log_records_pb";
 import { file_milena_metadata_v1_remote_log_records } from "../../metadata/v1/remote_log_records_pb";
 import type { Message } from "@bufbuild/protobuf";
 
@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/controller/v1/remote_log.proto.
  */
 export const file_milena_controller_v1_remote_log: GenFile = /*@__PURE__*/
-  fileDesc("CiVtaWxlbmEvY29udHJvbGxlci92MS9yZW1vdGVfbG9nLnByb3RvEhRtaWxlbmEuY29udHJvbGxlci52MSKzAQoPUmVtb3RlTG9nQ29tbWl0EhAKCHRvcGljX2lkGAEgASgJEhcKD3BhcnRpdGlvbl9pbmRleBgCIAEoBRIUCgxsZWFkZXJfZXBvY2gYAyABKAUSMQoFc3RhdGUYBCABKAsyIi5taWxlbmEubWV0YWRhdGEudjEuUmVtb3RlTG9nU3RhdGUSGgoNdXBsb2FkX29mZnNldBgFIAEoA0gAiAEBQhAKDl91cGxvYWRfb2Zmc2V0Io0BChdDb21taXRSZW1vdGVMb2dzUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSEQoJYnJva2VyX2lkGAIgASgFEhQKDGJyb2tlcl9lcG9jaBgDIAEoAxI2Cgdjb21taXRzGAQgAygLMiUubWlsZW5hLmNvbnRyb2xsZXIudjEuUmVtb3RlTG9nQ29tbWl0IkIKFVJlbW90ZUxvZ0NvbW1pdFJlc3VsdBISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkigwEKGENvbW1pdFJlbW90ZUxvZ3NSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkSPAoHcmVzdWx0cxgDIAMoCzIrLm1pbGVuYS5jb250cm9sbGVyLnYxLlJlbW90ZUxvZ0NvbW1pdFJlc3VsdCJnChVDbGFpbVN0b3JhZ2VJZFJlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEhEKCWJyb2tlcl9pZBgCIAEoBRIUCgxicm9rZXJfZXBvY2gYAyABKAMSEgoKc3RvcmFnZV9pZBgEIAEoCSJXChZDbGFpbVN0b3JhZ2VJZFJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESFQoNZXJyb3JfbWVzc2FnZRgCIAEoCRISCgpzdG9yYWdlX2lkGAMgASgJImwKHFJlbW92ZVJlbW90ZVRvbWJzdG9uZVJlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEhEKCWJyb2tlcl9pZBgCIAEoBRIUCgxicm9rZXJfZXBvY2gYAyABKAMSEAoIdG9waWNfaWQYBCABKAkiSgodUmVtb3ZlUmVtb3RlVG9tYnN0b25lUmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERIVCg1lcnJvcl9tZXNzYWdlGAIgASgJMvUCChBSZW1vdGVMb2dTZXJ2aWNlEnEKEENvbW1pdFJlbW90ZUxvZ3MSLS5taWxlbmEuY29udHJvbGxlci52MS5Db21taXRSZW1vdGVMb2dzUmVxdWVzdBouLm1pbGVuYS5jb250cm9sbGVyLnYxLkNvbW1pdFJlbW90ZUxvZ3NSZXNwb25zZRJrCg5DbGFpbVN0b3JhZ2VJZBIrLm1pbGVuYS5jb250cm9sbGVyLnYxLkNsYWltU3RvcmFnZUlkUmVxdWVzdBosLm1pbGVuYS5jb250cm9sbGVyLnYxLkNsYWltU3RvcmFnZUlkUmVzcG9uc2USgAEKFVJlbW92ZVJlbW90ZVRvbWJzdG9uZRIyLm1pbGVuYS5jb250cm9sbGVyLnYxLlJlbW92ZVJlbW90ZVRvbWJzdG9uZVJlcXVlc3QaMy5taWxlbmEuY29udHJvbGxlci52MS5SZW1vdmVSZW1vdGVUb21ic3RvbmVSZXNwb25zZWIGcHJvdG8z", [file_milena_metadata_v1_remote_log_records]);
+  fileDesc("CiVtaWxlbmEvY29udHJvbGxlci92MS9yZW1vdGVfbG9nLnByb3RvEhRtaWxlbmEuY29udHJvbGxlci52MSKzAQoPUmVtb3RlTG9nQ29tbWl0EhAKCHRvcGljX2lkGAEgASgJEhcKD3BhcnRpdGlvbl9pbmRleBgCIAEoBRIUCgxsZWFkZXJfZXBvY2gYAyABKAUSMQoFc3RhdGUYBCABKAsyIi5taWxlbmEubWV0YWRhdGEudjEuUmVtb3RlTG9nU3RhdGUSGgoNdXBsb2FkX29mZnNldBgFIAEoA0gAiAEBQhAKDl91cGxvYWRfb2Zmc2V0Io0BChdDb21taXRSZW1vdGVMb2dzUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSEQoJYnJva2VyX2lkGAIgASgFEhQKDGJyb2tlcl9lcG9jaBgDIAEoAxI2Cgdjb21taXRzGAQgAygLMiUubWlsZW5hLmNvbnRyb2xsZXIudjEuUmVtb3RlTG9nQ29tbWl0IkIKFVJlbW90ZUxvZ0NvbW1pdFJlc3VsdBISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkigwEKGENvbW1pdFJlbW90ZUxvZ3NSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkSPAoHcmVzdWx0cxgDIAMoCzIrLm1pbGVuYS5jb250cm9sbGVyLnYxLlJlbW90ZUxvZ0NvbW1pdFJlc3VsdCJnChVDbGFpbVN0b3JhZ2VJZFJlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEhEKCWJyb2tlcl9pZBgCIAEoBRIUCgxicm9rZXJfZXBvY2gYAyABKAMSEgoKc3RvcmFnZV9pZBgEIAEoCSJXChZDbGFpbVN0b3JhZ2VJZFJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESFQoNZXJyb3JfbWVzc2FnZRgCIAEoCRISCgpzdG9yYWdlX2lkGAMgASgJIrYBChpVcGRhdGVSZW1vdGVTdG9yYWdlUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSEQoJYnJva2VyX2lkGAIgASgFEhQKDGJyb2tlcl9lcG9jaBgDIAEoAxIRCgloZWFydGJlYXQYBCABKAkSGgoScmVwbGFjZWRfaGVhcnRiZWF0GAUgASgJEhIKCmdlbmVyYXRpb24YBiABKAUSGQoRcmVzdW1lc19yZXRlbnRpb24YByABKAgigAEKG1VwZGF0ZVJlbW90ZVN0b3JhZ2VSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkSNgoFc3RhdGUYAyABKAsyJy5taWxlbmEubWV0YWRhdGEudjEuUmVtb3RlU3RvcmFnZVJlY29yZCJsChxSZW1vdmVSZW1vdGVUb21ic3RvbmVSZXF1ZXN0EhEKCXByaW5jaXBhbBgBIAEoCRIRCglicm9rZXJfaWQYAiABKAUSFAoMYnJva2VyX2Vwb2NoGAMgASgDEhAKCHRvcGljX2lkGAQgASgJIkoKHVJlbW92ZVJlbW90ZVRvbWJzdG9uZVJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESFQoNZXJyb3JfbWVzc2FnZRgCIAEoCTLxAwoQUmVtb3RlTG9nU2VydmljZRJxChBDb21taXRSZW1vdGVMb2dzEi0ubWlsZW5hLmNvbnRyb2xsZXIudjEuQ29tbWl0UmVtb3RlTG9nc1JlcXVlc3QaLi5taWxlbmEuY29udHJvbGxlci52MS5Db21taXRSZW1vdGVMb2dzUmVzcG9uc2USawoOQ2xhaW1TdG9yYWdlSWQSKy5taWxlbmEuY29udHJvbGxlci52MS5DbGFpbVN0b3JhZ2VJZFJlcXVlc3QaLC5taWxlbmEuY29udHJvbGxlci52MS5DbGFpbVN0b3JhZ2VJZFJlc3BvbnNlEnoKE1VwZGF0ZVJlbW90ZVN0b3JhZ2USMC5taWxlbmEuY29udHJvbGxlci52MS5VcGRhdGVSZW1vdGVTdG9yYWdlUmVxdWVzdBoxLm1pbGVuYS5jb250cm9sbGVyLnYxLlVwZGF0ZVJlbW90ZVN0b3JhZ2VSZXNwb25zZRKAAQoVUmVtb3ZlUmVtb3RlVG9tYnN0b25lEjIubWlsZW5hLmNvbnRyb2xsZXIudjEuUmVtb3ZlUmVtb3RlVG9tYnN0b25lUmVxdWVzdBozLm1pbGVuYS5jb250cm9sbGVyLnYxLlJlbW92ZVJlbW90ZVRvbWJzdG9uZVJlc3BvbnNlYgZwcm90bzM", [file_milena_metadata_v1_remote_log_records]);
 
 /**
  * The next state of the remote log of one partition.
@@ -44,7 +44,7 @@ export type RemoteLogCommit = Message<"milena.controller.v1.RemoteLogCommit"> & 
   leaderEpoch: number;
 
   /**
-   * The next state. Its version is one more than that of the committed state, or 1 for the first state.
+   * The next state. Its version is one more than that of the committed state, or any positive one for the first.
    *
    * @generated from field: milena.metadata.v1.RemoteLogState state = 4;
    */
@@ -248,6 +248,104 @@ export const ClaimStorageIdResponseSchema: GenMessage<ClaimStorageIdResponse> = 
   messageDesc(file_milena_controller_v1_remote_log, 5);
 
 /**
+ * A change of the cluster's claim to its object store. A request without `heartbeat` and `resumes_retention` only reads.
+ *
+ * @generated from message milena.controller.v1.UpdateRemoteStorageRequest
+ */
+export type UpdateRemoteStorageRequest = Message<"milena.controller.v1.UpdateRemoteStorageRequest"> & {
+  /**
+   * Principal of the caller, e.g. `User:broker-1`.
+   *
+   * @generated from field: string principal = 1;
+   */
+  principal: string;
+
+  /**
+   * Broker id of the sender.
+   *
+   * @generated from field: int32 broker_id = 2;
+   */
+  brokerId: number;
+
+  /**
+   * Broker epoch of the sender.
+   *
+   * @generated from field: int64 broker_epoch = 3;
+   */
+  brokerEpoch: bigint;
+
+  /**
+   * Name of the next heartbeat object; empty to keep the current one.
+   *
+   * @generated from field: string heartbeat = 4;
+   */
+  heartbeat: string;
+
+  /**
+   * Name of the heartbeat that `heartbeat` follows. If that is no longer the current one, nothing changes.
+   *
+   * @generated from field: string replaced_heartbeat = 5;
+   */
+  replacedHeartbeat: string;
+
+  /**
+   * If above the current generation, `heartbeat` takes the store over, which pauses retention.
+   *
+   * @generated from field: int32 generation = 6;
+   */
+  generation: number;
+
+  /**
+   * If true, resumes retention, and changes nothing else.
+   *
+   * @generated from field: bool resumes_retention = 7;
+   */
+  resumesRetention: boolean;
+};
+
+/**
+ * Describes the message milena.controller.v1.UpdateRemoteStorageRequest.
+ * Use `create(UpdateRemoteStorageRequestSchema)` to create a new message.
+ */
+export const UpdateRemoteStorageRequestSchema: GenMessage<UpdateRemoteStorageRequest> = /*@__PURE__*/
+  messageDesc(file_milena_controller_v1_remote_log, 6);
+
+/**
+ * Result of UpdateRemoteStorage.
+ *
+ * @generated from message milena.controller.v1.UpdateRemoteStorageResponse
+ */
+export type UpdateRemoteStorageResponse = Message<"milena.controller.v1.UpdateRemoteStorageResponse"> & {
+  /**
+   * Kafka error code; 0 on success.
+   *
+   * @generated from field: sint32 error_code = 1;
+   */
+  errorCode: number;
+
+  /**
+   * Human-readable error message; empty on success.
+   *
+   * @generated from field: string error_message = 2;
+   */
+  errorMessage: string;
+
+  /**
+   * The claim after the request; unset on error.
+   *
+   * @generated from field: milena.metadata.v1.RemoteStorageRecord state = 3;
+   */
+  state?: RemoteStorageRecord | undefined;
+};
+
+/**
+ * Describes the message milena.controller.v1.UpdateRemoteStorageResponse.
+ * Use `create(UpdateRemoteStorageResponseSchema)` to create a new message.
+ */
+export const UpdateRemoteStorageResponseSchema: GenMessage<UpdateRemoteStorageResponse> = /*@__PURE__*/
+  messageDesc(file_milena_controller_v1_remote_log, 7);
+
+/**
  * Reports that a deleted topic has no objects any more.
  *
  * @generated from message milena.controller.v1.RemoveRemoteTombstoneRequest
@@ -287,7 +385,7 @@ export type RemoveRemoteTombstoneRequest = Message<"milena.controller.v1.RemoveR
  * Use `create(RemoveRemoteTombstoneRequestSchema)` to create a new message.
  */
 export const RemoveRemoteTombstoneRequestSchema: GenMessage<RemoveRemoteTombstoneRequest> = /*@__PURE__*/
-  messageDesc(file_milena_controller_v1_remote_log, 6);
+  messageDesc(file_milena_controller_v1_remote_log, 8);
 
 /**
  * Result of RemoveRemoteTombstone.
@@ -315,7 +413,7 @@ export type RemoveRemoteTombstoneResponse = Message<"milena.controller.v1.Remove
  * Use `create(RemoveRemoteTombstoneResponseSchema)` to create a new message.
  */
 export const RemoveRemoteTombstoneResponseSchema: GenMessage<RemoveRemoteTombstoneResponse> = /*@__PURE__*/
-  messageDesc(file_milena_controller_v1_remote_log, 7);
+  messageDesc(file_milena_controller_v1_remote_log, 9);
 
 /**
  * Commits what brokers have written to the object store, or deleted from it. Served by the active controller; any other
@@ -343,6 +441,16 @@ export const RemoteLogService: GenService<{
     methodKind: "unary";
     input: typeof ClaimStorageIdRequestSchema;
     output: typeof ClaimStorageIdResponseSchema;
+  },
+  /**
+   * Changes the cluster's claim to its object store, and returns the claim that then holds.
+   *
+   * @generated from rpc milena.controller.v1.RemoteLogService.UpdateRemoteStorage
+   */
+  updateRemoteStorage: {
+    methodKind: "unary";
+    input: typeof UpdateRemoteStorageRequestSchema;
+    output: typeof UpdateRemoteStorageResponseSchema;
   },
   /**
    * Removes the tombstone of a deleted topic whose objects the caller has deleted.

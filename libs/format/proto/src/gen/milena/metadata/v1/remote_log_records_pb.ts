@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/metadata/v1/remote_log_records.proto.
  */
 export const file_milena_metadata_v1_remote_log_records: GenFile = /*@__PURE__*/
-  fileDesc("CittaWxlbmEvbWV0YWRhdGEvdjEvcmVtb3RlX2xvZ19yZWNvcmRzLnByb3RvEhJtaWxlbmEubWV0YWRhdGEudjEiswEKDlJlbW90ZUxvZ1N0YXRlEg8KB3ZlcnNpb24YASABKAMSFAoMc3RhcnRfb2Zmc2V0GAIgASgDEhIKCmVuZF9vZmZzZXQYAyABKAMSEgoKbGFzdF9lcG9jaBgEIAEoERISCgpzaXplX2J5dGVzGAUgASgDEhUKDXNlZ21lbnRfY291bnQYBiABKAUSFQoNbWF4X3RpbWVzdGFtcBgHIAEoEhIQCghtYW5pZmVzdBgIIAEoCSJsCg9SZW1vdGVMb2dSZWNvcmQSEAoIdG9waWNfaWQYASABKAkSFAoMcGFydGl0aW9uX2lkGAIgASgFEjEKBXN0YXRlGAMgASgLMiIubWlsZW5hLm1ldGFkYXRhLnYxLlJlbW90ZUxvZ1N0YXRlIikKE1JlbW90ZVN0b3JhZ2VSZWNvcmQSEgoKc3RvcmFnZV9pZBgBIAEoCSI3ChVSZW1vdGVUb21ic3RvbmVSZWNvcmQSEAoIdG9waWNfaWQYASABKAkSDAoEbmFtZRgCIAEoCSIvChtSZW1vdmVSZW1vdGVUb21ic3RvbmVSZWNvcmQSEAoIdG9waWNfaWQYASABKAliBnByb3RvMw");
+  fileDesc("CittaWxlbmEvbWV0YWRhdGEvdjEvcmVtb3RlX2xvZ19yZWNvcmRzLnByb3RvEhJtaWxlbmEubWV0YWRhdGEudjEiswEKDlJlbW90ZUxvZ1N0YXRlEg8KB3ZlcnNpb24YASABKAMSFAoMc3RhcnRfb2Zmc2V0GAIgASgDEhIKCmVuZF9vZmZzZXQYAyABKAMSEgoKbGFzdF9lcG9jaBgEIAEoERISCgpzaXplX2J5dGVzGAUgASgDEhUKDXNlZ21lbnRfY291bnQYBiABKAUSFQoNbWF4X3RpbWVzdGFtcBgHIAEoEhIQCghtYW5pZmVzdBgIIAEoCSJsCg9SZW1vdGVMb2dSZWNvcmQSEAoIdG9waWNfaWQYASABKAkSFAoMcGFydGl0aW9uX2lkGAIgASgFEjEKBXN0YXRlGAMgASgLMiIubWlsZW5hLm1ldGFkYXRhLnYxLlJlbW90ZUxvZ1N0YXRlIpwBChNSZW1vdGVTdG9yYWdlUmVjb3JkEhIKCnN0b3JhZ2VfaWQYASABKAkSEgoKZ2VuZXJhdGlvbhgCIAEoBRIRCglvd25lcl90YWcYAyABKAkSEQoJaGVhcnRiZWF0GAQgASgJEhoKEnByZXZpb3VzX2hlYXJ0YmVhdBgFIAEoCRIbChNpc19yZXRlbnRpb25fcGF1c2VkGAYgASgIIjcKFVJlbW90ZVRvbWJzdG9uZVJlY29yZBIQCgh0b3BpY19pZBgBIAEoCRIMCgRuYW1lGAIgASgJIi8KG1JlbW92ZVJlbW90ZVRvbWJzdG9uZVJlY29yZBIQCgh0b3BpY19pZBgBIAEoCWIGcHJvdG8z");
 
 /**
  * The committed state of the remote log of one partition, which holds the offsets from `start_offset` to `end_offset`.
@@ -121,7 +121,8 @@ export const RemoteLogRecordSchema: GenMessage<RemoteLogRecord> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_remote_log_records, 1);
 
 /**
- * Record type 108. Sets the id with which the cluster marks its prefix in the object store.
+ * Record type 108. Replaces the cluster's claim to its prefix in the object store. A higher generation is a take-over,
+ * which also raises the versions of all remote logs, and removes all tombstones.
  *
  * @generated from message milena.metadata.v1.RemoteStorageRecord
  */
@@ -132,6 +133,42 @@ export type RemoteStorageRecord = Message<"milena.metadata.v1.RemoteStorageRecor
    * @generated from field: string storage_id = 1;
    */
   storageId: string;
+
+  /**
+   * Generation of the last take-over of the store; 0 if there was none.
+   *
+   * @generated from field: int32 generation = 2;
+   */
+  generation: number;
+
+  /**
+   * Eight hexadecimal digits in the name of each object that the cluster has written in this generation; empty before
+   * the first heartbeat.
+   *
+   * @generated from field: string owner_tag = 3;
+   */
+  ownerTag: string;
+
+  /**
+   * Name of the newest heartbeat object, which may not be written yet; empty before the first.
+   *
+   * @generated from field: string heartbeat = 4;
+   */
+  heartbeat: string;
+
+  /**
+   * Name of the heartbeat object before it, which is written; empty for the first heartbeat of a generation.
+   *
+   * @generated from field: string previous_heartbeat = 5;
+   */
+  previousHeartbeat: string;
+
+  /**
+   * Whether retention deletes no records of partitions with a remote log, until an operator resumes it.
+   *
+   * @generated from field: bool is_retention_paused = 6;
+   */
+  isRetentionPaused: boolean;
 };
 
 /**

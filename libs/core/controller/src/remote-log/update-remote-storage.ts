@@ -1,0 +1,58 @@
+import type { MetadataImage, RemoteStorageState } from '@milena/metadata';
+import { failure, success, type Result } from '@milena/model';
+import { checkBrokerEpoch } from '../cluster/check-broker-epoch';
+import { decide, type Decision } from '../decision';
+
+/** A sequence number and 16 random hexadecimal digits, of which the first 8 become the owner tag of a new generation. */
+const HEARTBEAT = /^\d{12}-([0-9a-f]{8})[0-9a-f]{8}$/;
+
+/** A change of the cluster's claim to its object store. */
+export interface RemoteStorageChange {
+  /** The name of the next heartbeat object; empty to keep the current one. */
+  readonly heartbeat: string;
+  /** The heartbeat that `heartbeat` follows. If another broker has replaced it, the heartbeat stays as it is. */
+  readonly replacedHeartbeat: string;
+  /** If above the current generation, `heartbeat` takes the store over, which pauses retention. */
+  readonly generation: number;
+  readonly resumesRetention: boolean;
+}
+
+/** UpdateRemoteStorage request. */
+export interface UpdateRemoteStorageRequest extends RemoteStorageChange {
+  readonly principal: string;
+  readonly brokerId: number;
+  readonly brokerEpoch: number;
+}
+
+/**
+ * Changes the cluster's claim to its object store, and responds with the claim that then holds (decision 91). Fails with
+ * INVALID_REQUEST without a storage id, or if the heartbeat is malformed or does not sort after the one that it replaces.
+ */
+export function updateRemoteStorage(
+  image: MetadataImage,
+  request: UpdateRemoteStorageRequest,
+): Decision<Result<RemoteStorageState>> {
+  const sender = checkBrokerEpoch(image, request);
+  if (!sender.ok) return decide([], sender);
+  const current = image.remoteStorage;
+  if (current === undefined) return decide([], failure('INVALID_REQUEST', 'the cluster has no storage id'));
+  const next = changedState(current, request);
+  return decide(next.ok && next.value !== current ? [{ type: 'RemoteStorageRecord', ...next.value }] : [], next);
+}
+
+function changedState(current: RemoteStorageState, change: RemoteStorageChange): Result<RemoteStorageState> {
+  const { heartbeat, replacedHeartbeat, generation, resumesRetention } = change;
+  if (resumesRetention) return success(current.isRetentionPaused ? { ...current, isRetentionPaused: false } : current);
+  if (heartbeat === '' || replacedHeartbeat !== current.heartbeat) return success(current);
+  const [, ownerTag] = HEARTBEAT.exec(heartbeat) ?? [];
+  if (ownerTag === undefined || heartbeat <= replacedHeartbeat)
+    return failure('INVALID_REQUEST', `the heartbeat must be a valid name that follows '${replacedHeartbeat}'`);
+  if (generation > current.generation)
+    return success({ ...current, generation, ownerTag, heartbeat, previousHeartbeat: '', isRetentionPaused: true });
+  return success({
+    ...current,
+    ownerTag: current.ownerTag || ownerTag,
+    heartbeat,
+    previousHeartbeat: replacedHeartbeat,
+  });
+}

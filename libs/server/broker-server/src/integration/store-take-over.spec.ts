@@ -1,0 +1,190 @@
+import { replicaOn, TOPIC } from '@milena/replica-manager/testing';
+import { BackupFixture } from '../testing/backup-fixture';
+import { STORE_URL, TASK_INTERVAL_MS } from '../testing/tiered-fixture';
+
+const SETTLE_MS = 30_000;
+const GRACE_MS = 600_000;
+const stateOf = (cluster: BackupFixture): string => cluster.manager(1).storeStatus().state;
+const takeOver = (cluster: BackupFixture, validateOnly = false) =>
+  cluster.time.resolve(cluster.backup().takeOverStore({ validateOnly }), 60_000);
+const rebuild = (cluster: BackupFixture) =>
+  cluster.time.resolve(cluster.manager(1).rebuildManifest({ topicId: TOPIC.id, partition: 0, validateOnly: false }));
+
+/** Two clusters that have each uploaded a and b. The fixture is deterministic, so the second is a snapshot of the first. */
+async function twins(config: Record<string, string> = {}): Promise<{ original: BackupFixture; copy: BackupFixture }> {
+  const start = async (): Promise<BackupFixture> => {
+    const cluster = new BackupFixture({ 'remote.log.unexplained.retention.ms': `${GRACE_MS}`, ...config });
+    await cluster.startWithTopic([1], { 'local.retention.ms': '1' });
+    await cluster.writeSegments('a', 'b');
+    await cluster.backUp(1);
+    return cluster;
+  };
+  const [original, copy] = [await start(), await start()];
+  copy.kill(1);
+  copy.seed = 1;
+  return { original, copy };
+}
+
+/** Runs both clusters on one store. */
+async function runBeside(clusters: readonly BackupFixture[], forMs: number): Promise<void> {
+  for (let passedMs = 0; passedMs < forMs; passedMs += 100) {
+    for (const cluster of clusters) {
+      await cluster.time.advance(100);
+      for (const other of clusters) if (other !== cluster) other.replaceStore(cluster);
+    }
+  }
+}
+
+/** The copy runs in place of the original, which has uploaded c to f since the snapshot. */
+async function replaced(): Promise<{ original: BackupFixture; copy: BackupFixture }> {
+  const { original, copy } = await twins();
+  await original.writeSegments('c', 'd', 'e', 'f');
+  await original.time.advance(SETTLE_MS);
+  copy.replaceStore(original);
+  await copy.start(1);
+  return { original, copy };
+}
+
+describe('a snapshot of a running cluster', () => {
+  it('that starts before the original has written anything does not displace it', async () => {
+    const { original, copy } = await twins();
+    await copy.start(1);
+    expect(stateOf(copy)).toBe('waiting');
+    await runBeside([copy, original], 5 * TASK_INTERVAL_MS);
+    expect({ original: stateOf(original), copy: stateOf(copy) }).toEqual({ original: 'available', copy: 'diverged' });
+  });
+
+  it('continues by itself if the original has stopped without writing anything', async () => {
+    const { copy } = await twins();
+    await copy.start(1);
+    await copy.time.advance(3 * TASK_INTERVAL_MS);
+    expect(stateOf(copy)).toBe('available');
+  });
+
+  it('only reads if the original has uploaded more, but has stopped before its next heartbeat', async () => {
+    const { original, copy } = await twins({ 'remote.log.manager.task.interval.ms': '20000' });
+    await original.writeSegments('c', 'd');
+    await original.time.runUntil(() => original.remoteLog?.endOffset === 4);
+    expect(original.log.image.remoteStorage).toEqual(copy.log.image.remoteStorage);
+    copy.replaceStore(original);
+    await copy.start(1);
+    await copy.time.advance(3 * SETTLE_MS);
+    expect(copy.manager(1).storeStatus()).toMatchObject({
+      state: 'diverged',
+      lastError: { message: expect.stringContaining('has uploads') },
+    });
+  });
+
+  it('changes no object in read-only mode, although it starts first', async () => {
+    const config = { 'remote.log.storage.read.only': 'true' };
+    const { original } = await twins();
+    const drill = new BackupFixture(config);
+    drill.replaceStore(original);
+    await drill.startWithTopic([1], { 'retention.ms': '1' });
+    await drill.writeSegments('x');
+    await drill.time.advance(SETTLE_MS);
+    expect(drill.objectService.requests).toMatchObject({ put: 0, delete: 0 });
+    expect({ state: stateOf(drill), takeOver: (await takeOver(drill)).ok }).toEqual({
+      state: 'read-only',
+      takeOver: false,
+    });
+  });
+});
+
+describe('a cluster on an old copy of its store', () => {
+  it('deletes no local segment', async () => {
+    const { original, copy } = await twins();
+    await original.time.advance(SETTLE_MS);
+    original.kill(1);
+    original.replaceStore(copy);
+    await original.start(1);
+    await original.writeSegments('c');
+    await original.time.advance(SETTLE_MS);
+    expect({ state: stateOf(original), localStart: replicaOn(original, 1).log.localLogStartOffset }).toEqual({
+      state: 'diverged',
+      localStart: 2,
+    });
+  });
+});
+
+describe('the take-over of a store', () => {
+  it('is rejected while the original runs, and so is a restore', async () => {
+    const { original, copy } = await replaced();
+    const successor = await original.successor();
+    const outcomes = Promise.all([
+      copy.backup().takeOverStore({ validateOnly: false }),
+      successor.manager(1).ownership.checkOwnerStopped(),
+    ]);
+    await runBeside([original, copy, successor], 5 * TASK_INTERVAL_MS);
+    const rejected = { ok: false, error: { message: expect.stringContaining('Another cluster is running') } };
+    expect(await outcomes).toMatchObject([rejected, rejected]);
+  });
+
+  it("retains and reports the original's later segments, and deletes them only long after retention is resumed", async () => {
+    const { original, copy } = await replaced();
+    expect((await takeOver(copy, true)).ok).toBe(true);
+    expect(stateOf(copy)).toBe('diverged');
+    expect((await takeOver(copy)).ok).toBe(true);
+    expect((await rebuild(copy)).ok).toBe(true);
+    await copy.writeSegments('x', 'y', 'z', 'x', 'y');
+    await copy.time.advance(SETTLE_MS);
+    await copy.resumeRetention();
+    copy.kill(1);
+    await copy.start(1);
+    await copy.time.advance(GRACE_MS / 2);
+    expect(copy.topicKeys()).toEqual(expect.arrayContaining(original.topicKeys('log')));
+    expect(copy.manager(1).retainedData().unexplained).toMatchObject([{ topic: TOPIC.name, partition: 0 }]);
+    await copy.time.advance(GRACE_MS / 2 + SETTLE_MS);
+    expect(copy.topicKeys()).toEqual(await copy.committedKeys());
+    expect(await copy.readable(1)).toEqual(['a', 'b', 'x', 'y', 'z', 'x', 'y']);
+  });
+
+  it('deletes nothing while retention is paused, not even a topic that was deleted before', async () => {
+    const { original, copy } = await replaced();
+    copy.log.append([{ type: 'RemoveTopicRecord', topicId: TOPIC.id }]);
+    await copy.time.advance(100);
+    expect(await takeOver(copy)).toMatchObject({ value: { retainedTopics: [TOPIC.name] } });
+    await copy.time.advance(GRACE_MS + SETTLE_MS);
+    expect(copy.topicKeys()).toEqual(original.topicKeys());
+    expect(copy.uploads('')).toEqual(expect.arrayContaining(original.uploads('')));
+    expect([...copy.manager(1).retainedData().unknown.keys()]).toEqual([TOPIC.id]);
+  });
+
+  it("makes a later restore prefer the copy's records, and the original only read", async () => {
+    const { original, copy } = await replaced();
+    await takeOver(copy);
+    await rebuild(copy);
+    await copy.writeSegments('x');
+    await copy.backUp(1);
+    const successor = await copy.successor();
+    await successor.restore({ takeOver: true });
+    expect(await successor.readable(1)).toEqual(['a', 'b', 'x']);
+    original.replaceStore(copy);
+    await original.time.advance(2 * TASK_INTERVAL_MS);
+    expect(stateOf(original)).toBe('diverged');
+  });
+});
+
+describe('retention after a restore', () => {
+  it.each([{ 'retention.ms': '20000' }, { 'retention.bytes': '1' }])(
+    'deletes nothing with %j until it is resumed',
+    async (config) => {
+      const source = await new BackupFixture().startWithTopic([1]);
+      await source.writeSegments('a', 'b');
+      await source.backUp(1);
+      const cluster = await source.successor();
+      await cluster.restore({ takeOver: true });
+      cluster.setTopicConfig(config as Record<string, string>);
+      await cluster.produced(1, ['c']);
+      await cluster.time.advance(2 * SETTLE_MS);
+      expect(await cluster.readable(1)).toEqual(['a', 'b', 'c']);
+      expect(await cluster.time.resolve(cluster.manager(1).resumeRetention(true))).toEqual({
+        ok: true,
+        value: new Map([[TOPIC.name, 2]]),
+      });
+      await cluster.resumeRetention();
+      await cluster.time.advance(SETTLE_MS);
+      expect(cluster.objectService.keys(STORE_URL).filter((key) => source.topicKeys().includes(key))).toEqual([]);
+    },
+  );
+});

@@ -1,0 +1,212 @@
+import type { RemoteLogClient } from '@milena/controller-client';
+import type { MetadataImage, RemoteStorageState } from '@milena/metadata';
+import { failure, hasRemoteRecords, idsText, success, type Result } from '@milena/model';
+import { forEachConcurrently, OBJECT_KEYS_MAX, type Platform } from '@milena/platform';
+import { parseObjectKey, partitionPrefix, versionPrefix, type ParsedKey } from '@milena/remote-log';
+import { BrokerProofs, type BrokerProofsOptions } from './broker-proofs';
+import { compareHeartbeats, newHeartbeat, sequenceOf } from './compare-heartbeats';
+import { heartbeatPrefix, type HeartbeatWatch } from './heartbeat-watch';
+import { OWNED, unverified, type Verdict } from './verdict';
+
+/** A take-over skips this many heartbeats, so that the former owner cannot draw level with it. */
+const TAKE_OVER_STEP = 1_000;
+const CONCURRENT_LISTINGS = 16;
+const WAITING: Verdict = {
+  ownership: 'waiting',
+  message: 'The cluster has just started, and checks for two task intervals that no copy of it uses the object store.',
+};
+
+/** A store that agrees with the metadata log. */
+interface Compared {
+  readonly state: RemoteStorageState;
+  /** Why the store has only the previous heartbeat; undefined if it has the newest. */
+  readonly writeError: string | undefined;
+}
+
+export interface StoreHistoryOptions extends BrokerProofsOptions {
+  readonly platform: Pick<Platform, 'random' | 'logger'>;
+  readonly controller: Pick<RemoteLogClient, 'updateStorage'>;
+  readonly watch: HeartbeatWatch;
+  /** The interval between two heartbeats. */
+  readonly intervalMs: number;
+}
+
+/**
+ * Verifies that a store with this cluster's storage id also has its history, and that all brokers see it (decision 91).
+ * The cluster commits a random heartbeat at every interval, and then writes it to the store. A copy of the cluster has the
+ * same storage id, but lacks every heartbeat that was committed after the copy was taken. Calls must not overlap.
+ */
+export class StoreHistory {
+  readonly #proofs: BrokerProofs;
+  /** The controller's last response, which may be newer than the image. */
+  #committed: RemoteStorageState | undefined;
+  /** The sequence number of the heartbeat that was the newest when this broker began to check, or last found a fork. */
+  #initialSequence: number | undefined;
+  #wasShared = false;
+  /** An object that shows that the store is ahead of the cluster, although the heartbeats agree. */
+  #laterUpload: ParsedKey | undefined;
+
+  constructor(private readonly options: StoreHistoryOptions) {
+    this.#proofs = new BrokerProofs(options);
+  }
+
+  /** Why the brokers may not write, if the store lacks the proof of one of them. It makes no request. */
+  get notShared(): Verdict | undefined {
+    const { missing } = this.#proofs;
+    if (missing.length === 0) return undefined;
+    const message = `${this.options.store.url} has no object of ${idsText('broker', missing)}. Check that all brokers have the same remote.log.storage.url, can write to it, and have mounted a shared directory.`;
+    return { ownership: 'not-shared', message };
+  }
+
+  /** Compares the store with the metadata log, and writes the next heartbeat if it is due. */
+  async verify(): Promise<Verdict> {
+    const { watch, intervalMs } = this.options;
+    const compared = await this.#compare();
+    if ('ownership' in compared) return compared;
+    const { state, writeError } = compared;
+    this.#initialSequence ??= sequenceOf(state.heartbeat);
+    // No copy that was taken before this broker started knows a heartbeat that was committed since.
+    const isConfirmed =
+      sequenceOf(writeError === undefined ? state.heartbeat : state.previousHeartbeat) > this.#initialSequence;
+    // A confirmed broker goes on without the newest heartbeat, so that it can still delete from a store that is full.
+    if (writeError !== undefined && !isConfirmed) return unverified(writeError);
+    const hasNewBroker = this.notShared !== undefined;
+    const exchanged = hasNewBroker ? await this.#proofs.exchange(state.storageId) : undefined;
+    if (exchanged?.ok === false) return unverified(exchanged.error.message);
+    const { notShared } = this;
+    this.#wasShared ||= notShared === undefined;
+    if (isConfirmed) {
+      // A new broker waits for the next heartbeat. A cluster with a misconfigured broker must still show that it runs.
+      const isDue = watch.silenceMs >= intervalMs || (hasNewBroker && notShared === undefined);
+      const failed = isDue && this.#wasShared && writeError === undefined ? await this.#advance(state) : undefined;
+      if (failed === undefined && notShared === undefined) await this.#proofs.deleteFormer(state.storageId);
+      return failed ?? this.notShared ?? OWNED;
+    }
+    if (notShared !== undefined) return notShared;
+    const isAlone = state.heartbeat === '' || watch.isSilent;
+    const failed = await this.#checkUploads(state, { lists: isAlone });
+    if (failed !== undefined || !isAlone) return failed ?? WAITING;
+    return (await this.#advance(state)) ?? (this.#state?.heartbeat === state.heartbeat ? WAITING : OWNED);
+  }
+
+  /** Commits a heartbeat above all those in the store, in a new generation. The next `verify` writes it. */
+  async takeOver(generation: number): Promise<Result<unknown>> {
+    const { watch, controller, platform } = this.options;
+    const state = await controller.updateStorage({});
+    if (!state.ok) return state;
+    const stored = await watch.list(state.value.storageId, '');
+    if (!stored.ok) return failure('KAFKA_STORAGE_ERROR', stored.error.message);
+    const highest = [state.value.heartbeat, ...stored.value].reduce((max, name) => Math.max(max, sequenceOf(name)), 0);
+    const heartbeat = newHeartbeat(highest + TAKE_OVER_STEP, platform.random);
+    const taken = await controller.updateStorage({ heartbeat, replacedHeartbeat: state.value.heartbeat, generation });
+    if (taken.ok) this.#committed = taken.value;
+    return taken;
+  }
+
+  get #state(): RemoteStorageState | undefined {
+    const applied = this.options.image().remoteStorage;
+    return applied === undefined || applied.heartbeat < (this.#committed?.heartbeat ?? '') ? this.#committed : applied;
+  }
+
+  /** Returns the committed state if the store has no other history, after writing its heartbeat if that is missing. */
+  async #compare(): Promise<Compared | Verdict> {
+    const { watch, store, signal, controller, image } = this.options;
+    // A step repeats if another broker has committed a heartbeat meanwhile, or if this one has written it.
+    for (let step = 0; step < 4; step += 1) {
+      const state = this.#state;
+      const oldest = sequenceOf(state?.previousHeartbeat || (state?.heartbeat ?? ''));
+      const stored = state && (await watch.list(state.storageId, versionPrefix(oldest)));
+      if (stored?.ok === false) return unverified(stored.error.message);
+      const found = state && stored && compareHeartbeats(state, stored.value);
+      if (state !== undefined && found === 'current') return { state, writeError: undefined };
+      // A cluster without remote records loses nothing in another store, such as the one that a typo had hidden.
+      if (
+        state !== undefined &&
+        (found === 'unwritten' || (found === 'store-behind' && !hasAnyRemoteRecords(image())))
+      ) {
+        const written = await store.put(heartbeatPrefix(state.storageId) + state.heartbeat, new Uint8Array(), {
+          signal,
+        });
+        if (written.ok) continue;
+        return found === 'unwritten' ? { state, writeError: written.error.message } : unverified(written.error.message);
+      }
+      const committed = await controller.updateStorage({});
+      if (!committed.ok)
+        return unverified(`Failed to get the heartbeat from the controller: ${committed.error.message}`);
+      this.#committed = committed.value;
+      if (state === undefined || committed.value.heartbeat !== state.heartbeat) continue;
+      this.#initialSequence = sequenceOf(state.heartbeat);
+      return found === 'forked'
+        ? diverged(
+            `Another copy of this cluster has used ${store.url}, and has written the heartbeat ${stored?.value.at(-1)}.`,
+          )
+        : diverged(
+            `${store.url} lacks this cluster's heartbeat ${state.previousHeartbeat}, so it is an old or incomplete copy of its store.`,
+          );
+    }
+    return unverified('The heartbeat has changed during the check.');
+  }
+
+  /** Commits and writes the next heartbeat, and deletes the old ones. Returns a verdict if the broker may not write. */
+  async #advance({ heartbeat: replacedHeartbeat }: RemoteStorageState): Promise<Verdict | undefined> {
+    const { controller, platform, store, signal } = this.options;
+    const heartbeat = newHeartbeat(sequenceOf(replacedHeartbeat) + 1, platform.random);
+    const committed = await controller.updateStorage({ heartbeat, replacedHeartbeat });
+    // An outage of the controller stops all commits anyway, and says nothing about the store.
+    if (!committed.ok) return undefined;
+    this.#committed = committed.value;
+    // Two copies may have advanced at the same moment. Each lists after its write, so at least one sees the other.
+    const compared = await this.#compare();
+    if ('ownership' in compared) return compared;
+    const { state, writeError } = compared;
+    if (writeError !== undefined)
+      return sequenceOf(replacedHeartbeat) > (this.#initialSequence ?? Infinity) ? undefined : unverified(writeError);
+    if (state.heartbeat !== heartbeat) return undefined;
+    const prefix = heartbeatPrefix(state.storageId);
+    const page = await store.list(prefix, undefined, signal);
+    const keys = page.ok ? page.value.objects.map(({ key }) => key) : [];
+    const old = keys.filter((key) => key < prefix + versionPrefix(sequenceOf(replacedHeartbeat)));
+    // The store's state shows a failure, and the next heartbeat tries again.
+    if (old.length > 0) await store.delete(old.slice(0, OBJECT_KEYS_MAX), signal);
+    return undefined;
+  }
+
+  /** Looks for uploads that a copy of the cluster has made between the last heartbeat and its end. */
+  async #checkUploads(
+    { ownerTag }: RemoteStorageState,
+    { lists }: { readonly lists: boolean },
+  ): Promise<Verdict | undefined> {
+    const { store, signal, image } = this.options;
+    // An object of the next version is an ordinary failed attempt. One after it was written on top of an unknown commit.
+    const isLater = (key: ParsedKey | undefined): key is ParsedKey =>
+      key?.ownerTag === ownerTag &&
+      key.version > (image().remoteLog(key.topicId, key.partition)?.version ?? Infinity) + 1;
+    const partitions = lists && !isLater(this.#laterUpload) ? [...image().remoteLogs()] : [];
+    const listed = await forEachConcurrently(partitions, CONCURRENT_LISTINGS, async (log) => {
+      const page = await store.list(
+        partitionPrefix(log),
+        partitionPrefix(log) + versionPrefix(log.state.version + 2),
+        signal,
+      );
+      if (!page.ok) return failure('KAFKA_STORAGE_ERROR', page.error.message);
+      this.#laterUpload =
+        page.value.objects.map(({ key }) => parseObjectKey(key)).findLast(isLater) ?? this.#laterUpload;
+      return success(undefined);
+    });
+    const later = this.#laterUpload;
+    if (!isLater(later)) return listed.ok ? undefined : unverified(listed.error.message);
+    return diverged(`${store.url}/${partitionPrefix(later)} has uploads that this cluster's metadata log lacks.`);
+  }
+}
+
+function diverged(problem: string): Verdict {
+  const advice =
+    'This cluster only reads it. To continue with this cluster and this store, see `milena cluster take-over-store`.';
+  return { ownership: 'diverged', message: `${problem} ${advice}` };
+}
+
+/** Whether any partition of the cluster has records in the store. */
+export function hasAnyRemoteRecords(image: MetadataImage): boolean {
+  for (const { state } of image.remoteLogs()) if (hasRemoteRecords(state)) return true;
+  return false;
+}
