@@ -9,7 +9,7 @@ import { httpStatusOf, keyFailure } from './s3-failure';
 import { parseS3Url, type S3Location } from './s3-location';
 
 const RANGE_NOT_SATISFIABLE = 416;
-/** The statuses of a store that lacks DeleteObjects: Method Not Allowed and Not Implemented. */
+/** The HTTP statuses with which a store that lacks DeleteObjects responds. */
 const NO_SUCH_OPERATION = [405, 501];
 
 /** Reads the body of a response. Throws if the connection ends before the body does, or the body exceeds the limit. */

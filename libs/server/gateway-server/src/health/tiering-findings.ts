@@ -182,7 +182,7 @@ function retainedFindings(reports: readonly StorageReport[]): readonly Finding[]
 
 function unexplainedFindings(reports: readonly StorageReport[]): readonly Finding[] {
   const sizeOf = (bytesOf: (report: StorageReport) => number): string =>
-    sizeText(reports.reduce((sum, report) => sum + bytesOf(report), 0));
+    sizeText(BigInt(reports.reduce((sum, report) => sum + bytesOf(report), 0)));
   const [segments] = merged(reports, (report) => report.unexplained);
   const topicIds = [...new Set(reports.flatMap(({ unknownTopicIds }) => unknownTopicIds))];
   const parts = [

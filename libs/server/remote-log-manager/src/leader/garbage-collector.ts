@@ -1,7 +1,8 @@
-import { addOffset, type RemoteLogState } from '@milena/model';
+import { addOffset, invariant, type RemoteLogState } from '@milena/model';
 import {
   isObjectLost,
   markerKey,
+  objectKey,
   parseObjectKey,
   readPage,
   referencedKeys,
@@ -104,6 +105,8 @@ export class GarbageCollector {
     if (keys.length === 0) return;
     const { deleter, traffic, partition, warnings } = this.context;
     const { topic } = partition.topicPartition;
+    const committed = objectKey(this.context.access.partition, partition.tiering.committed?.manifest ?? '', 'manifest');
+    invariant(!keys.includes(committed), 'the committed manifest is never deleted', partition.topicPartition);
     const count = (sign: number): void => {
       this.queued.sizeBytes += sign * sizeBytes;
       this.queued.segmentCount += sign * segmentCount;

@@ -28,7 +28,7 @@ export interface BrokerContext {
   /** Hands the leadership of a partition to another in-sync replica, if there is one, and resolves to whether it has. */
   readonly resign: (partition: Partition) => Promise<boolean>;
   readonly store: ObservedStore;
-  /** The same store, repeating the requests that fail. */
+  /** `store` with retries of the requests that fail. */
   readonly retryingStore: ObjectStore;
   readonly ownership: StoreOwnership;
   readonly controller: Pick<RemoteLogClient, 'commit'>;

@@ -142,6 +142,12 @@ export class PartitionLeader<Partition extends ReplicaOwner> {
   /** Empties the log of a mirror, and restarts it at `startOffset`, which must not be below the log end offset. */
   restartAt(startOffset: Offset): Result<void> {
     const { replica } = this;
+    const isSkipping = replica.settings.isReadOnlyMirror && startOffset >= replica.log.logEndOffset;
+    invariant(
+      isSkipping,
+      'a leader empties its log only to follow the log start of a source',
+      replica.options.topicPartition,
+    );
     return replica.onLog(() => {
       replica.log.truncateFullyAndStartAt(startOffset);
       replica.leaderState?.logRestarted(startOffset);

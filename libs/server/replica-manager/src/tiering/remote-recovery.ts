@@ -5,6 +5,7 @@ import {
   exponentialBackoffMs,
   failure,
   hasRemoteRecords,
+  invariant,
   success,
   type RemoteLogState,
   type Result,
@@ -216,6 +217,7 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     const { replica } = this;
     const { log, options, role, partition } = replica;
     const facts = { ...options.topicPartition, logEndOffset: log.logEndOffset, remoteEndOffset: endOffset };
+    invariant(endOffset <= remote.endOffset, 'a log restarts only within the committed remote log', facts);
     // An empty leader, as after a restore, discards nothing.
     if (role.kind === 'follower' || log.sizeInBytes === 0)
       options.logger.info('restarting log at the end of a remote segment', facts);
