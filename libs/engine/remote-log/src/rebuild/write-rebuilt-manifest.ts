@@ -19,7 +19,8 @@ export async function writeRebuiltManifest(access: RemoteAccess, log: RebuiltLog
   const pages: ManifestPage[] = [];
   const segments = [...log.segments];
   while (segments.length > segmentsPerPage) {
-    const [name, full] = [newName(), segments.splice(0, segmentsPerPage)];
+    const name = newName();
+    const full = segments.splice(0, segmentsPerPage);
     const page = await putVerified(access, { name, kind: 'page', bytes: encodePage(access.partition, name, full) });
     if (!page.ok) return page;
     pages.push(pageOf(name, full));

@@ -18,7 +18,8 @@ async function coldBackup(config: Record<string, string> = {}): Promise<TieredFi
 
 /** Starts a copy of a cluster on the store of the original, which has continued since the copy was taken. */
 async function lateCopy(): Promise<{ original: TieredFixture; copy: TieredFixture }> {
-  const [original, copy] = [await coldBackup(), await coldBackup()];
+  const original = await coldBackup();
+  const copy = await coldBackup();
   await original.start(1);
   await original.writeSegments('c', 'd', 'e', 'f');
   await original.time.advance(SETTLE_MS);

@@ -19,7 +19,8 @@ async function twins(config: Record<string, string> = {}): Promise<{ original: B
     await cluster.backUp(1);
     return cluster;
   };
-  const [original, copy] = [await start(), await start()];
+  const original = await start();
+  const copy = await start();
   copy.kill(1);
   copy.seed = 1;
   return { original, copy };

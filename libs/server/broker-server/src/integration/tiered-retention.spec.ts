@@ -122,7 +122,8 @@ describe('garbage collection', () => {
     await tiered.time.advance(200_000);
     const requests = { list: 0, put: 0 };
     const { store } = tiered.manager(1);
-    const [list, put] = [store.list.bind(store), store.put.bind(store)];
+    const list = store.list.bind(store);
+    const put = store.put.bind(store);
     store.list = (prefix, ...rest) => ((requests.list += Number(prefix.startsWith('topics/'))), list(prefix, ...rest));
     store.put = (key, ...rest) => ((requests.put += Number(key.startsWith('topics/'))), put(key, ...rest));
     for (const value of VALUES) await tiered.writeSegments(value).then(() => tiered.time.advance(5_000));

@@ -295,9 +295,10 @@ export class BackupWriter {
     this.#metrics.uploaded(version.part, body.value.sizeBytes);
     // Some stores accept a corrupt upload, which would later push the intact ones out.
     const stored = await readBackupObject(this.context, { store, key }, () => {});
-    if (!stored.ok && stored.error.kind === 'corrupt') await store.delete([key], signal);
-    if (!stored.ok) return storeFailure(stored.error);
-    return version.part === 'metadata' ? this.#checkNewest(version) : success(undefined);
+    if (stored.ok) return version.part === 'metadata' ? this.#checkNewest(version) : success(undefined);
+    const deleted = stored.error.kind === 'corrupt' ? await store.delete([key], signal) : undefined;
+    if (deleted?.ok !== false) return storeFailure(stored.error);
+    return storeFailure({ ...stored.error, message: `${stored.error.message} ${deleted.error.message}` });
   }
 
   /** Fails if a restore would not use the upload of the metadata that this broker has just written. */

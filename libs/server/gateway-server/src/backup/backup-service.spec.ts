@@ -108,7 +108,8 @@ describe('ResumeRetention', () => {
   }
 
   it('resumes without a confirmation only if no record has expired', async () => {
-    const [current, expired] = [await paused(0), await paused(1_000)];
+    const current = await paused(0);
+    const expired = await paused(1_000);
     await current.call();
     expect((await expired.call()).failure?.message).toContain('at least 1000 offsets of topic orders');
     expect({ current: current.state.isResumed, expired: expired.state.isResumed }).toEqual({

@@ -11,26 +11,37 @@ export interface BrokerProofsOptions {
   readonly signal: AbortSignal;
 }
 
+/** The fields of a broker's registration that its proofs have. */
+interface Registration {
+  readonly id: number;
+  readonly incarnationId: Uuid;
+  readonly epoch: number;
+}
+
 /**
- * Proves that all brokers see the same store. Each broker process writes an empty object whose name has its random
- * incarnation id, and looks for those of the others. No other store can have that name, unless it was copied afterwards.
+ * Proves that all brokers see the same store. Each broker process writes an empty object `ID-INCARNATION.EPOCH`, with its
+ * random incarnation id and the newest broker epoch that it knows, and writes another when a later broker joins. A broker
+ * looks for proofs with at least its own epoch. A copy of the prefix that was made before it started has none.
  */
 export class BrokerProofs {
   /** The names in the last listing. */
-  #found = new Set<string>();
-  #hasDeletedFormer = false;
+  #found: readonly string[] = [];
+  /** The brokers that this one has waited for; undefined once it has found the proof of any other broker. */
+  #awaited: Set<number> | undefined = new Set();
+  /** This broker's proof when it last deleted its former ones. */
+  #deletedBefore = '';
 
   constructor(private readonly options: BrokerProofsOptions) {}
 
-  /** The ids of the unfenced brokers with tiered storage, and of this one, whose proofs this broker has not found. */
+  /**
+   * The ids of the unfenced brokers with tiered storage, and of this one, whose proofs this broker has not found. A broker
+   * that has never found one also waits for those that have stopped since: it may be the one with the wrong store.
+   */
   get missing(): readonly number[] {
-    const { image, nodeId, incarnationId } = this.options;
-    const others = image()
-      .brokers()
-      .filter(({ id, fenced, hasRemoteStorage }) => id !== nodeId && !fenced && hasRemoteStorage === true);
-    return [{ id: nodeId, incarnationId }, ...others]
-      .filter((broker) => !this.#found.has(nameOf(broker)))
-      .map(({ id }) => id);
+    const self = this.#self;
+    const others = this.#others.filter(({ id, fenced }) => !fenced || this.#awaited?.has(id) === true);
+    const missing = others.filter((broker) => !this.#has(broker, self.epoch)).map(({ id }) => id);
+    return this.#has(self, this.#newestEpoch) ? missing : [self.id, ...missing];
   }
 
   /** Lists the proofs, and writes this broker's if the store lacks it. */
@@ -39,30 +50,52 @@ export class BrokerProofs {
     const prefix = prefixOf(storageId);
     const listing = await listObjects(this.options, prefix);
     if (!listing.ok) return listing;
-    const found = new Set(Array.from(listing.value.keys(), (key) => key.slice(prefix.length)));
-    if (!found.has(this.#ownName)) {
-      const written = await store.put(prefix + this.#ownName, new Uint8Array(), { signal });
-      if (!written.ok) return written;
-    }
-    this.#found = found.add(this.#ownName);
-    return { ok: true, value: undefined };
+    this.#found = Array.from(listing.value.keys(), (key) => key.slice(prefix.length));
+    const self = this.#self;
+    if (this.#others.some((broker) => this.#has(broker, self.epoch))) this.#awaited = undefined;
+    for (const { id, fenced } of this.#others) if (!fenced) this.#awaited?.add(id);
+    if (this.#has(self, this.#newestEpoch)) return { ok: true, value: undefined };
+    const name = `${stemOf(self)}${this.#newestEpoch}`;
+    const written = await store.put(prefix + name, new Uint8Array(), { signal });
+    if (written.ok) this.#found = [...this.#found, name];
+    return written;
   }
 
-  /** Deletes the proofs of this broker's former processes, once. A failure leaves empty objects until its next start. */
+  /** Deletes this broker's former proofs, once for each new one. A failure leaves empty objects until the next. */
   async deleteFormer(storageId: Uuid): Promise<void> {
     const { store, signal, nodeId, incarnationId, image } = this.options;
-    if (this.#hasDeletedFormer || image().broker(nodeId)?.incarnationId !== incarnationId) return;
-    this.#hasDeletedFormer = true;
-    const former = [...this.#found].filter((name) => name.startsWith(`${nodeId}-`) && name !== this.#ownName);
-    if (former.length > 0)
-      await store.delete(
-        former.map((name) => prefixOf(storageId) + name),
-        signal,
-      );
+    const self = this.#self;
+    const newest = `${stemOf(self)}${Math.max(...this.#epochsOf(self))}`;
+    if (this.#deletedBefore === newest || image().broker(nodeId)?.incarnationId !== incarnationId) return;
+    this.#deletedBefore = newest;
+    const former = this.#found.filter((name) => name.startsWith(`${nodeId}-`) && name !== newest);
+    const keys = former.map((name) => prefixOf(storageId) + name);
+    if (keys.length > 0) await store.delete(keys, signal);
   }
 
-  get #ownName(): string {
-    return nameOf({ id: this.options.nodeId, incarnationId: this.options.incarnationId });
+  get #self(): Registration {
+    const { image, nodeId, incarnationId } = this.options;
+    return { id: nodeId, incarnationId, epoch: image().broker(nodeId)?.epoch ?? 0 };
+  }
+
+  get #others() {
+    const { image, nodeId } = this.options;
+    return image()
+      .brokers()
+      .filter(({ id, hasRemoteStorage }) => id !== nodeId && hasRemoteStorage === true);
+  }
+
+  get #newestEpoch(): number {
+    return Math.max(this.#self.epoch, ...this.#others.map(({ epoch, fenced }) => (fenced ? 0 : epoch)));
+  }
+
+  #has(broker: Registration, epochMin: number): boolean {
+    return this.#epochsOf(broker).some((epoch) => epoch >= epochMin);
+  }
+
+  #epochsOf(broker: Registration): readonly number[] {
+    const stem = stemOf(broker);
+    return this.#found.filter((name) => name.startsWith(stem)).map((name) => Number(name.slice(stem.length)));
   }
 }
 
@@ -70,6 +103,6 @@ function prefixOf(storageId: Uuid): string {
   return `clusters/${storageId}/brokers/`;
 }
 
-function nameOf({ id, incarnationId }: { readonly id: number; readonly incarnationId: Uuid }): string {
-  return `${id}-${incarnationId}`;
+function stemOf({ id, incarnationId }: Registration): string {
+  return `${id}-${incarnationId}.`;
 }

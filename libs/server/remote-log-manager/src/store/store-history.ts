@@ -79,7 +79,8 @@ export class StoreHistory {
       // A new broker waits for the next heartbeat. A cluster with a misconfigured broker must still show that it runs.
       const isDue = watch.silenceMs >= intervalMs || (hasNewBroker && notShared === undefined);
       const failed = isDue && this.#wasShared && writeError === undefined ? await this.#advance(state) : undefined;
-      if (failed === undefined && notShared === undefined) await this.#proofs.deleteFormer(state.storageId);
+      if (failed === undefined && notShared === undefined)
+        await this.#deleteOld(this.#proofs.takeFormer(state.storageId));
       return failed ?? this.notShared ?? OWNED;
     }
     if (notShared !== undefined) return notShared;
@@ -166,9 +167,17 @@ export class StoreHistory {
     const page = await store.list(prefix, undefined, signal);
     const keys = page.ok ? page.value.objects.map(({ key }) => key) : [];
     const old = keys.filter((key) => key < prefix + versionPrefix(sequenceOf(replacedHeartbeat)));
-    // The store's state shows a failure, and the next heartbeat tries again.
-    if (old.length > 0) await store.delete(old.slice(0, OBJECT_KEYS_MAX), signal);
+    await this.#deleteOld(old);
     return undefined;
+  }
+
+  /** Deletes old heartbeats or proofs. They are empty, so a failure can wait for the next heartbeat or start. */
+  async #deleteOld(keys: readonly string[]): Promise<void> {
+    const { store, signal, platform } = this.options;
+    if (keys.length === 0) return;
+    const deleted = await store.delete(keys.slice(0, OBJECT_KEYS_MAX), signal);
+    if (!deleted.ok)
+      platform.logger.debug('failed to delete old heartbeats or proofs', { error: deleted.error.message });
   }
 
   /** Looks for uploads that a copy of the cluster has made between the last heartbeat and its end. */

@@ -189,9 +189,11 @@ export class StoreOwnership {
     if (!stored.ok) return unverified(stored.error.message);
     const owner = parseOwner(stored.value);
     const verdict = this.#compare(self.value, owner);
+    if (verdict === OWNED) return this.#history.verify();
+    if (verdict.ownership !== 'awaiting-restore' || owner === undefined) return verdict;
     // The take-over then knows at once for how long the source has been silent.
-    if (verdict.ownership === 'awaiting-restore' && owner !== undefined) await this.#watch.list(owner.storageId, '');
-    return verdict === OWNED ? this.#history.verify() : verdict;
+    const listed = await this.#watch.list(owner.storageId, '');
+    return listed.ok ? verdict : unverified(listed.error.message);
   }
 
   /** Creates the owner object, unless the prefix has objects: they may be those of a cluster whose owner object is lost. */
