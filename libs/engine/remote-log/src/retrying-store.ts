@@ -5,7 +5,8 @@ const BACKOFF = { initialMs: 200, maxMs: 10_000 };
 
 /**
  * Returns a store that repeats a request while `store` throttles it or is unavailable, with a growing backoff, for at most
- * `timeoutMs`. It repeats no streamed `put`, whose body is consumed, and no `delete`, whose caller must check the owner first.
+ * `timeoutMs`. It repeats no streamed `put`, whose body is consumed, and no `delete`, whose caller must check the owner
+ * first.
  */
 export function retryingStore(
   store: ObjectStore,

@@ -189,8 +189,8 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
   }
 
   /**
-   * Resumes retention in the whole cluster. With `validateOnly`, it instead returns by topic how many offsets retention would
-   * delete at least in the partitions that this broker leads. Fails while a restore is in progress.
+   * Resumes retention in the whole cluster. With `validateOnly`, it instead returns by topic how many offsets retention
+   * would delete at least in the partitions that this broker leads. Fails while a restore is in progress.
    */
   async resumeRetention(validateOnly: boolean): Promise<Result<ReadonlyMap<string, number>>> {
     const { controller, image } = this.options;

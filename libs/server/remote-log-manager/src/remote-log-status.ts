@@ -63,7 +63,8 @@ export interface StoreStatus {
  * - `uploading`: the upload is in progress.
  * - `rate-limited`: the upload is in progress, and `remote.log.manager.copy.max.bytes.per.second` delays it.
  * - `store-unreachable`, `store-denied`, `store-throttled`, `store-rejected`, `foreign-owner`, `owner-missing`,
- *   `diverged`, `not-shared`, `read-only`: see `StoreState`. `store-unreachable` includes an owner that is not verified yet.
+ *   `diverged`, `not-shared`, `read-only`: see `StoreState`. `store-unreachable` includes an owner that is not verified
+ * yet.
  * - `controller-unavailable`: the controller cannot be reached, or rejects the commit.
  * - `local-corruption`: the next segment to upload cannot be read from the local disk.
  * - `remote-corruption`: the manifest is missing or corrupt, or an upload was corrupt when it was read back.

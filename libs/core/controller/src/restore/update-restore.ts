@@ -19,9 +19,9 @@ export interface RestoreResponse<Value> {
 }
 
 /**
- * Begins, resumes or completes the cluster's one restore (decision 87). Its beginning pauses retention. Fails with UNSUPPORTED_VERSION without
- * `remote.storage.version`, and with POLICY_VIOLATION if the cluster has been restored, is being restored from another
- * source, or has issued producer ids.
+ * Begins, resumes or completes the cluster's one restore (decision 87). Its beginning pauses retention. Fails with
+ * UNSUPPORTED_VERSION without `remote.storage.version`, and with POLICY_VIOLATION if the cluster has been restored, is
+ * being restored from another source, or has issued producer ids.
  */
 export function updateRestore(image: MetadataImage, request: UpdateRestoreRequest): Decision<RestoreResponse<null>> {
   const records = restoreRecords(image, request);

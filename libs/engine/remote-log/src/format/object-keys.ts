@@ -78,7 +78,10 @@ export function parseObjectKey(key: string): ParsedKey | undefined {
   return { topicId, partition: Number(partition), name, kind: kind as ObjectKind, ...origin };
 }
 
-/** Returns the key of the empty object that records since when the segment `name` is unexplained, in milliseconds since 1970. */
+/**
+ * Returns the key of the empty object that records since when the segment `name` is unexplained, in milliseconds since
+ * 1970.
+ */
 export function markerKey(partition: RemotePartition, name: string, sinceMs: number): string {
   return `${partitionPrefix(partition)}${name}.${Math.floor(sinceMs)}.unexplained`;
 }

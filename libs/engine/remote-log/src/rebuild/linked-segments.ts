@@ -36,7 +36,8 @@ export async function readLinkedSegments(
 
 /**
  * Returns the remote log that ends with `last`, oldest segment first. It follows the links between the segments until one
- * has `startOffset` or is missing. Only a committed segment is ever linked to, so no failed attempt is among the earlier ones.
+ * has `startOffset` or is missing. Only a committed segment is ever linked to, so no failed attempt is among the
+ * earlier ones.
  */
 export function chainEndingWith(last: LinkedSegment, segments: LinkedSegments, startOffset: number): LinkedSegment[] {
   const chain = [last];

@@ -86,7 +86,10 @@ export class TieredFixture extends BrokerFixture {
     return keys.filter((key) => kind === undefined || parseObjectKey(key)?.kind === kind);
   }
 
-  /** Returns the sorted keys that the committed manifest refers to, and those of the two manifests before it. Throws if it or a page cannot be read. */
+  /**
+   * Returns the sorted keys that the committed manifest refers to, and those of the two manifests before it. Throws if
+   * it or a page cannot be read.
+   */
   async committedKeys(): Promise<string[]> {
     const name = this.remoteLog?.manifest ?? '';
     if (name === '') return [];

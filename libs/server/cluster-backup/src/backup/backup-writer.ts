@@ -315,7 +315,10 @@ export class BackupWriter {
     return failure('FENCED_LEADER_EPOCH', message);
   }
 
-  /** Deletes the uploads that `verified` replace. A failure does not make the backup incomplete; the store's state shows it. */
+  /**
+   * Deletes the uploads that `verified` replace. A failure does not make the backup incomplete; the store's state shows
+   * it.
+   */
   async #deleteObsolete(verified: readonly BackupVersion[]): Promise<void> {
     const { store, signal, ownership, platform } = this.context;
     const listing = await this.#list();

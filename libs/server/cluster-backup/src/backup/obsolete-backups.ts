@@ -16,7 +16,8 @@ interface OwnBackup {
 
 /**
  * Returns the uploads that a verified one replaces. A part that only the cluster's source had, such as a partition of a
- * larger `__consumer_offsets`, stays until the cluster has uploaded every part of its own. A pinned upload is never obsolete.
+ * larger `__consumer_offsets`, stays until the cluster has uploaded every part of its own. A pinned upload is never
+ * obsolete.
  */
 export function obsoleteBackups(listing: BackupListing, own: OwnBackup): readonly BackupVersion[] {
   const { generation, parts, verified, retainsEarlier } = own;

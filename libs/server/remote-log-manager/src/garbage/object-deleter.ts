@@ -42,7 +42,8 @@ export class ObjectDeleter {
     const nowMs = clock.monotonicMs();
     const isDue = (): boolean => (this.#queue[0]?.dueMs ?? Infinity) <= nowMs;
     this.#isRunning = true;
-    // Another cluster may have taken the prefix over, and may need these objects. So the owner is checked before each request.
+    // Another cluster may have taken the prefix over, and may need these objects. So the owner is checked before each
+    // request.
     while (isDue() && ownership.mayWrite && (await ownership.check())) {
       const batch: Garbage[] = [];
       let count = 0;

@@ -201,7 +201,10 @@ export class RemoteLogLeader {
     return this.#garbage.unexplained;
   }
 
-  /** The offsets for which the remote log stays although tiering is off, because a replica lacks them or has not reported. */
+  /**
+   * The offsets for which the remote log stays although tiering is off, because a replica lacks them or has not
+   * reported.
+   */
   get retainedOffsets(): { readonly from: Offset; readonly before: Offset } | undefined {
     const { committed, finalLocalStarts } = this.partition.tiering;
     const { platform, taskIntervalMs } = this.#context;
@@ -210,7 +213,10 @@ export class RemoteLogLeader {
     return { from: committed.startOffset, before: finalLocalStarts?.highest ?? committed.endOffset };
   }
 
-  /** Counts the offsets that total retention would delete at least, if it applied now. Fails if the manifest is unreadable. */
+  /**
+   * Counts the offsets that total retention would delete at least, if it applied now. Fails if the manifest is
+   * unreadable.
+   */
   async countExpiredOffsets(): Promise<Result<number>> {
     const { tiering, log, topicPartition } = this.partition;
     const state = tiering.committed;

@@ -31,7 +31,10 @@ export class HeartbeatWatch {
     return this.silenceMs >= 2 * this.options.intervalMs;
   }
 
-  /** Begins the measurement again, because what has kept this broker from the store may have silenced other clusters too. */
+  /**
+   * Begins the measurement again, because what has kept this broker from the store may have silenced other clusters
+   * too.
+   */
   reset(): void {
     this.#newest = undefined;
   }
@@ -47,7 +50,10 @@ export class HeartbeatWatch {
     return { ok: true, value: keys.map((each) => each.slice(prefix.length)) };
   }
 
-  /** Waits for at most two intervals, and returns whether a cluster with this storage id has written a heartbeat meanwhile. */
+  /**
+   * Waits for at most two intervals, and returns whether a cluster with this storage id has written a heartbeat
+   * meanwhile.
+   */
   async isClusterRunning(storageId: Uuid): Promise<StoreResult<boolean>> {
     const { platform, intervalMs, signal } = this.options;
     const before = await this.list(storageId, '');

@@ -21,9 +21,10 @@ export interface RemoteLogs<Partition> {
   /** Whether `retention.ms` and `retention.bytes` apply to partitions that have a remote log. */
   readonly mayApplyRetention: boolean;
   /**
-   * Downloads the first restart point of `state`, which is not empty, at or after `from`, or else the last. It must end within a timeout, and never rejects. Every
-   * replica of a broker may call it at the same time, so the implementation limits the requests in flight. It fails
-   * with CORRUPT_MESSAGE only if the cluster's own store lacks the intact objects, and otherwise with KAFKA_STORAGE_ERROR.
+   * Downloads the first restart point of `state`, which is not empty, at or after `from`, or else the last. It must end
+   * within a timeout, and never rejects. Every replica of a broker may call it at the same time, so the implementation
+   * limits the requests in flight. It fails with CORRUPT_MESSAGE only if the cluster's own store lacks the intact
+   * objects, and otherwise with KAFKA_STORAGE_ERROR.
    */
   restartPoint(partition: Partition, state: RemoteLogState, from: number): Promise<Result<RestartPoint>>;
   /**
