@@ -28,7 +28,7 @@ export class BrokerProofs {
   #found: readonly string[] = [];
   /** The brokers that this one has waited for; undefined once it has found the proof of any other broker. */
   #awaited: Set<number> | undefined = new Set();
-  /** This broker's proof when it last deleted its former ones. */
+  /** This broker's proof at the last `takeFormer`. */
   #deletedBefore = '';
 
   constructor(private readonly options: BrokerProofsOptions) {}
@@ -61,16 +61,15 @@ export class BrokerProofs {
     return written;
   }
 
-  /** Deletes this broker's former proofs, once for each new one. A failure leaves empty objects until the next. */
-  async deleteFormer(storageId: Uuid): Promise<void> {
-    const { store, signal, nodeId, incarnationId, image } = this.options;
+  /** Returns the keys of this broker's former proofs, once for each new one. */
+  takeFormer(storageId: Uuid): readonly string[] {
+    const { nodeId, incarnationId, image } = this.options;
     const self = this.#self;
     const newest = `${stemOf(self)}${Math.max(...this.#epochsOf(self))}`;
-    if (this.#deletedBefore === newest || image().broker(nodeId)?.incarnationId !== incarnationId) return;
+    if (this.#deletedBefore === newest || image().broker(nodeId)?.incarnationId !== incarnationId) return [];
     this.#deletedBefore = newest;
     const former = this.#found.filter((name) => name.startsWith(`${nodeId}-`) && name !== newest);
-    const keys = former.map((name) => prefixOf(storageId) + name);
-    if (keys.length > 0) await store.delete(keys, signal);
+    return former.map((name) => prefixOf(storageId) + name);
   }
 
   get #self(): Registration {
