@@ -21,6 +21,7 @@ import type {
   RetainedData,
   StoreStatus,
 } from './remote-log-status';
+import { HEARTBEAT_INTERVAL_MS_MAX } from './store/compare-heartbeats';
 import { ObservedStore } from './store/observed-store';
 import { StoreOwnership } from './store/store-ownership';
 import { TaskQueue } from './task-queue';
@@ -96,7 +97,7 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
       isRestoreSource,
       incarnationId,
       isReadOnly: config.server.boolean('remote.log.storage.read.only'),
-      intervalMs: taskIntervalMs,
+      intervalMs: Math.min(taskIntervalMs, HEARTBEAT_INTERVAL_MS_MAX),
       onChanged,
     });
     this.store = store;

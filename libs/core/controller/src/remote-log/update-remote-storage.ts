@@ -4,7 +4,7 @@ import { checkBrokerEpoch } from '../cluster/check-broker-epoch';
 import { decide, type Decision } from '../decision';
 
 /** A sequence number and 16 random hexadecimal digits, of which the first 8 become the owner tag of a new generation. */
-const HEARTBEAT = /^\d{12}-([0-9a-f]{8})[0-9a-f]{8}$/;
+const HEARTBEAT = /^\d{12}-([0-9a-f]{8})[0-9a-f-]{8,32}$/;
 
 /** A change of the cluster's claim to its object store. */
 export interface RemoteStorageChange {

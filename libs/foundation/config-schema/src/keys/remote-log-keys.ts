@@ -77,7 +77,7 @@ const MANAGER_KEYS = {
     default: '30000',
     min: 1,
     unit: 'milliseconds',
-    doc: "Interval in milliseconds at which the broker looks for quiet partitions and expired remote segments, deletes objects, checks the owner of the object store, and writes the cluster's heartbeat there. All brokers need the same value. It is also the longest backoff after a failure. An upload begins when its segment closes, and is spread over at most half of this time.",
+    doc: "Interval in milliseconds at which the broker looks for quiet partitions and expired remote segments, deletes objects, checks the owner of the object store, and writes the cluster's heartbeat there (at least every 30 seconds). It is also the longest backoff after a failure. An upload begins when its segment closes, and is spread over at most half of this time.",
   },
   'remote.log.manager.copier.thread.pool.size': {
     ...DYNAMIC,

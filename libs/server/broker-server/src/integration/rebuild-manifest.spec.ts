@@ -61,6 +61,12 @@ describe('rebuilding a manifest', () => {
     },
   );
 
+  it('reports a missing segment of an intact manifest', async () => {
+    const { cluster } = await uploaded();
+    await restartWithout(cluster, [cluster.topicKeys('log')[2]]);
+    expect(await rebuild(cluster)).toMatchObject({ error: { message: expect.stringContaining('before offset 3') } });
+  });
+
   it('drops no offset before a missing segment, until the operator deletes those records', async () => {
     const { cluster } = await uploaded();
     await restartWithout(cluster, [...cluster.topicKeys('manifest'), cluster.topicKeys('log')[2]]);

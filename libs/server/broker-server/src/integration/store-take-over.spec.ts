@@ -121,6 +121,14 @@ describe('the take-over of a store', () => {
     expect(await outcomes).toMatchObject([rejected, rejected]);
   });
 
+  it('is rejected while an original with a longer task interval runs', async () => {
+    const { original } = await twins({ 'remote.log.manager.task.interval.ms': '20000' });
+    const successor = await original.successor();
+    const outcome = successor.manager(1).ownership.checkOwnerStopped();
+    await runBeside([original, successor], 45_000);
+    expect(await outcome).toMatchObject({ ok: false, error: { code: 'POLICY_VIOLATION' } });
+  });
+
   it("retains and reports the original's later segments, and deletes them only long after retention is resumed", async () => {
     const { original, copy } = await replaced();
     expect((await takeOver(copy, true)).ok).toBe(true);
@@ -149,6 +157,24 @@ describe('the take-over of a store', () => {
     expect(copy.topicKeys()).toEqual(original.topicKeys());
     expect(copy.uploads('')).toEqual(expect.arrayContaining(original.uploads('')));
     expect([...copy.manager(1).retainedData().unknown.keys()]).toEqual([TOPIC.id]);
+  });
+
+  it.each([1, 2])('can be rolled back although the copy has deleted the records before offset %d', async (before) => {
+    const { original, copy } = await twins();
+    await original.time.advance(SETTLE_MS);
+    copy.replaceStore(original);
+    await copy.start(1);
+    await copy.time.advance(TASK_INTERVAL_MS);
+    copy.deleteRecords(1, before);
+    await copy.time.advance(TASK_INTERVAL_MS);
+    expect((await takeOver(copy)).ok).toBe(true);
+    await copy.writeSegments('x');
+    await copy.time.advance(SETTLE_MS);
+    expect(copy.topicKeys()).toEqual(expect.arrayContaining(original.topicKeys()));
+    original.replaceStore(copy);
+    await original.time.advance(2 * TASK_INTERVAL_MS);
+    expect((await takeOver(original)).ok).toBe(true);
+    expect(await original.readable(1)).toEqual(['a', 'b']);
   });
 
   it("makes a later restore prefer the copy's records, and the original only read", async () => {

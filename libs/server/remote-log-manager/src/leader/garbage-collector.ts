@@ -85,8 +85,13 @@ export class GarbageCollector {
     const limit = partitionPrefix(this.context.access.partition) + versionPrefix(version);
     const earlier = all.filter((key) => parseObjectKey(key)?.kind === 'manifest' && key < limit);
     this.#earlierManifests = earlier.sort().slice(-EARLIER_MANIFESTS);
+    const { isRetentionPaused, ownerTag } = this.context.storage();
+    // Until retention is resumed, the former owner may take the store back. It needs what only this cluster has dropped.
+    const isRetained = (key: string): boolean =>
+      this.#earlierManifests.includes(key) ||
+      (isRetentionPaused && (parseObjectKey(key)?.ownerTag ?? ownerTag) !== ownerTag);
     this.#delete(
-      all.filter((key) => !this.#earlierManifests.includes(key)),
+      all.filter((key) => !isRetained(key)),
       totals,
     );
   }

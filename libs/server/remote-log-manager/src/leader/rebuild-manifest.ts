@@ -68,11 +68,14 @@ export async function rebuildManifest(
   });
 }
 
+/** Whether the store has the manifest and every object that it refers to. */
 async function hasIntactManifest(access: RemoteAccess, state: RemoteLogState): Promise<RemoteResult<boolean>> {
   if (!hasRemoteRecords(state)) return { ok: true, value: true };
   const manifest = await readManifest(access, state.manifest);
   const keys = manifest.ok ? await referencedKeys(manifest.value, (page) => readPage(access, page)) : manifest;
-  return keys.ok || isObjectLost(keys.error) ? { ok: true, value: keys.ok } : keys;
+  if (!keys.ok) return isObjectLost(keys.error) ? { ok: true, value: false } : keys;
+  const listing = await listObjects(access, partitionPrefix(access.partition));
+  return listing.ok ? { ok: true, value: keys.value.every((key) => listing.value.has(key)) } : listing;
 }
 
 /** Returns the segments from the start of the remote log to its end, or to the end of the gap after it. */

@@ -2,14 +2,22 @@ import type { RemoteStorageState } from '@milena/metadata';
 import type { Random } from '@milena/platform';
 import { versionPrefix } from '@milena/remote-log';
 
+/** A start waits for two intervals, so a long `remote.log.manager.task.interval.ms` does not apply to heartbeats. */
+export const HEARTBEAT_INTERVAL_MS_MAX = 30_000;
+
 /** Returns the sequence number in the name of a heartbeat; 0 for no heartbeat. */
 export function sequenceOf(heartbeat: string): number {
   return Number(/^\d{12}(?=-)/.exec(heartbeat)?.[0] ?? 0);
 }
 
-/** Returns a name that no copy of the cluster chooses too: `SEQUENCE-RANDOM`. */
-export function newHeartbeat(sequence: number, random: Random): string {
-  return `${versionPrefix(sequence)}-${Buffer.from(random.bytes(8)).toString('hex')}`;
+/** Returns the milliseconds after which the writer of a heartbeat writes the next one; 0 for no heartbeat. */
+export function intervalMsOf(heartbeat: string): number {
+  return Math.min(HEARTBEAT_INTERVAL_MS_MAX, Number(/-[0-9a-f]{16}-(\d+)$/.exec(heartbeat)?.[1] ?? 0));
+}
+
+/** Returns a name that no copy of the cluster chooses too: `SEQUENCE-RANDOM-INTERVAL`. */
+export function newHeartbeat(sequence: number, random: Random, intervalMs: number): string {
+  return `${versionPrefix(sequence)}-${Buffer.from(random.bytes(8)).toString('hex')}-${intervalMs}`;
 }
 
 /**

@@ -1,11 +1,12 @@
 import type { Uuid } from '@milena/model';
 import { pause, type ObjectStore, type Platform, type StoreResult } from '@milena/platform';
 import { listObjects } from '@milena/remote-log';
+import { intervalMsOf } from './compare-heartbeats';
 
 export interface HeartbeatWatchOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers'>;
   readonly store: ObjectStore;
-  /** A running cluster writes a heartbeat at this interval. */
+  /** This broker's interval between two heartbeats. */
   readonly intervalMs: number;
   readonly signal: AbortSignal;
 }
@@ -28,7 +29,12 @@ export class HeartbeatWatch {
 
   /** Whether the silence is too long for a running cluster. */
   get isSilent(): boolean {
-    return this.silenceMs >= 2 * this.options.intervalMs;
+    return this.silenceMs >= this.#silenceMsMax;
+  }
+
+  /** Another cluster may have a longer interval than this broker. */
+  get #silenceMsMax(): number {
+    return 2 * Math.max(this.options.intervalMs, intervalMsOf(this.#newest?.key ?? ''));
   }
 
   /**
@@ -55,11 +61,11 @@ export class HeartbeatWatch {
    * meanwhile.
    */
   async isClusterRunning(storageId: Uuid): Promise<StoreResult<boolean>> {
-    const { platform, intervalMs, signal } = this.options;
+    const { platform, signal } = this.options;
     const before = await this.list(storageId, '');
     if (!before.ok || before.value.length === 0 || this.isSilent)
       return before.ok ? { ok: true, value: false } : before;
-    await pause(platform.timers, 2 * intervalMs - this.silenceMs, signal);
+    await pause(platform.timers, this.#silenceMsMax - this.silenceMs, signal);
     const after = await this.list(storageId, '');
     return after.ok ? { ok: true, value: after.value.at(-1) !== before.value.at(-1) } : after;
   }

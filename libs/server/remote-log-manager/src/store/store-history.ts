@@ -92,13 +92,13 @@ export class StoreHistory {
 
   /** Commits a heartbeat above all those in the store, in a new generation. The next `verify` writes it. */
   async takeOver(generation: number): Promise<Result<unknown>> {
-    const { watch, controller, platform } = this.options;
+    const { watch, controller, platform, intervalMs } = this.options;
     const state = await controller.updateStorage({});
     if (!state.ok) return state;
     const stored = await watch.list(state.value.storageId, '');
     if (!stored.ok) return failure('KAFKA_STORAGE_ERROR', stored.error.message);
     const highest = [state.value.heartbeat, ...stored.value].reduce((max, name) => Math.max(max, sequenceOf(name)), 0);
-    const heartbeat = newHeartbeat(highest + TAKE_OVER_STEP, platform.random);
+    const heartbeat = newHeartbeat(highest + TAKE_OVER_STEP, platform.random, intervalMs);
     const taken = await controller.updateStorage({ heartbeat, replacedHeartbeat: state.value.heartbeat, generation });
     if (taken.ok) this.#committed = taken.value;
     return taken;
@@ -150,8 +150,8 @@ export class StoreHistory {
 
   /** Commits and writes the next heartbeat, and deletes the old ones. Returns a verdict if the broker may not write. */
   async #advance({ heartbeat: replacedHeartbeat }: RemoteStorageState): Promise<Verdict | undefined> {
-    const { controller, platform, store, signal } = this.options;
-    const heartbeat = newHeartbeat(sequenceOf(replacedHeartbeat) + 1, platform.random);
+    const { controller, platform, store, signal, intervalMs } = this.options;
+    const heartbeat = newHeartbeat(sequenceOf(replacedHeartbeat) + 1, platform.random, intervalMs);
     const committed = await controller.updateStorage({ heartbeat, replacedHeartbeat });
     // An outage of the controller stops all commits anyway, and says nothing about the store.
     if (!committed.ok) return undefined;
