@@ -1,6 +1,6 @@
 // Time to decommission a broker that holds one topic, with and without tiered storage. Brokers 1 and 2 have all replicas,
 // and broker 3 takes over those of broker 1. The tiered topic has the default local retention, so the leaders still have
-// every record. Its store is a directory: a move reads only one index per partition from it.
+// every record, and new replicas copy only the tail. Its store is a directory: a move reads only one index per partition from it.
 // TIERED_DECOMMISSION_MB (2000): the size of the topic, which is also what the broker holds
 // TIERED_DECOMMISSION_THROTTLE (0): bytes per second; 0 is replica.reassignment.max.bytes.per.second, 100 MiB/s
 import { randomBytes } from 'node:crypto';
@@ -51,7 +51,8 @@ async function measure(isTiered) {
   const store = startDirectoryStore();
   let cluster;
   try {
-    cluster = await startCluster(store.clusterOptions({ controllers: 1, brokers: 2, gateways: 1 }));
+    const set = ['follower.fetch.last.tiered.offset.enable=true'];
+    cluster = await startCluster(store.clusterOptions({ controllers: 1, brokers: 2, gateways: 1, set }));
     const call = gatewayCaller(cluster);
     const configs = { 'remote.storage.enable': isTiered, 'segment.bytes': segmentBytes, 'local.retention.bytes': -2 };
     await createTieredTopic(cluster, topic, { partitions, configs });

@@ -10,7 +10,7 @@ import { startDirectoryStore } from '../harness/tiered-storage/test-store.mjs';
 import { createTieredTopic } from '../harness/tiered-storage/tiered-topic.mjs';
 
 export const title =
-  'a new replica of a tiered partition copies only the tail, then leads and serves committed records from offset 0';
+  'with follower.fetch.last.tiered.offset.enable, a new replica copies only the tail, then leads and serves committed records from offset 0';
 export const needs = ['kcat', 'python'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
@@ -95,7 +95,8 @@ export async function run(note, { startCluster }) {
   const store = startDirectoryStore();
   let cluster, writer;
   try {
-    cluster = await startCluster(store.clusterOptions({ controllers: 1, brokers: 4, gateways: 1 }));
+    const set = ['follower.fetch.last.tiered.offset.enable=true'];
+    cluster = await startCluster(store.clusterOptions({ controllers: 1, brokers: 4, gateways: 1, set }));
     // The leader retains everything, so nothing forces the new replica to skip a record.
     await createTieredTopic(cluster, topic, { configs: { 'local.retention.bytes': -2 } });
     const script = join(import.meta.dirname, '..', 'harness', 'tiered-storage', 'transaction_writer.py');
