@@ -1,8 +1,12 @@
 // Tiering and backups have happened, so the audit has read the start of each tiered partition from the object store.
+// The store has no leftovers that would stay or grow.
 import { join } from 'node:path';
 import { localStartOffset } from '../../conformance/harness/bit-rot/segment-bytes.mjs';
 import { TIERED_TOPICS } from '../clients/workload.mjs';
 import { partitionOf } from '../history.mjs';
+
+/** The store has two heartbeats, and one more for each deletion in a row that has failed or is still to come. */
+const HEARTBEATS_MAX = 5;
 
 /**
  * Call it after the audit.
@@ -21,5 +25,10 @@ export function checkTiering(cluster, history, objects) {
     }
   }
   if (!objects.some(({ key }) => key.startsWith('backup/'))) problems.push('the object store has no backup');
+  // No event of the schedule forks a partition's history, so a leader can prove every failed upload to be redundant.
+  for (const { key } of objects.filter((each) => each.key.endsWith('.unexplained')))
+    problems.push(`the object store has an unexplained segment: ${key}`);
+  const heartbeats = objects.filter(({ key }) => /^clusters\/[^/]+\/heartbeats\//.test(key)).length;
+  if (heartbeats === 0 || heartbeats > HEARTBEATS_MAX) problems.push(`the object store has ${heartbeats} heartbeats`);
   return problems.map((message) => ({ message }));
 }

@@ -7,7 +7,7 @@ import { checkTiering } from './check-tiering.mjs';
 
 const [topic] = TIERED_TOPICS;
 
-function findings({ logStart = 0, segment = '00000000000000000100.log', key = 'backup/metadata' }) {
+function findings({ logStart = 0, segment = '00000000000000000100.log', keys = ['backup/metadata'], heartbeats = 2 }) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-tiering-'));
   mkdirSync(join(directory, `${topic}-0`));
   writeFileSync(join(directory, `${topic}-0`, segment), '');
@@ -15,8 +15,10 @@ function findings({ logStart = 0, segment = '00000000000000000100.log', key = 'b
   history.add({ type: 'log-start', topic, partition: 0, offset: logStart });
   const partitions = { [`${topic}-0`]: { replicas: [1] } };
   const cluster = /** @type {any} */ ({ partitions, withId: () => ({ logDirectoryOf: () => directory }) });
+  const heartbeatKeys = Array.from({ length: heartbeats }, (_, index) => `clusters/id/heartbeats/${index}`);
+  const objects = [...keys, ...heartbeatKeys].map((key) => ({ key }));
   try {
-    return checkTiering(cluster, history, [{ key }]).map(({ message }) => message);
+    return checkTiering(cluster, history, objects).map(({ message }) => message);
   } finally {
     rmSync(directory, { recursive: true });
   }
@@ -27,5 +29,8 @@ it('passes a partition whose start is only in the store', () => expect(findings(
 it.each([
   [{ logStart: 100 }, 'has lost its records below offset 100'],
   [{ segment: '00000000000000000000.log' }, 'has deleted no local segment'],
-  [{ key: 'owner.json' }, 'has no backup'],
+  [{ keys: ['owner.json'] }, 'has no backup'],
+  [{ keys: ['backup/metadata', 'topics/id/0/name.1.unexplained'] }, 'has an unexplained segment'],
+  [{ heartbeats: 0 }, 'has 0 heartbeats'],
+  [{ heartbeats: 6 }, 'has 6 heartbeats'],
 ])('fails %j', (state, message) => expect(findings(state)).toEqual([expect.stringContaining(message)]));
