@@ -19,6 +19,7 @@ export const NOT_SECURED = {
     'security/expensive-replicated-requests',
     'security/expensive-requests',
     'security/long-lived-connections',
+    'tiered-storage/compatible-store',
   ],
   'starts no cluster': [
     'deployment/helm-template',
@@ -88,8 +89,10 @@ export const NOT_SECURED = {
   'runs two clusters at the same time': [
     'console/mirrors',
     'mirror/many-topics-and-groups',
+    'tiered-storage/cluster-copy',
     'tiered-storage/shared-prefix',
   ],
+  'measures the traffic between a broker and its object store': ['tiered-storage/large-segments-under-faults'],
   'needs CLUSTER_ACTION, which the user of a secured cluster lacks': ['admin/nodes-configs-and-groups'],
   'needs the canary secrets, which servers with TLS do not get': ['security/secret-leak-detection'],
 };

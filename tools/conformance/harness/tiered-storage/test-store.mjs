@@ -4,6 +4,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { loadSource } from '../../../generate/load-source.mjs';
 import { expect } from '../process.mjs';
@@ -20,6 +21,9 @@ const SHORT_INTERVALS = [
   'log.retention.check.interval.ms=500',
   'log.segment.delete.delay.ms=500',
 ];
+
+/** Waits for several rounds of retention and cleanup. A case that expects no deletion has no event to wait for. */
+export const waitForDeletions = () => delay(5_000);
 
 class TestStore {
   /** @param {{ baseUrl: string, endpoint?: string, brokerEndpoint?: string, stop: () => Promise<void> }} options */
@@ -79,12 +83,13 @@ export function startDirectoryStore() {
 /**
  * Starts SeaweedFS (`server`) and a proxy (`proxy`), which the brokers use unless `isProxied` is false. Puts the
  * credentials into the environment of this process and its children. The case must list `seaweedfs` in its `needs`.
+ * @param {{ isProxied?: boolean, proxyHost?: string, proxyTls?: import('./s3-proxy.mjs').TlsIdentity }} [options]
  */
-export async function startS3Store({ isProxied = true, proxyHost = '127.0.0.1' } = {}) {
+export async function startS3Store({ isProxied = true, proxyHost = '127.0.0.1', proxyTls } = {}) {
   for (const name of Object.keys(process.env)) if (name.startsWith('AWS_')) delete process.env[name];
   Object.assign(process.env, S3_CREDENTIALS);
   const server = await startSeaweedfs();
-  const proxy = await startS3Proxy(server.endpoint, proxyHost);
+  const proxy = await startS3Proxy(server.endpoint, { host: proxyHost, tls: proxyTls });
   const stop = () => (proxy.stop(), server.stop());
   const endpoints = { endpoint: server.endpoint, brokerEndpoint: (isProxied ? proxy : server).endpoint };
   return Object.assign(new TestStore({ baseUrl: `s3://${BUCKET}`, ...endpoints, stop }), { server, proxy });

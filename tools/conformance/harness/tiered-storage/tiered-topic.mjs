@@ -60,3 +60,11 @@ export async function expectNumbered(cluster, topic, { from, end }) {
   expect(wrong < 0, `${topic} has offset ${rows[wrong]?.[1]} where ${from + wrong} should be, or a wrong value`);
   expect(rows.length === end - from, `${topic} has ${rows.length} records instead of ${end - from}`);
 }
+
+/** Waits until the controller has committed the upload of a topic of one partition up to at least `endOffset`. */
+export function untilUploaded(cluster, topic, endOffset) {
+  return until(`the upload of ${topic} up to offset ${endOffset}`, 90_000, async () => {
+    const [{ partitions }] = await milenaJson('topic', 'describe', topic, '-b', cluster.bootstrap);
+    return Number(partitions[0].tiering?.remoteEndOffset) >= endOffset;
+  });
+}
