@@ -14,6 +14,7 @@ import { mirrorRows } from './mirror-rows.mjs';
 import { placementRows } from './placement-rows.mjs';
 import { quorumRows } from './quorum-rows.mjs';
 import { registryRows } from './registry-rows.mjs';
+import { storeOwnershipRows } from './store-ownership-rows.mjs';
 import { backupKeyRows, tieringRows } from './tiering-rows.mjs';
 
 /** The secured cluster comes last, because it changes the client settings of the process. */
@@ -27,6 +28,7 @@ export const ROW_GROUPS = [
   migrationRows,
   registryRows,
   tieringRows,
+  storeOwnershipRows,
   backupKeyRows,
   mirrorRows,
   certificateRows,
