@@ -45,7 +45,7 @@ export const MIRROR_BUGS = [
   mirror(
     'a read-only mirror accepts writes',
     { file: 'pending-append.ts', find: 'lookup.partition.settings.isReadOnlyMirror', replace: 'false' },
-    { file: 'partition-leader.ts', find: 'replica.settings.isReadOnlyMirror', replace: 'false' },
+    { file: 'partition-leader.ts', after: 'if (', find: 'replica.settings.isReadOnlyMirror', replace: 'false' },
   ),
   mirror('group offsets are not clamped', {
     file: 'offset-to-commit.ts',

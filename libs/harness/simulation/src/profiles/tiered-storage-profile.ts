@@ -37,6 +37,8 @@ const BROKER_KEYS = {
   'remote.log.storage.system.enable': 'true',
   'remote.log.storage.url': STORE_URL,
   'remote.log.storage.timeout.ms': `${STORE_TIMEOUT_MS}`,
+  'remote.log.storage.retry.timeout.ms': '1000',
+  'remote.log.unexplained.retention.ms': '2000',
   'remote.log.manager.task.interval.ms': '200',
   'remote.log.backup.interval.ms': '4000',
   'log.retention.check.interval.ms': '200',
@@ -149,8 +151,8 @@ class TieredStorageCluster {
   #createNodes({ plant = {} }: ProfileOptions): ClusterNodes {
     const { world } = this;
     const reads = drawDiskReads(world);
-    const startsAtEnd = world.choices.setting('empty replicas start at the remote end', this.#random.chance(0.7), [
-      true,
+    const startsAtEnd = world.choices.setting('empty replicas start at the remote end', this.#random.chance(0.5), [
+      false,
     ]);
     return createClusterNodes({
       world,

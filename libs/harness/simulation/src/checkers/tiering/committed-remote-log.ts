@@ -1,12 +1,14 @@
 import type { RemoteLogState, TopicPartition } from '@milena/model';
-import type { RemotePartition } from '@milena/remote-log';
+import { parseObjectName, partitionPrefix, versionPrefix, type RemotePartition } from '@milena/remote-log';
 import type { World } from '../../world';
 import { TIERING, type PartitionHistory } from './partition-history';
 import { BrokenRemoteLog, type StoredLog, type StoredObjects, type StoredSegment } from './stored-objects';
 import { chainFrom } from '../batch-chain';
+import type { LocalRange } from './tiered-replicas';
 import type { WrittenBatch } from './written-batch';
 
 const EMPTY_LOG: StoredLog = { segments: [], listings: new Map() };
+const EARLIER_MANIFESTS = 2;
 
 /** A partition of a topic that was created as tiered, and exists. */
 export interface TieredPartition extends RemotePartition, TopicPartition {
@@ -51,9 +53,20 @@ export class CommittedRemoteLog {
     }
   }
 
-  /** Allows the deletion of all uploaded batches, because tiering is disabled with `remote.log.delete.on.disable`. */
-  release(): void {
-    for (const batch of chainFrom(this.history.remoteLast, this.history.remoteStart)) batch.isReleased = true;
+  /** Allows the deletion of the uploaded batches that are in none of `onDisks`, because tiering is turned off. */
+  release(onDisks: readonly LocalRange[]): void {
+    for (const batch of chainFrom(this.history.remoteLast, this.history.remoteStart)) {
+      const { baseOffset, nextOffset } = batch.header;
+      batch.isReleased ||= !onDisks.some(({ localStart, end }) => localStart <= baseOffset && nextOffset <= end);
+    }
+  }
+
+  /** Returns the manifests among `keys` that may stay beside the committed one: the two newest of earlier versions. */
+  earlierManifests(keys: readonly string[]): readonly string[] {
+    const version = parseObjectName(this.#state?.manifest ?? '')?.version ?? 0;
+    const prefix = partitionPrefix(this.options.partition);
+    const isEarlier = (key: string): boolean => key.startsWith(prefix) && key < prefix + versionPrefix(version);
+    return keys.filter((key) => key.endsWith('.manifest') && isEarlier(key)).slice(-EARLIER_MANIFESTS);
   }
 
   /** Checks the state that the controller has committed in `leaderEpoch`. */

@@ -36,6 +36,12 @@ export interface TieredReplicasOptions {
   historyOf(topicId: Uuid, partition: number): PartitionHistory | undefined;
 }
 
+/** The offsets that a replica has on its disk. */
+export interface LocalRange {
+  readonly localStart: number;
+  readonly end: number;
+}
+
 /** A replica's log at the last check. */
 interface SeenLog {
   /** The log end offset when the log was first seen, and its highest log start offset since. */
@@ -55,6 +61,8 @@ interface SeenLog {
  */
 export class TieredReplicas {
   readonly #seen = new WeakMap<TieredLog, SeenLog>();
+  /** The log that each broker had last, by node id. */
+  readonly #latest = new WeakMap<PartitionHistory, Map<number, SeenLog>>();
 
   constructor(private readonly options: TieredReplicasOptions) {}
 
@@ -69,7 +77,7 @@ export class TieredReplicas {
       const { topicId, topicPartition } = log;
       const history = topicId && this.options.historyOf(topicId, topicPartition.partition);
       if (!history || log.failure !== undefined) continue;
-      const seen = this.#seen.get(log) ?? this.#track(log);
+      const seen = this.#seen.get(log) ?? this.#track(log, history, broker.nodeId);
       const state = broker.image()?.partition(topicId, topicPartition.partition);
       const isLeader = state?.leader === broker.nodeId;
       const { logEndOffset: end, logStartOffset: logStart, localLogStartOffset: localStart, truncations } = log;
@@ -96,7 +104,12 @@ export class TieredReplicas {
     return at < logStartMax || (at < openedEnd && history?.isPossibleLogStart(at + 1) === true);
   }
 
-  #track(log: TieredLog): SeenLog {
+  /** Returns what these brokers have on their disks, or had when they last ran. */
+  localRanges(history: PartitionHistory, nodeIds: readonly number[]): readonly LocalRange[] {
+    return nodeIds.flatMap((nodeId) => this.#latest.get(history)?.get(nodeId) ?? []);
+  }
+
+  #track(log: TieredLog, history: PartitionHistory, nodeId: number): SeenLog {
     const seen = {
       openedEnd: log.logEndOffset,
       logStartMax: 0,
@@ -107,6 +120,7 @@ export class TieredReplicas {
       last: undefined,
     };
     this.#seen.set(log, seen);
+    this.#latest.set(history, (this.#latest.get(history) ?? new Map<number, SeenLog>()).set(nodeId, seen));
     return seen;
   }
 

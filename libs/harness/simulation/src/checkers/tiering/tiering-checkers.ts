@@ -25,6 +25,8 @@ export class TieringCheckers {
   readonly replicas: TieredReplicas;
   /** By topic id, then by partition index. */
   readonly #topics = new Map<Uuid, TieredPartition[]>();
+  /** The remote logs whose tiering has ever been turned off. */
+  readonly #turnedOff = new Set<CommittedRemoteLog>();
   #image: MetadataImage;
   /** The metadata at the last `checkRestore`, which stands for the last backup. */
   #backup: MetadataImage | undefined;
@@ -52,6 +54,7 @@ export class TieringCheckers {
   /** Call it after each event. */
   check(): void {
     this.replicas.check();
+    if (this.#turnedOff.size > 0) this.#releaseTurnedOff();
     const { count } = this.options.objects;
     if (count < this.#objectCount) this.checkObjects();
     this.#objectCount = count;
@@ -71,10 +74,12 @@ export class TieringCheckers {
     this.#backup = this.#image;
   }
 
-  /** Returns the keys of the objects of topics that no committed state refers to. */
+  /** Returns the keys of the objects of topics that no committed state refers to, apart from the earlier manifests. */
   unreferencedKeys(): readonly string[] {
     const referenced = new Set(this.partitions.flatMap(({ remote }) => [...remote.referenced()].map(([key]) => key)));
-    return this.options.objects.keys().filter((key) => key.startsWith(TOPICS_PREFIX) && !referenced.has(key));
+    const keys = this.options.objects.keys().filter((key) => key.startsWith(TOPICS_PREFIX) && !referenced.has(key));
+    const earlier = new Set(this.partitions.flatMap(({ remote }) => remote.earlierManifests(keys)));
+    return keys.filter((key) => !earlier.has(key));
   }
 
   #committed(records: readonly MetadataRecord[], after: MetadataImage): void {
@@ -97,7 +102,18 @@ export class TieringCheckers {
       if (remoteLog !== undefined && remoteLog !== before.remoteLog(topicId, partition)) {
         remote.committed(remoteLog, { leaderEpoch, isTiered });
       }
-      if (!isTiered) remote.release();
+      if (!isTiered) this.#turnedOff.add(remote);
+    }
+  }
+
+  /** While a leader knows that tiering is off, it may drop the remote records that no in-sync replica has on its disk. */
+  #releaseTurnedOff(): void {
+    for (const { topicId, topic, partition, remote } of this.partitions) {
+      if (!this.#turnedOff.has(remote) || remote.segments.length === 0) continue;
+      const { leader, isr = [] } = this.#image.partition(topicId, partition) ?? {};
+      const image = this.options.brokers.find(({ nodeId }) => nodeId === leader)?.image();
+      if (image?.topicById(topicId) === undefined || isEnabled(image, topic)) continue;
+      remote.release(this.replicas.localRanges(remote.history, isr));
     }
   }
 

@@ -47,8 +47,13 @@ function remoteBacklog({ brokers, image, hasWrongClocks }: TieredCluster, tiered
   const leader = image.partition(topicId, partition)?.leader;
   const log = brokers.find(({ nodeId }) => nodeId === leader)?.replica(tiered);
   if (log === undefined) return 'has no leader';
-  if (!isEnabled(image, topic)) return segments.length > 0 ? 'has retained its remote log' : undefined;
-  const isCopying = configured(image, topic, 'remote.log.copy.disable') !== 'true';
+  const isTiered = isEnabled(image, topic);
+  if (!isTiered && segments.length > 0) {
+    const starts = brokers.flatMap((broker) => broker.replica(tiered)?.localLogStartOffset ?? []);
+    const isNeeded = Math.min(...starts) <= history.remoteStart && history.remoteStart < Math.max(...starts);
+    if (!isNeeded) return `has retained its remote log, although its replicas start at ${starts.join(', ')}`;
+  }
+  const isCopying = isTiered && configured(image, topic, 'remote.log.copy.disable') !== 'true';
   if (isCopying && Math.max(history.remoteEnd, log.logStartOffset) < log.logEndOffset) {
     return `is uploaded up to ${history.remoteEnd} of ${log.logEndOffset}`;
   }

@@ -7,7 +7,7 @@ export interface WrittenBatch extends ChainedBatch<WrittenBatch> {
   readonly seenMs: number;
   /** Whether a leader's high watermark has passed the batch. */
   isCommitted: boolean;
-  /** Whether `retention.bytes` or `remote.log.delete.on.disable` has allowed the deletion of the batch. */
+  /** Whether `retention.bytes` or turning tiering off has allowed the deletion of the batch. */
   isReleased: boolean;
   /** The outcome that the batch's transaction had when the batch entered the remote log. It must never change. */
   remoteOutcome: TransactionOutcome | undefined;
