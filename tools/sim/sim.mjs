@@ -5,7 +5,7 @@
 //   --minutes N      no seed begins later than that: a slow machine plays fewer of them, and a fifth at least
 //   --seed N         this one alone; when it fails, what its nodes logged is printed
 //   --profile NAME   quorum, controller, zookeeper, cluster, bit-rot, fencing, kafka-client, schema-registry,
-//                    tiered-storage, mirror, balancing, machines, zookeeper-mode or migration alone
+//                    tiered-storage, tiering-operator, mirror, balancing, machines, zookeeper-mode or migration alone
 //   --determinism    every seed four times (determinism.mjs): the event hashes must be equal
 //   --planted        plants each bug alone and runs its known seed, then up to 1000 others (--seeds) until it is caught
 //   --record         with --planted: writes the seed that caught each bug to planted-seeds.json

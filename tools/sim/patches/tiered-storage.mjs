@@ -3,6 +3,9 @@
 /** @type {(bug: string, ...patches: import('../apply-patches.mjs').PatchedBug['patches']) => import('../apply-patches.mjs').PatchedBug} */
 const tiering = (bug, ...patches) => ({ bug: `tiering: ${bug}`, profile: 'tiered-storage', patches });
 
+/** @type {typeof tiering} */
+const mistake = (bug, ...patches) => ({ bug: `tiering operator: ${bug}`, profile: 'tiering-operator', patches });
+
 export const TIERED_STORAGE_BUGS = [
   tiering('an uploaded segment is not read back', {
     file: 'write-segment.ts',
@@ -55,13 +58,13 @@ export const TIERED_STORAGE_BUGS = [
   }),
   tiering('the objects of an upload in flight are garbage', {
     file: 'classify-object.ts',
-    find: 'version <= basis.version',
-    replace: 'version <= basis.version + 1',
+    find: 'version > basis.version',
+    replace: 'version > basis.version + 1',
   }),
   tiering('KAFKA-17428 the objects of failed uploads stay', {
     file: 'find-garbage.ts',
-    find: "kind === 'garbage'",
-    replace: 'false',
+    find: "ofKind('abandoned')",
+    replace: "ofKind('abandoned').slice(0, 0)",
   }),
   tiering('KAFKA-15130 the objects of a deleted topic stay', {
     file: 'garbage/deleted-topics.ts',
@@ -99,4 +102,59 @@ export const TIERED_STORAGE_BUGS = [
     find: '[...listing.keys()].flatMap((key) => parseObjectKey(key) ?? [])',
     replace: '[...listing.keys()].reverse().flatMap((key) => parseObjectKey(key) ?? [])',
   }),
+  mistake(
+    'a copy of the cluster uses the store as its own',
+    { file: 'compare-heartbeats.ts', find: 'stored.some(isRival)', replace: 'false' },
+    { file: 'compare-heartbeats.ts', find: 'stored.includes(previousHeartbeat)', replace: 'true' },
+    { file: 'store-history.ts', find: 'lists && !isLater(this.#laterUpload)', replace: 'false' },
+  ),
+  mistake('a copy does not wait for the next heartbeat of its original', {
+    file: 'store-history.ts',
+    after: "state.heartbeat === '' ||",
+    find: 'watch.isSilent',
+    replace: 'true',
+  }),
+  mistake('a copy deletes the last upload of its original as a failed attempt', {
+    file: 'store-history.ts',
+    find: 'marked.has(index.name)',
+    replace: 'marked.size > 0',
+  }),
+  mistake('turning tiering off drops records that only some replicas have', {
+    file: 'remote-log-leader.ts',
+    find: 'highest <= start',
+    replace: 'highest < Infinity',
+  }),
+  mistake('brokers do not prove that they see the same store', {
+    file: 'store-history.ts',
+    find: 'missing.length === 0',
+    replace: 'true',
+  }),
+  mistake('a proof from before the start of a broker counts', {
+    file: 'broker-proofs.ts',
+    find: 'epoch >= epochMin',
+    replace: 'epoch >= 0',
+  }),
+  mistake('a broker with another store writes once the others have stopped', {
+    file: 'broker-proofs.ts',
+    find: 'this.#awaited?.has(id) === true',
+    replace: 'false',
+  }),
+  mistake("a restored topic gets the new cluster's default retention", {
+    file: 'plan-topics.ts',
+    find: 'own.get(key) !== text',
+    replace: 'text.length < 0',
+  }),
+  mistake(
+    'a take-over deletes the segments of a lost manifest',
+    {
+      file: 'find-remote-log.ts',
+      find: "kind === 'index' && version > (chosen?.origin.version ?? 0)",
+      replace: "kind === 'index' && version < 0",
+    },
+    {
+      file: 'find-garbage.ts',
+      find: "foreign.filter(({ kind }) => kind === 'log')",
+      replace: 'foreign.slice(0, 0)',
+    },
+  ),
 ];

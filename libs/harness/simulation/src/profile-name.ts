@@ -9,6 +9,7 @@ export type ProfileName =
   | 'kafka-client'
   | 'schema-registry'
   | 'tiered-storage'
+  | 'tiering-operator'
   | 'mirror'
   | 'balancing'
   | 'machines'

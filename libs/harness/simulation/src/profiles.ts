@@ -15,6 +15,7 @@ import type { ProfileOptions } from './profiles/profile-options';
 import { runQuorumSeed } from './profiles/quorum-profile';
 import { runSchemaRegistrySeed } from './profiles/schema-registry-profile';
 import { runTieredStorageSeed } from './profiles/tiered-storage-profile';
+import { runTieringOperatorSeed } from './profiles/tiering-operator-profile';
 import { runZookeeperModeSeed } from './profiles/zookeeper-mode-profile';
 import { runZookeeperSeed } from './profiles/zookeeper-profile';
 import type { SeedReport } from './seed-report';
@@ -46,6 +47,7 @@ export const PROFILES: readonly Profile[] = [
   profile('kafka-client', runKafkaClientSeed),
   profile('schema-registry', runSchemaRegistrySeed),
   profile('tiered-storage', runTieredStorageSeed),
+  profile('tiering-operator', runTieringOperatorSeed),
   profile('mirror', runMirrorSeed),
   profile('balancing', runBalancingSeed),
   profile('machines', runMachinesSeed),

@@ -46,6 +46,9 @@ export interface World {
   note(kind: string): void;
 }
 
+/** The latency and the timeouts of a simulated network without faults. */
+export const NETWORK_TIMES = { latencyMs: { min: 0.1, max: 2 }, keepAliveMs: 3000, connectTimeoutMs: 1000 };
+
 const NO_BYTES = new Uint8Array(0);
 
 /** The options of a world, apart from its seed. */
@@ -66,12 +69,10 @@ export function createWorld(seed: number, { onLog, script }: WorldOptions = {}):
   const senders: ((from: string) => void)[] = [];
   const marks = new Set<RareState>();
   const network = createMemoryNetwork({
+    ...NETWORK_TIMES,
     clock: time.clock,
     timers: time.timers,
     random: random.fork('network'),
-    latencyMs: { min: 0.1, max: 2 },
-    keepAliveMs: 3000,
-    connectTimeoutMs: 1000,
     onSend: (from) => {
       for (const observe of senders) observe(from);
     },

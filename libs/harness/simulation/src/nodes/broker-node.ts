@@ -15,6 +15,7 @@ import { withLateMarkers } from '../faults/late-markers';
 import { Machine, type ProcessIncarnation } from '../machine';
 import { readLog, readIntactLog, type BatchMark } from '../read-log';
 import type { World } from '../world';
+import { copyDisk } from './copy-disk';
 import { withCheckBeforeBatches, type FollowMetadata } from './followed-metadata';
 import { plantInGroups } from './planted/planted-groups';
 import { plantInLogs } from './planted/planted-logs';
@@ -102,6 +103,8 @@ export interface BrokerNodeOptions {
   readonly readLatencyMs?: { readonly min: number; readonly max: number } | undefined;
   /** Returns the object store of one incarnation. Default: the broker has no tiered storage. */
   readonly openRemoteStore?: ((host: string, incarnation: ProcessIncarnation) => ObjectStore) | undefined;
+  /** Returns the store at `remote.log.restore.url` of one incarnation. Default: none. */
+  readonly openRestoreStore?: BrokerNodeOptions['openRemoteStore'];
   /** A bug to plant in one of the broker's ports. */
   readonly port?: PortBug | undefined;
   /** Injects faults into the broker's AlterPartition requests. */
@@ -178,6 +181,17 @@ export class BrokerNode implements WatchedBroker {
       voters: { kind: 'none' },
     });
     this.#directoryIds = formatted.map(({ properties }) => properties.directoryId);
+  }
+
+  /** Instead of `format`: fills the disk with what would survive a power failure of `original`. */
+  copyDiskOf(original: BrokerNode): Promise<void> {
+    this.#directoryIds = original.#directoryIds;
+    return copyDisk(original.machine.disk, this.machine.disk);
+  }
+
+  /** The server, for an operator's commands; undefined unless the broker accepts clients. */
+  get server(): BrokerServer | undefined {
+    return this.isServing ? this.#broker : undefined;
   }
 
   /** Replaces the disk with an empty one, whose log directories have new ids, and restarts. */
@@ -357,7 +371,7 @@ export class BrokerNode implements WatchedBroker {
       ...directories,
       stateDir: DATA_DIRECTORY,
       remoteStore: this.options.openRemoteStore?.(this.host, incarnation),
-      restoreStore: undefined,
+      restoreStore: this.options.openRestoreStore?.(this.host, incarnation),
       backupCipher: undefined,
       sourceAccess: {
         connector: () => packetConnectorOf(network.connector, platform.timers, KAFKA_PACKETS),

@@ -25,6 +25,7 @@ import { attachControllerServer } from './attach-controller-server';
 import type { ControllerProgram } from './controller-program';
 import { plantInPlatform } from './planted/planted-ports';
 import { LeadershipWatch } from './leadership-watch';
+import { copyDisk } from './copy-disk';
 import { RoleGauge } from './role-gauge';
 import { newestSnapshotEnd, SnapshotWatch } from './snapshot-watch';
 import { NO_SNAPSHOTS, type StorageSettings } from './storage-settings';
@@ -156,6 +157,12 @@ export class ControllerNode {
       voters,
     });
     this.#directoryId = dir?.properties.directoryId ?? this.#directoryId;
+  }
+
+  /** Instead of `format`: fills the disk with what would survive a power failure of `original`. */
+  copyDiskOf(original: ControllerNode): Promise<void> {
+    this.#directoryId = original.#directoryId;
+    return copyDisk(original.machine.disk, this.machine.disk);
   }
 
   /** Replaces the disk with an empty one and restarts. The new directory id makes the node a different voter. */
