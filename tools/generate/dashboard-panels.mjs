@@ -228,6 +228,8 @@ const tieredStorage = {
   variables: [{ name: 'topic', metric: 'milena_remote_upload_wait_seconds', label: 'topic' }],
   stats: [
     ['Brokers that cannot use the store', `sum(1 - ${select('milena_remote_store_available')})`],
+    ['Retention is paused', `max(${select('milena_remote_retention_paused')})`],
+    ['Unexplained bytes', `sum(${select('milena_remote_unexplained_bytes')})`],
     ['Remote segments', `sum(${remote('remotelogmetadatacount', 'topic=""')})`],
     ['Segments to upload', `sum(${remote('remotecopylagsegments', 'topic=""')})`],
     ['Age of the backup, in seconds', `time() - min(${select('milena_backup_last_success_timestamp_seconds')})`],
@@ -242,7 +244,10 @@ const tieredStorage = {
     [
       'Requests to the store',
       'reqps',
-      { '{{operation}} {{outcome}}': `sum by (operation, outcome) (${storeRequests})` },
+      {
+        '{{operation}} {{outcome}}': `sum by (operation, outcome) (${storeRequests})`,
+        repeated: `sum(${rate('milena_remote_store_retries_total')})`,
+      },
     ],
     [
       'Errors',

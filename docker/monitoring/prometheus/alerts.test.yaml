@@ -361,6 +361,30 @@ tests:
         eval_time: 30m
         exp_samples: *only-bad
 
+  - name: MilenaRetentionPaused
+    interval: 1m
+    input_series:
+      - series: milena_remote_retention_paused{job="milena-bad"}
+        values: 1x300
+      - series: milena_remote_retention_paused{job="milena-good"}
+        values: 0x120 1x180
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaRetentionPaused",alertstate="firing"})
+        eval_time: 5h
+        exp_samples: *only-bad
+
+  - name: MilenaUnexplainedObjects
+    interval: 1m
+    input_series:
+      - series: milena_remote_unexplained_bytes{job="milena-bad"}
+        values: 1024x60
+      - series: milena_remote_unexplained_bytes{job="milena-good"}
+        values: 0x25 1024x35
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaUnexplainedObjects",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
   - name: MilenaBackupOverdue
     interval: 1m
     input_series:

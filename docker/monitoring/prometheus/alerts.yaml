@@ -233,6 +233,22 @@ groups:
           summary: '{{ $labels.instance }} fails to read records of topic {{ $labels.topic }} from the object store.'
           runbook_url: docs/operate/troubleshooting.md#reads-from-the-object-store-fail
 
+      - alert: MilenaRetentionPaused
+        expr: max by (job) (milena_remote_retention_paused) == 1
+        for: 4h
+        labels: { severity: warning }
+        annotations:
+          summary: 'A restore or a take-over has paused retention, so tiered topics shrink neither on the disks nor in the object store.'
+          runbook_url: docs/operate/troubleshooting.md#the-object-store-is-unavailable
+
+      - alert: MilenaUnexplainedObjects
+        expr: sum by (job) (milena_remote_unexplained_bytes) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The object store has {{ $value | humanize1024 }}B that no manifest refers to, and that may be the only copy of records.'
+          runbook_url: docs/operate/troubleshooting.md#the-object-store-is-unavailable
+
       - alert: MilenaBackupOverdue
         expr: time() - milena_backup_last_success_timestamp_seconds > 1200
         for: 5m
