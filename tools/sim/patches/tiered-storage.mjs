@@ -108,12 +108,6 @@ export const TIERED_STORAGE_BUGS = [
     { file: 'compare-heartbeats.ts', find: 'stored.includes(previousHeartbeat)', replace: 'true' },
     { file: 'store-history.ts', find: 'lists && !isLater(this.#laterUpload)', replace: 'false' },
   ),
-  mistake('a copy does not wait for the next heartbeat of its original', {
-    file: 'store-history.ts',
-    after: "state.heartbeat === '' ||",
-    find: 'watch.isSilent',
-    replace: 'true',
-  }),
   mistake('a copy deletes the last upload of its original as a failed attempt', {
     file: 'store-history.ts',
     find: 'marked.has(index.name)',
