@@ -22,6 +22,7 @@ export {
   type RemotePartition,
 } from './format/object-keys';
 export { decodeManifest, decodePage } from './format/manifest-codec';
+export { hasSegments } from './has-segments';
 export { listObjects, type Listing } from './list-objects';
 export { readCommittedManifest } from './read-committed-manifest';
 export { chainEndingWith, readLinkedSegments } from './rebuild/linked-segments';

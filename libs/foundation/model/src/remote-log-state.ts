@@ -19,6 +19,11 @@ export interface RemoteLogState {
   readonly maxTimestamp: number;
   /** The name of the object that lists the segments, within the partition's prefix; empty if the remote log is empty. */
   readonly manifest: string;
+  /**
+   * Set once tiering is turned off, and `startOffset` has risen to the first offset that any replica then had on its disk.
+   * A later change of the replicas does not raise it again.
+   */
+  readonly isTrimmed?: true;
 }
 
 /** How far a restore or a take-over raises the version of a remote log, so that it ranks above the former owner's. */

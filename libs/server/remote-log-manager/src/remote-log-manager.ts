@@ -2,9 +2,17 @@ import { BrokerStartFailure, type BrokerConfig } from '@milena/broker-lifecycle'
 import type { EffectiveServerConfig } from '@milena/config-schema';
 import type { RemoteLogClient } from '@milena/controller-client';
 import { storeGeneration, type MetadataDelta, type MetadataImage } from '@milena/metadata';
-import { failure, success, type RemoteLogState, type Result, type TopicPartition, type Uuid } from '@milena/model';
+import {
+  failure,
+  success,
+  type Offset,
+  type RemoteLogState,
+  type Result,
+  type TopicPartition,
+  type Uuid,
+} from '@milena/model';
 import { RateLimitedWarning, Waiters, type ObjectStore, type Platform, type Timer } from '@milena/platform';
-import { retryingStore } from '@milena/remote-log';
+import { hasSegments, retryingStore } from '@milena/remote-log';
 import type { BrokerReplicas, Partition, PartitionObserver, RemoteLogs, RestartPoint } from '@milena/replica-manager';
 import { DeletedTopics } from './garbage/deleted-topics';
 import { ObjectDeleter } from './garbage/object-deleter';
@@ -234,6 +242,20 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
         traffic.add(topic, 'restartRequests', 1);
         if (!point.ok) traffic.add(topic, 'restartErrors', 1);
         resolve(point);
+      });
+    });
+  }
+
+  hasSegments(
+    { topicId, topicPartition: { partition } }: Partition,
+    state: RemoteLogState,
+    from: Offset,
+  ): Promise<boolean> {
+    return new Promise((resolve) => {
+      this.#restarts.add(async () => {
+        const access = { store: this.store, partition: { topicId, partition }, signal: this.#abort.signal };
+        const found = await hasSegments(access, state, from);
+        resolve(found.ok && found.value);
       });
     });
   }

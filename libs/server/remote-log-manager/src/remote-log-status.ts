@@ -110,6 +110,8 @@ export interface RemotePartitionStatus extends TopicPartition {
   readonly lastUploadMs: number | undefined;
   /** The failure of the last attempt; undefined once an attempt has succeeded. */
   readonly lastError: LastError | undefined;
+  /** Whether the last sweep has missed objects of committed segments. */
+  readonly lacksSegments: boolean;
   readonly reason: LocalRetentionReason;
 }
 

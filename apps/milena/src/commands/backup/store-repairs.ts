@@ -31,8 +31,10 @@ export async function takeOverStore(options: RepairOptions): Promise<void> {
     'Next: `milena topic rebuild-manifest TOPIC` for each tiered topic, and then `milena cluster resume-retention`.',
   ];
   process.stdout.write(`${lines.join('\n')}\n`);
-  if (response.retainedTopics.length > 0)
-    printWarnings([`The objects of these deleted topics stay in the store: ${response.retainedTopics.join(', ')}.`]);
+  if (response.retainedTopicNames.length > 0)
+    printWarnings([
+      `The objects of these deleted topics stay in the store: ${response.retainedTopicNames.join(', ')}.`,
+    ]);
 }
 
 export interface ResumeRetentionOptions extends RepairOptions {

@@ -82,5 +82,7 @@ function checkCommit(
 }
 
 function isSameState(left: RemoteLogState, right: RemoteLogState): boolean {
-  return (Object.keys(left) as (keyof RemoteLogState)[]).every((field) => left[field] === right[field]);
+  return (Object.keys({ ...left, ...right }) as (keyof RemoteLogState)[]).every(
+    (field) => left[field] === right[field],
+  );
 }

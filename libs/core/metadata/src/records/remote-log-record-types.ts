@@ -83,6 +83,7 @@ export const remoteLogStateOnWire = {
     // Producers choose timestamps, and may exceed the range that `fromWire` accepts.
     maxTimestamp: BigInt(Math.max(-1, Math.min(Math.floor(state.maxTimestamp), Number.MAX_SAFE_INTEGER))),
     manifest: state.manifest,
+    isTrimmed: state.isTrimmed === true,
   }),
   fromWire(message: MessageShape<typeof RemoteLogStateSchema> | undefined): RemoteLogState {
     if (message === undefined) throw new MalformedInput('the state of the remote log is missing');
@@ -95,6 +96,7 @@ export const remoteLogStateOnWire = {
       segmentCount: message.segmentCount,
       maxTimestamp: longFromWire(message.maxTimestamp),
       manifest: message.manifest,
+      ...(message.isTrimmed && { isTrimmed: true }),
     };
   },
 };
@@ -106,12 +108,12 @@ export function remoteStorageState(state: RemoteStorageState): RemoteStorageStat
 }
 
 /**
- * The former owner has written later versions, which a restore would prefer. And it may still have the topics that this
+ * Each former owner has written later versions, which a restore would prefer. And it may still have the topics that this
  * cluster deleted while it could not delete objects. One record does this, because a batch could not hold all partitions.
  */
-function takeOver(draft: RemoteLogDraft): void {
+function takeOver(draft: RemoteLogDraft, generations: number): void {
   draft.remoteLogs = draft.remoteLogs.map((ofTopic) =>
-    ofTopic.map((state) => ({ ...state, version: state.version + REMOTE_LOG_VERSION_STEP })),
+    ofTopic.map((state) => ({ ...state, version: state.version + generations * REMOTE_LOG_VERSION_STEP })),
   );
   for (const [topicId, ofTopic] of draft.remoteLogs) draft.changedRemoteLogs.set(topicId, new Set(ofTopic.keys()));
   draft.remoteTombstones = Map();
@@ -153,7 +155,8 @@ export const REMOTE_LOG_RECORD_TYPES: RecordTypes<AnyRemoteLogRecord, RemoteLogD
       (message) => ({ type: 'RemoteStorageRecord', ...remoteStorageState(message) }),
     ),
     replay: (draft, record) => {
-      if (record.generation > (draft.remoteStorage?.generation ?? Infinity)) takeOver(draft);
+      const generations = record.generation - (draft.remoteStorage?.generation ?? Infinity);
+      if (generations > 0) takeOver(draft, generations);
       draft.remoteStorage = remoteStorageState(record);
     },
   },

@@ -15,12 +15,14 @@ export interface LocalRetention {
   readonly now: TimestampMs;
   /** Returns the offset below which the remote log has this log's records. It is called again before the deletion. */
   readonly uploadedEnd: () => Offset;
+  /** If set, it is called when segments have expired, and they are deleted only if it resolves to true. */
+  readonly confirm?: (() => Promise<boolean>) | undefined;
 }
 
 /** Implements `LogTiering.deleteUploadedSegments`. */
 export async function deleteUploadedSegments(
   log: LogState,
-  { limits, now, uploadedEnd }: LocalRetention,
+  { limits, now, uploadedEnd, confirm }: LocalRetention,
   isOpen: () => boolean,
 ): Promise<number> {
   const { segments, logStartOffset, logEndOffset, truncations } = log;
@@ -38,6 +40,11 @@ export async function deleteUploadedSegments(
   if (count > 0 && count === segments.all.length && !tryRoll(log, { deletesAll: false })) count -= 1;
   const first = count > 0 ? segments.all[count] : undefined;
   if (first === undefined) return 0;
+  if (
+    confirm !== undefined &&
+    !((await confirm()) && isOpen() && log.truncations === truncations && segments.all.includes(first))
+  )
+    return 0;
   await persistStateAt(log, first.baseOffset, isOpen);
   const isUnchanged = isOpen() && log.truncations === truncations && first.baseOffset <= uploadedEnd();
   const index = isUnchanged ? segments.all.indexOf(first) : -1;

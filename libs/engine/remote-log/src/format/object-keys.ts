@@ -33,7 +33,7 @@ export interface ParsedKey extends RemotePartition, ObjectOrigin {
 }
 
 const NAME = /^(\d{12})-(\d{10})-([0-9a-f]{8})[0-9a-f]{8}$/;
-const MARKER = /^(.+)\.(\d{1,15})\.unexplained$/;
+const MARKER = /^(.+)\.([0-9a-f]{8})-(\d{1,15})\.unexplained$/;
 const KEY = /^topics\/([^/]+)\/(0|[1-9]\d{0,9})\/([^/.]+)\.(log|index|manifest|page)$/;
 
 /** Returns a name that no other attempt has used: `VERSION-EPOCH-TAGRANDOM`. Names sort by version, then by epoch. */
@@ -78,17 +78,22 @@ export function parseObjectKey(key: string): ParsedKey | undefined {
   return { topicId, partition: Number(partition), name, kind: kind as ObjectKind, ...origin };
 }
 
-/**
- * Returns the key of the empty object that records since when the segment `name` is unexplained, in milliseconds since
- * 1970.
- */
-export function markerKey(partition: RemotePartition, name: string, sinceMs: number): string {
-  return `${partitionPrefix(partition)}${name}.${Math.floor(sinceMs)}.unexplained`;
+/** An empty object that records that the owner `ownerTag` could not explain the segment `name`. */
+export interface Marker {
+  readonly name: string;
+  readonly ownerTag: string;
+  /** When the segment's retention began, in milliseconds since 1970; 0 if it has not begun. */
+  readonly sinceMs: number;
+}
+
+/** Returns the key of a marker. */
+export function markerKey(partition: RemotePartition, { name, ownerTag, sinceMs }: Marker): string {
+  return `${partitionPrefix(partition)}${name}.${ownerTag.padStart(8, '0')}-${Math.floor(sinceMs)}.unexplained`;
 }
 
 /** Splits a key of `markerKey` into its parts. Returns undefined for any other key. */
-export function parseMarkerKey(key: string): { readonly name: string; readonly sinceMs: number } | undefined {
-  const [, base, sinceMs] = MARKER.exec(key) ?? [];
+export function parseMarkerKey(key: string): Marker | undefined {
+  const [, base, ownerTag = '', sinceMs] = MARKER.exec(key) ?? [];
   const segment = base === undefined ? undefined : parseObjectKey(`${base}.log`);
-  return segment && { name: segment.name, sinceMs: Number(sinceMs) };
+  return segment && { name: segment.name, ownerTag, sinceMs: Number(sinceMs) };
 }

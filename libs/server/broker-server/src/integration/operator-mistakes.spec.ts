@@ -84,6 +84,14 @@ describe('turning tiering off', () => {
     await cluster.time.advance(SETTLE_MS);
     expect(cluster.topicKeys()).toEqual([]);
   });
+
+  it('retains those records when the only replica that has them is moved away', async () => {
+    const cluster = await disableAndElect({ 'follower.fetch.last.tiered.offset.enable': 'true' });
+    cluster.controller.reassign(TOPIC.name, [2]);
+    await cluster.time.advance(SETTLE_MS);
+    expect(cluster.partition.replicas).toEqual([2]);
+    expect(await cluster.readable(2)).toEqual(['a', 'b', 'c']);
+  });
 });
 
 describe('a new replica', () => {

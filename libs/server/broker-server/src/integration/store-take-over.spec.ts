@@ -136,8 +136,9 @@ describe('the take-over of a store', () => {
     expect((await takeOver(copy)).ok).toBe(true);
     expect((await rebuild(copy)).ok).toBe(true);
     await copy.writeSegments('x', 'y', 'z', 'x', 'y');
-    await copy.time.advance(SETTLE_MS);
+    await copy.time.advance(GRACE_MS + SETTLE_MS);
     await copy.resumeRetention();
+    await copy.time.advance(SETTLE_MS);
     copy.kill(1);
     await copy.start(1);
     await copy.time.advance(GRACE_MS / 2);
@@ -189,6 +190,46 @@ describe('the take-over of a store', () => {
     original.replaceStore(copy);
     await original.time.advance(2 * TASK_INTERVAL_MS);
     expect(stateOf(original)).toBe('diverged');
+  });
+});
+
+describe('after a take-over was rolled back', () => {
+  it.each([[[]], [['g']]])("a restore has the original's records, which has then uploaded %j", async (later) => {
+    const { original, copy } = await replaced();
+    await takeOver(copy);
+    await rebuild(copy);
+    await copy.writeSegments(...'xyzxyzxyz');
+    await copy.backUp(1);
+    original.replaceStore(copy);
+    await original.time.advance(2 * TASK_INTERVAL_MS);
+    expect((await takeOver(original)).ok).toBe(true);
+    await original.writeSegments(...later);
+    await original.backUp(1);
+    const successor = await original.successor();
+    await successor.restore({ takeOver: true });
+    expect(await successor.readable(1)).toEqual([...'abcdef', ...later]);
+  });
+});
+
+describe('a cluster on an incomplete copy of its store', () => {
+  it('reports the missing segments, and retains them on its disk', async () => {
+    const cluster = await new BackupFixture().startWithTopic([1]);
+    await cluster.writeSegments('a', 'b', 'c');
+    await cluster.time.advance(SETTLE_MS);
+    await cluster.time.resolve(replicaOn(cluster, 1).log.flush());
+    cluster.kill(1);
+    const key = `${STORE_URL}/${cluster.topicKeys('log')[1]}`;
+    const object = cluster.objectService.objects.get(key)!;
+    cluster.objectService.objects.delete(key);
+    await cluster.start(1);
+    cluster.setTopicConfig({ 'local.retention.ms': '1' });
+    await cluster.time.advance(2 * SETTLE_MS);
+    expect(await cluster.readable(1)).toEqual(['a', 'b', 'c']);
+    expect(cluster.manager(1).partitionStatuses()).toMatchObject([{ lacksSegments: true, localStartOffset: 0 }]);
+    expect(await rebuild(cluster)).toMatchObject({ error: { message: expect.stringContaining("leader's disk has") } });
+    cluster.objectService.objects.set(key, object);
+    await cluster.time.advance(4 * SETTLE_MS);
+    expect(cluster.manager(1).partitionStatuses()).toMatchObject([{ lacksSegments: false, localStartOffset: 3 }]);
   });
 });
 

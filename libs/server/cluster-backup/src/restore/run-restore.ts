@@ -39,6 +39,9 @@ export async function runRestore(
 
 async function checkTarget(pass: RestorePass): Promise<Result<void>> {
   const { request, source, store, ownership, report } = pass;
+  const { restore } = pass.image();
+  if (restore?.isComplete === true)
+    return failure('POLICY_VIOLATION', `This cluster has already been restored from ${restore.sourceUrl}.`);
   if (isRestoredInPlace(pass)) {
     const message = `remote.log.restore.url is also this cluster's remote.log.storage.url, so the restore needs --take-over, which ends the source's use of ${source.url}. To make a copy instead, give this cluster another remote.log.storage.url.`;
     if (!request.takeOver && !request.validateOnly) return failure('POLICY_VIOLATION', message);

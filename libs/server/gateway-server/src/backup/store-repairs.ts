@@ -37,7 +37,7 @@ export async function takeOverStore(
     call,
     BROKER_TIMEOUT_MS,
   );
-  return taken.ok ? success({ url: taken.value.url, retainedTopics: [...taken.value.retainedTopics] }) : taken;
+  return taken.ok ? success({ url: taken.value.url, retainedTopicNames: [...taken.value.retainedTopics] }) : taken;
 }
 
 /** Handles ResumeRetention. */

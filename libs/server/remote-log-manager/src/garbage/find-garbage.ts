@@ -22,7 +22,8 @@ export interface UnexplainedSegment {
   /** Its objects and markers. */
   readonly keys: readonly string[];
   readonly sizeBytes: number;
-  /** When a leader first found it, in milliseconds since 1970; undefined if it has no marker yet. */
+  readonly isMarked: boolean;
+  /** When its retention began under this owner, in milliseconds since 1970; undefined if it has not begun. */
   readonly sinceMs: number | undefined;
 }
 
@@ -39,6 +40,8 @@ export interface Sweep {
   readonly hasUndecided: boolean;
   /** Whether the manifest was not listed, because it is lost or a later commit has replaced it. */
   readonly lacksManifest: boolean;
+  /** The objects of committed segments that were not listed, likewise. */
+  readonly missingKeys: readonly string[];
 }
 
 /** A committed remote log, as the leader of its partition sees it. */
@@ -81,7 +84,8 @@ export async function findGarbage(access: RemoteAccess, log: CommittedLog): Prom
   );
   if (!segments.ok) return segments;
   const held = log.held();
-  const isComplete = held.isComplete && [...live].every((key) => listing.has(key));
+  const missing = [...live].filter((key) => !listing.has(key));
+  const isComplete = held.isComplete && missing.length === 0;
   const isProved = (object: ParsedKey): boolean => {
     // No commit precedes the index, so this is an interrupted upload, whose records are still in the log.
     if (!listing.has(objectKey(object, object.name, 'index')) || log.failedNames.has(object.name)) return isComplete;
@@ -93,7 +97,7 @@ export async function findGarbage(access: RemoteAccess, log: CommittedLog): Prom
   const unexplained = [
     ...foreign.filter(({ kind }) => kind === 'log'),
     ...abandoned.filter((object) => object.kind === 'log' && (markers.has(object.name) || !isProved(object))),
-  ].map((object) => describe(object, listing, markers.get(object.name) ?? []));
+  ].map((object) => describe(object, { listing, ownerTag: log.ownerTag }, markers.get(object.name) ?? []));
   const retained = new Set(unexplained.flatMap(({ keys }) => keys));
   const isListing = ({ kind }: ParsedKey): boolean => kind === 'manifest' || kind === 'page';
   const keysOf = (some: readonly ParsedKey[]): string[] =>
@@ -108,10 +112,19 @@ export async function findGarbage(access: RemoteAccess, log: CommittedLog): Prom
     access.partition,
   );
   const lacksManifest = manifest !== undefined && !listing.has(objectKey(manifest, manifest.name, 'manifest'));
+  const missingKeys = missing.filter((key) => !key.endsWith('.manifest'));
   const hasUndecided = ofKind('undecided').length > 0;
   return {
     ok: true,
-    value: { garbage, ofOtherOwners: keysOf(foreign), unexplained, isComplete, hasUndecided, lacksManifest },
+    value: {
+      garbage,
+      ofOtherOwners: keysOf(foreign),
+      unexplained,
+      isComplete,
+      hasUndecided,
+      lacksManifest,
+      missingKeys,
+    },
   };
 }
 
@@ -124,14 +137,21 @@ function markersByName(keys: readonly string[]): ReadonlyMap<string, readonly st
   return markers;
 }
 
-function describe(segment: ParsedKey, listing: Listing, markers: readonly string[]): UnexplainedSegment {
+function describe(
+  segment: ParsedKey,
+  { listing, ownerTag }: { readonly listing: Listing; readonly ownerTag: string },
+  markers: readonly string[],
+): UnexplainedSegment {
   const { name } = segment;
   const objects = [objectKey(segment, name, 'log'), objectKey(segment, name, 'index')];
-  const times = markers.flatMap((key) => parseMarkerKey(key)?.sinceMs ?? []);
+  const times = markers
+    .flatMap((key) => parseMarkerKey(key) ?? [])
+    .flatMap((marker) => (marker.ownerTag === ownerTag && marker.sinceMs > 0 ? marker.sinceMs : []));
   return {
     name,
     keys: [...objects, ...markers],
     sizeBytes: objects.reduce((sum, key) => sum + (listing.get(key) ?? 0), 0),
+    isMarked: markers.length > 0,
     sinceMs: times.length === 0 ? undefined : Math.max(...times),
   };
 }

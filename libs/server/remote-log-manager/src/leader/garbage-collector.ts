@@ -47,6 +47,8 @@ export class GarbageCollector {
   #failedNames: readonly string[] = [];
   readonly #schedule: SweepSchedule;
   readonly #deletions: FailureStreak;
+  /** The sweeps that have missed objects of committed segments. */
+  readonly missing: FailureStreak;
 
   constructor(
     private readonly context: LeaderContext,
@@ -56,6 +58,7 @@ export class GarbageCollector {
     const intervalMsMin = Math.max(deleteDelayMs, taskIntervalMs);
     this.#schedule = new SweepSchedule({ platform, intervalMsMin, intervalMsMax: limits.remoteSweepIntervalMsMax });
     this.#deletions = new FailureStreak(platform);
+    this.missing = new FailureStreak(platform);
   }
 
   get isSweepDue(): boolean {
@@ -178,7 +181,15 @@ export class GarbageCollector {
     if (keys.every((key) => this.#earlierManifests.includes(key))) this.#succeeded();
     this.replaced(partition.tiering.committed ?? state, keys, NO_SEGMENTS);
     this.#report(retained, expired);
+    this.#reportMissing(sweep.missingKeys);
     return isComplete ? this.#mark(retained) : undefined;
+  }
+
+  #reportMissing(keys: readonly string[]): void {
+    if (keys.length === 0) return this.missing.succeeded();
+    this.missing.failed(`${keys.length} objects of the remote log are missing; the first is ${keys[0]}.`);
+    // The report ends with the first sweep after a repair.
+    this.#schedule.failed();
   }
 
   #report(retained: readonly UnexplainedSegment[], expired: readonly UnexplainedSegment[]): void {
@@ -200,19 +211,17 @@ export class GarbageCollector {
     this.unexplained = totals(retained);
   }
 
-  /** Records in the store when each segment was first found, so that the time survives a change of leader. */
+  /** Records in the store when each segment's retention began, so that the time survives a change of leader. */
   async #mark(segments: readonly UnexplainedSegment[]): Promise<AttemptFailure | undefined> {
-    const { access, platform } = this.context;
+    const { access, platform, storage } = this.context;
+    const { isRetentionPaused, ownerTag } = storage();
     const nowMs = platform.clock.wallMs();
-    for (const { name, sinceMs } of segments) {
-      const written =
-        sinceMs === undefined
-          ? await access.store.put(markerKey(access.partition, name, nowMs), new Uint8Array(), {
-              signal: access.signal,
-            })
-          : undefined;
+    for (const { name, isMarked, sinceMs } of segments) {
+      const key = markerKey(access.partition, { name, ownerTag, sinceMs: isRetentionPaused ? 0 : nowMs });
+      const isDue = isRetentionPaused ? !isMarked : sinceMs === undefined;
+      const written = isDue ? await access.store.put(key, new Uint8Array(), { signal: access.signal }) : undefined;
       if (written?.ok === false) return remoteFailure(written.error);
-      this.#unexplainedSinceMs = Math.min(this.#unexplainedSinceMs, sinceMs ?? nowMs);
+      if (!isRetentionPaused) this.#unexplainedSinceMs = Math.min(this.#unexplainedSinceMs, sinceMs ?? nowMs);
     }
     return undefined;
   }

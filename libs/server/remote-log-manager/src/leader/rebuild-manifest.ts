@@ -1,19 +1,14 @@
 import { addOffset, failure, hasRemoteRecords, success, type RemoteLogState, type Result } from '@milena/model';
 import {
   chainEndingWith,
-  isObjectLost,
+  hasSegments,
   listObjects,
   parseObjectKey,
   partitionPrefix,
   readLinkedSegments,
-  readManifest,
-  readPage,
-  referencedKeys,
   stateOfManifest,
   writeRebuiltManifest,
   type LinkedSegment,
-  type RemoteAccess,
-  type RemoteResult,
 } from '@milena/remote-log';
 import type { ManifestRebuild } from '../remote-log-status';
 import type { Committer } from './committer';
@@ -38,7 +33,10 @@ export async function rebuildManifest(
 ): Promise<Result<ManifestRebuild>> {
   const { access, partition, ownership, limits } = context;
   const { committed: state, hasGap } = partition.tiering;
-  const isIntact = state === undefined ? success(true) : await hasIntactManifest(access, state);
+  const isIntact =
+    state !== undefined && hasRemoteRecords(state)
+      ? await hasSegments(access, state, state.startOffset)
+      : success(true);
   if (!isIntact.ok) return failure('KAFKA_STORAGE_ERROR', isIntact.error.message);
   if (state === undefined || (isIntact.value && !hasGap)) return success({ isNeeded: false, state });
   const chain = await findSegments(context, state, garbage.queuedKeys);
@@ -66,16 +64,6 @@ export async function rebuildManifest(
     const failed = await committer.commit(next, next.endOffset > state.endOffset ? state.endOffset : undefined);
     return failed === undefined ? success({ isNeeded: true, state: next }) : failure('NOT_CONTROLLER', failed.message);
   });
-}
-
-/** Whether the store has the manifest and every object that it refers to. */
-async function hasIntactManifest(access: RemoteAccess, state: RemoteLogState): Promise<RemoteResult<boolean>> {
-  if (!hasRemoteRecords(state)) return { ok: true, value: true };
-  const manifest = await readManifest(access, state.manifest);
-  const keys = manifest.ok ? await referencedKeys(manifest.value, (page) => readPage(access, page)) : manifest;
-  if (!keys.ok) return isObjectLost(keys.error) ? { ok: true, value: false } : keys;
-  const listing = await listObjects(access, partitionPrefix(access.partition));
-  return listing.ok ? { ok: true, value: keys.value.every((key) => listing.value.has(key)) } : listing;
 }
 
 /** Returns the segments from the start of the remote log to its end, or to the end of the gap after it. */
@@ -109,11 +97,18 @@ async function findSegments(
   const last = newestFirst.find(isRemoteEnd);
   const chain = last === undefined ? [] : chainOf(last);
   if (isComplete(chain)) return success(chain);
-  const intactFrom = chain[0]?.baseOffset ?? state.endOffset;
-  return failure(
-    'CORRUPT_MESSAGE',
-    `The segment before offset ${intactFrom} is missing or corrupt in the object store. Put its objects back, or give up the records before that offset with \`milena topic delete-records\`, and repeat the command.`,
-  );
+  return missingSegmentFailure(context, chain[0]?.baseOffset ?? state.endOffset);
+}
+
+function missingSegmentFailure({ partition: { log } }: LeaderContext, intactFrom: number): Result<never> {
+  const { logStartOffset, localLogStartOffset } = log;
+  const problem = `The segment before offset ${intactFrom} is missing or corrupt in the object store. Put its objects back`;
+  const earlier = localLogStartOffset > logStartOffset ? ', which gives up the earlier ones' : '';
+  const remedy =
+    localLogStartOffset < intactFrom
+      ? `. The leader's disk has the offsets from ${localLogStartOffset} on: to upload them again instead, turn tiered storage off and on${earlier}.`
+      : ', or give up the records before that offset with `milena topic delete-records`, and repeat the command.';
+  return failure('CORRUPT_MESSAGE', problem + remedy);
 }
 
 function gapFailure({ partition: { tiering, log } }: LeaderContext): Result<never> {

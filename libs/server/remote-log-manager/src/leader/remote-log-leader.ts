@@ -3,6 +3,7 @@ import {
   failure,
   hasRemoteRecords,
   maxOffset,
+  offset,
   success,
   topicPartitionName,
   type Offset,
@@ -172,6 +173,7 @@ export class RemoteLogLeader {
       isRateLimited: throttle.isRateLimited,
       hasUploadedSegment: log.localLogStartOffset < (state?.endOffset ?? 0),
     });
+    const missing = this.#garbage.missing.lastError;
     const uploadError = blocker === undefined ? this.#uploads.lastError : undefined;
     return {
       ...topicPartition,
@@ -182,7 +184,8 @@ export class RemoteLogLeader {
       copyLagSegments: backlog.closedSegments,
       waitingSinceMs: this.#noteWaiting(),
       lastUploadMs: this.#writer.lastUploadMs,
-      lastError: commits.lastError ?? uploadError ?? this.#cleanups.lastError ?? this.#garbage.lastError,
+      lastError: commits.lastError ?? uploadError ?? this.#cleanups.lastError ?? missing ?? this.#garbage.lastError,
+      lacksSegments: missing !== undefined,
       reason,
     };
   }
@@ -306,21 +309,31 @@ export class RemoteLogLeader {
 
   /** Returns the state to commit next, if the leader has one that needs no object. */
   #stateWithoutStore(): RemoteLogState | undefined {
-    const { tiering, log, role } = this.partition;
+    const { tiering, role } = this.partition;
     const state = tiering.committed;
     if (state === undefined) return undefined;
     // The offsets and the size of a log that does not continue the remote log say nothing about it.
-    if (hasRemoteRecords(state) && role.kind === 'leader') {
-      // After tiering is turned off, the remote log stays for as long as one replica lacks records that another has.
-      const { lowest = state.startOffset, highest = Infinity } = tiering.finalLocalStarts ?? {};
-      const start = maxOffset(
-        lowest,
-        this.#startAfter(state, this.#context.mayApplyRetention() ? log.config : NO_LIMITS),
-      );
-      if (highest <= start) return emptyRemoteLog(state.version + 1, start);
-      if (start > state.startOffset) return stateWithStart(state, this.#manifests.ranges(state), start);
-    }
+    const retained = hasRemoteRecords(state) && role.kind === 'leader' ? this.#stateAfterRetention(state) : undefined;
+    if (retained !== undefined) return retained;
     return state.version < this.#garbage.undecidedVersion ? { ...state, version: state.version + 1 } : undefined;
+  }
+
+  /**
+   * Applies total retention and DeleteRecords; undefined if that changes nothing. After tiering is turned off, the remote
+   * log drops what no replica has at that time, and stays for as long as a replica lacks any of the rest.
+   */
+  #stateAfterRetention(state: RemoteLogState): RemoteLogState | undefined {
+    const { tiering, log, settings } = this.partition;
+    const { lowest = Infinity, highest = Infinity } = tiering.finalLocalStarts ?? {};
+    const wasTrimmed = state.isTrimmed === true;
+    const trimsNow = !wasTrimmed && (highest < Infinity || lowest <= state.startOffset);
+    const isTrimmed = settings.tiering === undefined && (wasTrimmed || trimsNow);
+    const retainedFrom = this.#startAfter(state, this.#context.mayApplyRetention() ? log.config : NO_LIMITS);
+    const start = isTrimmed && trimsNow ? maxOffset(offset(lowest), retainedFrom) : retainedFrom;
+    if (highest <= start) return emptyRemoteLog(state.version + 1, start);
+    if (start === state.startOffset && isTrimmed === wasTrimmed) return undefined;
+    const { isTrimmed: _wasTrimmed, ...next } = stateWithStart(state, this.#manifests.ranges(state), start);
+    return isTrimmed && hasRemoteRecords(next) ? { ...next, isTrimmed } : next;
   }
 
   /** Returns the log start offset after a retention with these limits. */

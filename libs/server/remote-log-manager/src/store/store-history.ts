@@ -2,14 +2,21 @@ import type { RemoteLogClient } from '@milena/controller-client';
 import type { MetadataImage, RemoteStorageState } from '@milena/metadata';
 import { failure, hasRemoteRecords, idsText, success, type Result } from '@milena/model';
 import { forEachConcurrently, OBJECT_KEYS_MAX, type Platform } from '@milena/platform';
-import { parseObjectKey, partitionPrefix, versionPrefix, type ParsedKey } from '@milena/remote-log';
+import {
+  markerKey,
+  parseMarkerKey,
+  parseObjectKey,
+  partitionPrefix,
+  versionPrefix,
+  type ParsedKey,
+} from '@milena/remote-log';
 import { BrokerProofs, type BrokerProofsOptions } from './broker-proofs';
 import { compareHeartbeats, newHeartbeat, sequenceOf } from './compare-heartbeats';
 import { heartbeatPrefix, type HeartbeatWatch } from './heartbeat-watch';
 import { OWNED, unverified, type Verdict } from './verdict';
 
-/** A take-over skips this many heartbeats, so that the former owner cannot draw level with it. */
-const TAKE_OVER_STEP = 1_000;
+/** Each generation has its own range of sequence numbers, so that a former owner cannot draw level with a later one. */
+const HEARTBEATS_PER_GENERATION = 100_000_000;
 const CONCURRENT_LISTINGS = 16;
 const WAITING: Verdict = {
   ownership: 'waiting',
@@ -24,7 +31,7 @@ interface Compared {
 }
 
 export interface StoreHistoryOptions extends BrokerProofsOptions {
-  readonly platform: Pick<Platform, 'random' | 'logger'>;
+  readonly platform: Pick<Platform, 'clock' | 'random' | 'logger'>;
   readonly controller: Pick<RemoteLogClient, 'updateStorage'>;
   readonly watch: HeartbeatWatch;
   /** The interval between two heartbeats. */
@@ -90,15 +97,16 @@ export class StoreHistory {
     return (await this.#advance(state)) ?? (this.#state?.heartbeat === state.heartbeat ? WAITING : OWNED);
   }
 
-  /** Commits a heartbeat above all those in the store, in a new generation. The next `verify` writes it. */
-  async takeOver(generation: number): Promise<Result<unknown>> {
+  /** Commits a heartbeat above all those in the store, in a generation above theirs. The next `verify` writes it. */
+  async takeOver(generationMin: number): Promise<Result<unknown>> {
     const { watch, controller, platform, intervalMs } = this.options;
     const state = await controller.updateStorage({});
     if (!state.ok) return state;
     const stored = await watch.list(state.value.storageId, '');
     if (!stored.ok) return failure('KAFKA_STORAGE_ERROR', stored.error.message);
     const highest = [state.value.heartbeat, ...stored.value].reduce((max, name) => Math.max(max, sequenceOf(name)), 0);
-    const heartbeat = newHeartbeat(highest + TAKE_OVER_STEP, platform.random, intervalMs);
+    const generation = Math.max(generationMin, Math.floor(highest / HEARTBEATS_PER_GENERATION) + 1);
+    const heartbeat = newHeartbeat(generation * HEARTBEATS_PER_GENERATION, platform.random, intervalMs);
     const taken = await controller.updateStorage({ heartbeat, replacedHeartbeat: state.value.heartbeat, generation });
     if (taken.ok) this.#committed = taken.value;
     return taken;
@@ -186,25 +194,38 @@ export class StoreHistory {
     { lists }: { readonly lists: boolean },
   ): Promise<Verdict | undefined> {
     const { store, signal, image } = this.options;
-    // An object of the next version is an ordinary failed attempt. One after it was written on top of an unknown commit.
+    // An object of the next version may be an ordinary failed attempt. One after it was written on top of an unknown commit.
     const isLater = (key: ParsedKey | undefined): key is ParsedKey =>
       key?.ownerTag === ownerTag &&
       key.version > (image().remoteLog(key.topicId, key.partition)?.version ?? Infinity) + 1;
     const partitions = lists && !isLater(this.#laterUpload) ? [...image().remoteLogs()] : [];
+    const uncommitted: string[] = [];
     const listed = await forEachConcurrently(partitions, CONCURRENT_LISTINGS, async (log) => {
-      const page = await store.list(
-        partitionPrefix(log),
-        partitionPrefix(log) + versionPrefix(log.state.version + 2),
-        signal,
-      );
+      const prefix = partitionPrefix(log);
+      const page = await store.list(prefix, prefix + versionPrefix(log.state.version + 1), signal);
       if (!page.ok) return failure('KAFKA_STORAGE_ERROR', page.error.message);
-      this.#laterUpload =
-        page.value.objects.map(({ key }) => parseObjectKey(key)).findLast(isLater) ?? this.#laterUpload;
+      const keys = page.value.objects.map(({ key }) => key);
+      uncommitted.push(...keys);
+      this.#laterUpload = keys.map((key) => parseObjectKey(key)).findLast(isLater) ?? this.#laterUpload;
       return success(undefined);
     });
     const later = this.#laterUpload;
-    if (!isLater(later)) return listed.ok ? undefined : unverified(listed.error.message);
+    if (!isLater(later))
+      return listed.ok ? this.#markUnexplained(uncommitted, ownerTag) : unverified(listed.error.message);
     return diverged(`${store.url}/${partitionPrefix(later)} has uploads that this cluster's metadata log lacks.`);
+  }
+
+  /** Marks the complete segments among `keys`. If this cluster is a copy, its original may have committed them. */
+  async #markUnexplained(keys: readonly string[], ownerTag: string): Promise<Verdict | undefined> {
+    const { store, signal } = this.options;
+    const marked = new Set(keys.map((key) => parseMarkerKey(key)?.name));
+    for (const index of keys.map((key) => parseObjectKey(key))) {
+      if (index?.kind !== 'index' || marked.has(index.name)) continue;
+      const key = markerKey(index, { name: index.name, ownerTag, sinceMs: 0 });
+      const written = await store.put(key, new Uint8Array(), { signal });
+      if (!written.ok) return unverified(written.error.message);
+    }
+    return undefined;
   }
 }
 

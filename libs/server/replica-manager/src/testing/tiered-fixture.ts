@@ -21,6 +21,8 @@ class ScriptedRemoteLogs implements RemoteLogs<Partition> {
   isDown = false;
   dueCount = 0;
 
+  readonly hasSegments = () => Promise.resolve(true);
+
   restartPoint(_partition: Partition, { endOffset }: RemoteLogState, from: number) {
     if (this.isDown) return Promise.resolve(failure('KAFKA_STORAGE_ERROR', 'the store is down'));
     const point = this.points.get([...this.points.keys()].find((end) => end >= from) ?? endOffset);

@@ -41,6 +41,8 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
   committed: RemoteLogState | undefined;
   #recovery: RemoteRecovery<Partition> | undefined;
   #reportedLocalStart: Offset | undefined;
+  /** Whether this process has seen that the store has what was uploaded before it started. */
+  #isStoreComplete = false;
   #isDeleting = false;
   #deletesAgain = false;
   #hasWarned = false;
@@ -92,15 +94,19 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     return isTurnedOff && this.agreesWithRemoteLog ? this.replica.log.localLogStartOffset : undefined;
   }
 
-  /** The lowest and the highest `finalLocalStart` of all replicas; undefined unless this leader knows all of them. */
-  get finalLocalStarts(): { readonly lowest: Offset; readonly highest: Offset } | undefined {
+  /**
+   * The lowest `finalLocalStart` that this leader knows of any replica, and the highest one if it knows all of them.
+   * Undefined if it knows none.
+   */
+  get finalLocalStarts(): { readonly lowest: Offset; readonly highest: Offset | undefined } | undefined {
     const { leaderState } = this.replica;
     if (leaderState === undefined) return undefined;
     const starts = [this.finalLocalStart, ...leaderState.followerLocalLogStartOffsets()];
-    if (!starts.every((start) => start !== undefined)) return undefined;
+    const known = starts.filter((start) => start !== undefined);
+    if (known.length === 0) return undefined;
     return {
-      lowest: starts.reduce((left, right) => minOffset(left, right)),
-      highest: starts.reduce((left, right) => maxOffset(left, right)),
+      lowest: known.reduce((left, right) => minOffset(left, right)),
+      highest: known.length === starts.length ? known.reduce((left, right) => maxOffset(left, right)) : undefined,
     };
   }
 
@@ -178,6 +184,8 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     if (this.finalLocalStart !== this.#reportedLocalStart)
       replica.options.events.onFinalLocalStartChanged(replica.partition);
     this.#reportedLocalStart = this.finalLocalStart;
+    this.#isStoreComplete ||=
+      !hasRemoteRecords(remoteLog) && replica.options.remoteLogs?.mayDeleteLocalSegments === true;
     this.#warnIfUnreachable(remoteLog);
     this.recover();
     void this.deleteUploadedSegments();
@@ -278,7 +286,13 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
         const uploadedEnd = (): Offset => (log === this.replica.log ? this.#uploadedEnd() : ZERO_OFFSET);
         if (limits === undefined || uploadedEnd() <= log.localLogStartOffset) return;
         this.#rollIfPartlyUploaded();
-        const segments = await log.tiering.deleteUploadedSegments({ limits, now: clock.wallMs(), uploadedEnd });
+        const confirm = this.#isStoreComplete ? undefined : () => this.#confirmUploads();
+        const segments = await log.tiering.deleteUploadedSegments({
+          limits,
+          now: clock.wallMs(),
+          uploadedEnd,
+          confirm,
+        });
         const facts = { ...topicPartition, segments, localLogStart: log.localLogStartOffset };
         if (segments > 0) logger.info('deleted uploaded log segments due to local retention', facts);
       }
@@ -291,6 +305,16 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     } finally {
       this.#isDeleting = false;
     }
+  }
+
+  /** The broker may have been restarted on an incomplete copy of the store, which has the heartbeats all the same. */
+  async #confirmUploads(): Promise<boolean> {
+    const { remoteLog } = this;
+    const { log, options, partition } = this.replica;
+    this.#isStoreComplete =
+      remoteLog !== undefined &&
+      (await options.remoteLogs?.hasSegments(partition, remoteLog, log.localLogStartOffset)) === true;
+    return this.#isStoreComplete;
   }
 
   /** The offset below which this broker can read every record of its log from the remote log. */

@@ -25,6 +25,7 @@ const led = (
   waitingSinceMs: clock.wallMs() - waitedMs,
   lastUploadMs: undefined,
   lastError: undefined,
+  lacksSegments: false,
 });
 
 function reportsOf(statuses: readonly RemotePartitionStatus[], options: Partial<TieringReportsOptions> = {}) {

@@ -50,7 +50,7 @@ export class TieringReports {
       ...failedReads()
         .filter(({ isCorrupt }) => isCorrupt)
         .map(({ topicPartition }) => topicPartition),
-      ...led.filter(({ reason }) => reason === 'remote-corruption'),
+      ...led.filter(({ reason, lacksSegments }) => lacksSegments || reason === 'remote-corruption'),
     ];
     return {
       url,

@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/metadata/v1/remote_log_records.proto.
  */
 export const file_milena_metadata_v1_remote_log_records: GenFile = /*@__PURE__*/
-  fileDesc("CittaWxlbmEvbWV0YWRhdGEvdjEvcmVtb3RlX2xvZ19yZWNvcmRzLnByb3RvEhJtaWxlbmEubWV0YWRhdGEudjEiswEKDlJlbW90ZUxvZ1N0YXRlEg8KB3ZlcnNpb24YASABKAMSFAoMc3RhcnRfb2Zmc2V0GAIgASgDEhIKCmVuZF9vZmZzZXQYAyABKAMSEgoKbGFzdF9lcG9jaBgEIAEoERISCgpzaXplX2J5dGVzGAUgASgDEhUKDXNlZ21lbnRfY291bnQYBiABKAUSFQoNbWF4X3RpbWVzdGFtcBgHIAEoEhIQCghtYW5pZmVzdBgIIAEoCSJsCg9SZW1vdGVMb2dSZWNvcmQSEAoIdG9waWNfaWQYASABKAkSFAoMcGFydGl0aW9uX2lkGAIgASgFEjEKBXN0YXRlGAMgASgLMiIubWlsZW5hLm1ldGFkYXRhLnYxLlJlbW90ZUxvZ1N0YXRlIpwBChNSZW1vdGVTdG9yYWdlUmVjb3JkEhIKCnN0b3JhZ2VfaWQYASABKAkSEgoKZ2VuZXJhdGlvbhgCIAEoBRIRCglvd25lcl90YWcYAyABKAkSEQoJaGVhcnRiZWF0GAQgASgJEhoKEnByZXZpb3VzX2hlYXJ0YmVhdBgFIAEoCRIbChNpc19yZXRlbnRpb25fcGF1c2VkGAYgASgIIjcKFVJlbW90ZVRvbWJzdG9uZVJlY29yZBIQCgh0b3BpY19pZBgBIAEoCRIMCgRuYW1lGAIgASgJIi8KG1JlbW92ZVJlbW90ZVRvbWJzdG9uZVJlY29yZBIQCgh0b3BpY19pZBgBIAEoCWIGcHJvdG8z");
+  fileDesc("CittaWxlbmEvbWV0YWRhdGEvdjEvcmVtb3RlX2xvZ19yZWNvcmRzLnByb3RvEhJtaWxlbmEubWV0YWRhdGEudjEixwEKDlJlbW90ZUxvZ1N0YXRlEg8KB3ZlcnNpb24YASABKAMSFAoMc3RhcnRfb2Zmc2V0GAIgASgDEhIKCmVuZF9vZmZzZXQYAyABKAMSEgoKbGFzdF9lcG9jaBgEIAEoERISCgpzaXplX2J5dGVzGAUgASgDEhUKDXNlZ21lbnRfY291bnQYBiABKAUSFQoNbWF4X3RpbWVzdGFtcBgHIAEoEhIQCghtYW5pZmVzdBgIIAEoCRISCgppc190cmltbWVkGAkgASgIImwKD1JlbW90ZUxvZ1JlY29yZBIQCgh0b3BpY19pZBgBIAEoCRIUCgxwYXJ0aXRpb25faWQYAiABKAUSMQoFc3RhdGUYAyABKAsyIi5taWxlbmEubWV0YWRhdGEudjEuUmVtb3RlTG9nU3RhdGUinAEKE1JlbW90ZVN0b3JhZ2VSZWNvcmQSEgoKc3RvcmFnZV9pZBgBIAEoCRISCgpnZW5lcmF0aW9uGAIgASgFEhEKCW93bmVyX3RhZxgDIAEoCRIRCgloZWFydGJlYXQYBCABKAkSGgoScHJldmlvdXNfaGVhcnRiZWF0GAUgASgJEhsKE2lzX3JldGVudGlvbl9wYXVzZWQYBiABKAgiNwoVUmVtb3RlVG9tYnN0b25lUmVjb3JkEhAKCHRvcGljX2lkGAEgASgJEgwKBG5hbWUYAiABKAkiLwobUmVtb3ZlUmVtb3RlVG9tYnN0b25lUmVjb3JkEhAKCHRvcGljX2lkGAEgASgJYgZwcm90bzM");
 
 /**
  * The committed state of the remote log of one partition, which holds the offsets from `start_offset` to `end_offset`.
@@ -76,6 +76,13 @@ export type RemoteLogState = Message<"milena.metadata.v1.RemoteLogState"> & {
    * @generated from field: string manifest = 8;
    */
   manifest: string;
+
+  /**
+   * Whether tiering is turned off, and `start_offset` has risen to the first offset that any replica then had on its disk.
+   *
+   * @generated from field: bool is_trimmed = 9;
+   */
+  isTrimmed: boolean;
 };
 
 /**
