@@ -19,7 +19,7 @@ import { reservePort } from '../properties.mjs';
 const ERRORS = {
   throttled: { status: 503, code: 'SlowDown', message: 'Please reduce your request rate.' },
   denied: { status: 403, code: 'InvalidAccessKeyId', message: 'The access key does not exist.' },
-  'not-implemented': { status: 501, code: 'NotImplemented', message: 'The functionality is not implemented.' },
+  'not-implemented': { status: 501, code: 'NotImplemented', message: 'The store lacks this functionality.' },
 };
 
 /** @returns {S3Operation} */
