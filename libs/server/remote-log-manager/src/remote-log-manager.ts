@@ -175,13 +175,9 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
     this.#context.throttle.close();
   }
 
-  get mayDeleteLocalSegments(): boolean {
-    return this.ownership.wasOwned && !this.#storage().isRetentionPaused;
-  }
-
-  /** Retention needs no store, and must free the disks during an outage (KAFKA-19952). */
+  /** Retention must free the disks during an outage (KAFKA-19952), unless the broker may be part of a copy. */
   get mayApplyRetention(): boolean {
-    return (this.ownership.wasOwned || this.ownership.isUnreachable) && !this.#storage().isRetentionPaused;
+    return this.ownership.wasOwned && !this.#storage().isRetentionPaused;
   }
 
   /** Rebuilds the manifest of a partition that this broker leads, or only checks whether that is needed and possible. */
@@ -311,7 +307,7 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
   /** Starts the work that the state of the store, or the pause of retention, may have held back. */
   #permissionsChanged(): void {
     this.#pollAll();
-    if (!this.mayDeleteLocalSegments) return;
+    if (!this.mayApplyRetention) return;
     for (const { tiering } of this.options.hosted().all()) void tiering.deleteUploadedSegments();
   }
 

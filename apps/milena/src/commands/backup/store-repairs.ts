@@ -27,7 +27,7 @@ export async function takeOverStore(options: RepairOptions): Promise<void> {
   if (output !== 'table') return printMessage(output, TakeOverStoreResponseSchema, response);
   const lines = [
     `${dryRun ? 'Dry run, nothing was changed. Would take' : 'Took'} over ${printable(response.url)}.`,
-    'Records that only the other copy has uploaded do not become part of this cluster. `milena restore` brings those back.',
+    `Records that only the other copy has uploaded do not become part of this cluster.${dryRun ? ' To keep them, use `milena restore` instead.' : ''}`,
     'Next: `milena topic rebuild-manifest TOPIC` for each tiered topic, and then `milena cluster resume-retention`.',
   ];
   process.stdout.write(`${lines.join('\n')}\n`);

@@ -43,6 +43,15 @@ describe('a copy of a cluster on the same store', () => {
     expect(copy.manager(1).storeStatus().state).toBe('diverged');
   });
 
+  it('applies no retention while it cannot reach the store', async () => {
+    const copy = await coldBackup();
+    copy.objectService.inject({ fault: 'denied' });
+    await copy.start(1);
+    copy.setTopicConfig({ 'retention.ms': '1' });
+    await copy.time.advance(SETTLE_MS);
+    expect(copy.remoteLog).toMatchObject({ startOffset: 0, endOffset: 2 });
+  });
+
   it('reads its remote records, although the original has deleted its manifest', async () => {
     const { copy } = await lateCopy();
     expect(copy.topicKeys('manifest').join()).not.toContain(copy.remoteLog?.manifest);

@@ -78,11 +78,6 @@ export class StoreOwnership {
     return this.#settled !== undefined && DISOWNED.includes(this.#settled);
   }
 
-  /** Whether every check has failed, and there has been one. */
-  get isUnreachable(): boolean {
-    return this.#settled === undefined && this.lastError !== undefined;
-  }
-
   /** Why the broker may not write; undefined if it may, or before the first check has ended. */
   get lastError(): LastError | undefined {
     return this.#failures.lastError;

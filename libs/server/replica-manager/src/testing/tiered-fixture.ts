@@ -14,8 +14,7 @@ class ScriptedRemoteLogs implements RemoteLogs<Partition> {
   /** The restart points by remote end. */
   readonly points = new Map<number, RestartPoint>();
   readonly brokersWithoutTiering = new Set<number>();
-  mayDeleteLocalSegments = true;
-  readonly mayApplyRetention = true;
+  mayApplyRetention = true;
   /** How the brokers that start from now on read remote records. */
   reads: RemoteReads | undefined;
   isDown = false;

@@ -184,8 +184,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     if (this.finalLocalStart !== this.#reportedLocalStart)
       replica.options.events.onFinalLocalStartChanged(replica.partition);
     this.#reportedLocalStart = this.finalLocalStart;
-    this.#isStoreComplete ||=
-      !hasRemoteRecords(remoteLog) && replica.options.remoteLogs?.mayDeleteLocalSegments === true;
+    this.#isStoreComplete ||= !hasRemoteRecords(remoteLog) && replica.options.remoteLogs?.mayApplyRetention === true;
     this.#warnIfUnreachable(remoteLog);
     this.recover();
     void this.deleteUploadedSegments();
@@ -322,7 +321,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     const { remoteLog } = this;
     const { log, settings, options } = this.replica;
     const isReadable =
-      !this.#isClosed && options.remoteLogs?.mayDeleteLocalSegments === true && settings.tiering !== undefined;
+      !this.#isClosed && options.remoteLogs?.mayApplyRetention === true && settings.tiering !== undefined;
     if (!isReadable || remoteLog === undefined || !log.isTiered || !this.agreesWithRemoteLog) return ZERO_OFFSET;
     return remoteLog.startOffset <= log.logStartOffset ? remoteLog.endOffset : ZERO_OFFSET;
   }

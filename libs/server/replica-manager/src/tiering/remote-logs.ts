@@ -16,9 +16,10 @@ export interface RestartPoint {
 
 /** The port through which the replicas of a broker reach tiered storage. `remote-log-manager` implements it. */
 export interface RemoteLogs<Partition> {
-  /** False unless all brokers have proved that they see this cluster's store: local segments may be the only copies. */
-  readonly mayDeleteLocalSegments: boolean;
-  /** Whether `retention.ms` and `retention.bytes` apply to partitions that have a remote log. */
+  /**
+   * Whether total and local retention apply to partitions that have a remote log. False unless all brokers have proved
+   * that they see this cluster's store, and while retention is paused.
+   */
   readonly mayApplyRetention: boolean;
   /**
    * Downloads the first restart point of `state`, which is not empty, at or after `from`, or else the last. It must end

@@ -50,7 +50,10 @@ function remoteBacklog({ brokers, image, hasWrongClocks }: TieredCluster, tiered
   const isTiered = isEnabled(image, topic);
   if (!isTiered && segments.length > 0) {
     const starts = brokers.flatMap((broker) => broker.replica(tiered)?.localLogStartOffset ?? []);
-    const isNeeded = Math.min(...starts) <= history.remoteStart && history.remoteStart < Math.max(...starts);
+    // The replica that had the first records may have been moved away since.
+    const isTrimmed =
+      Math.min(...starts) <= history.remoteStart || image.remoteLog(topicId, partition)?.isTrimmed === true;
+    const isNeeded = isTrimmed && history.remoteStart < Math.max(...starts);
     if (!isNeeded) return `has retained its remote log, although its replicas start at ${starts.join(', ')}`;
   }
   const isCopying = isTiered && configured(image, topic, 'remote.log.copy.disable') !== 'true';
