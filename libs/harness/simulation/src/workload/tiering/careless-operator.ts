@@ -87,7 +87,8 @@ export class CarelessOperator {
     else world.mark('a copy ran beside its original');
     if (copy.cluster.isReadOnly) world.mark('a read-only copy ran');
     const habit = this.#choose('shift of the original', ['writes', 'routine']);
-    const returnsMs = place === 'first' ? this.#choose('ms before the original returns', [0, 500, SHIFT_MS]) : 0;
+    const returnsMs =
+      place === 'first' ? this.#choose('ms before the original returns', [0, 2 * SHIFT_MS, 2 * SHIFT_MS]) : 0;
     const runOriginal = async (): Promise<void> => {
       await sleep(world.time.timers, returnsMs);
       if (this.#writers.owner === copy.cluster) world.mark('an original returned after its copy had become the owner');
