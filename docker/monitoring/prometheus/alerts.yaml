@@ -239,7 +239,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'A restore or a take-over has paused retention, so tiered topics shrink neither on the disks nor in the object store.'
-          runbook_url: docs/operate/troubleshooting.md#the-object-store-is-unavailable
+          runbook_url: docs/operate/troubleshooting.md#retention-is-paused
 
       - alert: MilenaUnexplainedObjects
         expr: sum by (job) (milena_remote_unexplained_bytes) > 0
@@ -247,7 +247,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The object store has {{ $value | humanize1024 }}B that no manifest refers to, and that may be the only copy of records.'
-          runbook_url: docs/operate/troubleshooting.md#the-object-store-is-unavailable
+          runbook_url: docs/operate/troubleshooting.md#the-object-store-has-unexplained-objects
 
       - alert: MilenaBackupOverdue
         expr: time() - milena_backup_last_success_timestamp_seconds > 1200

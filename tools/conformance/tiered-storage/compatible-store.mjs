@@ -51,7 +51,7 @@ export async function run(note, { startCluster }) {
   };
   try {
     const { brokers } = await untilStoreState(await start([]), 'UNREACHABLE');
-    match(brokers[0].errorMessage, /certificate/);
+    match(brokers[0].errorMessage, /certificate.*s3\.ca\.location/);
     note(`without the CA: ${brokers[0].errorMessage}`);
     await cluster.stop();
 

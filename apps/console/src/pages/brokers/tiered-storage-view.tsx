@@ -45,10 +45,10 @@ export function TieredStorageView(): ReactNode {
             <Stats
               items={{
                 'Tiered topics': formatCount(topicCount),
-                'In the object store': formatBytes(remoteBytes),
+                'In the store': formatBytes(remoteBytes),
                 'Upload lag': formatBytes(brokers.reduce((sum, { uploadLagBytes }) => sum + uploadLagBytes, 0n)),
-                'Topics being removed': formatCount(deletedTopicCount),
-                'Unexplained objects': formatBytes(unexplainedBytes),
+                'Deleted topics': formatCount(deletedTopicCount),
+                Unexplained: formatBytes(unexplainedBytes),
               }}
             />
             <UnreachableNotice names={unreachable} />

@@ -14,6 +14,9 @@ const KIND_OF_CODE = new Map<string, StoreErrorKind>([
   ['RequestTimeout', 'unavailable'],
 ]);
 
+/** OpenSSL's codes for a certificate that no trusted CA has signed. */
+const UNKNOWN_CA = /SELF_SIGNED_CERT|^UNABLE_TO_(VERIFY_LEAF_SIGNATURE|GET_ISSUER_CERT)/;
+
 function kindOfStatus(status: number): StoreErrorKind {
   if (status === 401 || status === 403) return 'denied';
   if (status === 412) return 'exists';
@@ -30,6 +33,12 @@ export function httpStatusOf(error: unknown): number | undefined {
 
 /** Classifies an error of the SDK. An error without a response, such as a failed connection, is returned as it is. */
 export function s3Failure(error: unknown): unknown {
+  const { code = '' } = Object(error) as { code?: string };
+  if (UNKNOWN_CA.test(code))
+    return new StoreFailure(
+      'unavailable',
+      `the certificate has an unknown CA (${code}); set remote.log.storage.s3.ca.location`,
+    );
   const status = httpStatusOf(error);
   if (status === undefined) return error;
   const { name, message } = error as Error;
