@@ -30,7 +30,7 @@ type Keys = Readonly<Record<string, string>>;
 /** What the clusters of one run share. */
 export interface SharedStore {
   readonly service: MemoryObjectService;
-  /** The same for every request, so that requests take effect in the order in which they were sent. */
+  /** The latency of every request, so that requests take effect in the order in which they were sent. */
   readonly latencyMs: number;
   /** Called with each request of a running broker, before it takes effect. */
   onRequest(cluster: OperatedCluster, request: StoreRequest): void;

@@ -26,7 +26,7 @@ export class StoreWriters {
   owner: OperatedCluster | undefined;
   #copy: Copy | undefined;
 
-  /** Whether the copy has written a heartbeat at a time when it could not be told from a restart of its original. */
+  /** Whether the copy has written a heartbeat at a time when it looked like a restart of its original. */
   get hasCopyClaimed(): boolean {
     return this.#copy?.hasWrittenHeartbeat === true && this.#wasOriginalStopped;
   }

@@ -224,7 +224,7 @@ export class CarelessOperator {
     requireOnlyUploaded(target, source);
     const losesManifests = this.#choose('lost manifests', [false, true]);
     if (losesManifests) this.#loseManifests();
-    // A restore cannot tell a remote log that was emptied after the backup from a lost one, and asks the operator.
+    // A restore cannot tell a remote log that was emptied after the backup from a lost one, so the operator confirms.
     const allowDataLoss = losesManifests || TOPICS.some((topic) => hasBeenEmptied(source, topic));
     this.#writers.handOver(cluster);
     this.#main = target;
