@@ -44,6 +44,7 @@ export async function run(note, { startCluster }) {
   const { key, certificate } = await issueCertificate(ca, { name: 's3', days: 1, hosts: ['127.0.0.1'] });
   const store = await startS3Store({ proxyTls: { key, cert: certificate } });
   const tried = removeFeatures(store.proxy);
+  /** @type {any} */
   let cluster;
   const start = async (set) => {
     cluster = await startCluster(store.clusterOptions({ controllers: 1, brokers: 1, gateways: 1, set }));

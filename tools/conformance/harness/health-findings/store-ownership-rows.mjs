@@ -22,7 +22,7 @@ async function restartBrokers(operated, keys) {
 /** Writes a heartbeat as another copy of the cluster would, which has run for longer and has then stopped. */
 async function diverge(operated) {
   await untilStoreState(operated, 'AVAILABLE');
-  const { key } = (await store.objects('clusters/')).findLast((each) => each.key.includes('/heartbeats/'));
+  const key = (await store.objects('clusters/')).findLast((each) => each.key.includes('/heartbeats/'))?.key ?? '';
   const later = key.replace(/(?<=\/)\d{12}(?=-)/, (sequence) => `${Number(sequence) + 100}`.padStart(12, '0'));
   await store.open().put(later, new Uint8Array(), { signal: signal() });
   await untilStoreState(operated, 'DIVERGED');

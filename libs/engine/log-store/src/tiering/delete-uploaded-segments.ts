@@ -16,7 +16,7 @@ export interface LocalRetention {
   /** Returns the offset below which the remote log has this log's records. It is called again before the deletion. */
   readonly uploadedEnd: () => Offset;
   /** If set, it is called when segments have expired, and they are deleted only if it resolves to true. */
-  readonly confirm?: (() => Promise<boolean>) | undefined;
+  readonly confirm: (() => Promise<boolean>) | undefined;
 }
 
 /** Implements `LogTiering.deleteUploadedSegments`. */

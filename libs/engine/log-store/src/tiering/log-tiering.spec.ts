@@ -45,7 +45,12 @@ async function drain(source: UploadSource): Promise<(number | string)[]> {
 }
 
 function deleteBelow(log: PartitionLog, end: number): Promise<number> {
-  return log.tiering.deleteUploadedSegments({ limits: KEEP_NOTHING, now: NOW, uploadedEnd: () => at(end) });
+  return log.tiering.deleteUploadedSegments({
+    limits: KEEP_NOTHING,
+    now: NOW,
+    uploadedEnd: () => at(end),
+    confirm: undefined,
+  });
 }
 
 const producerIds = (snapshot: Buffer) => decodeProducerSnapshot(snapshot).map((each) => each.producerId);
@@ -183,7 +188,7 @@ describe('a tiered log', () => {
     const log = threeSegments(disk);
     disk.flipBits(`${DIR}/${logName(10)}`, BATCH_BYTES - 1, 1);
     valueOf(await log.integrity.scan(at(10), () => Promise.resolve(true)));
-    const retention = { limits: { retentionMs: undefined, retentionBytes: undefined }, now: NOW };
+    const retention = { limits: { retentionMs: undefined, retentionBytes: undefined }, now: NOW, confirm: undefined };
     expect(await log.tiering.deleteUploadedSegments({ ...retention, uploadedEnd: () => at(14) })).toBe(0);
     expect(await log.tiering.deleteUploadedSegments({ ...retention, uploadedEnd: () => at(20) })).toBe(2);
   });

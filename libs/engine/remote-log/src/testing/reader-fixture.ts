@@ -191,7 +191,7 @@ class TieredPartition {
     }
     const limits = { ...log.config, retentionBytes: 0 };
     const uploadedEnd = (): Offset => this.state?.endOffset ?? ZERO_OFFSET;
-    await log.tiering.deleteUploadedSegments({ limits, now: timestampMs(0), uploadedEnd });
+    await log.tiering.deleteUploadedSegments({ limits, now: timestampMs(0), uploadedEnd, confirm: undefined });
   }
 
   /** Commits a new manifest, and deletes the objects that it replaces. */

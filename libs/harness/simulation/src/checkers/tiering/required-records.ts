@@ -112,7 +112,8 @@ export class RequiredRecords {
     }
     state.images = [...state.images, { image: before, untilMs: this.cluster.world.time.nowMs() + APPLY_MS }];
     this.applyConfigs(topic);
-    const [was, is] = [before.remoteLog(topicId, 0), after.remoteLog(topicId, 0)];
+    const was = before.remoteLog(topicId, 0);
+    const is = after.remoteLog(topicId, 0);
     if (is === undefined || is === was) return;
     const starts = this.#localStarts(topic);
     const isOff = [after, ...state.images.map(({ image }) => image)].some((image) => !isEnabled(image, topic));
