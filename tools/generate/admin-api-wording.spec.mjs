@@ -10,6 +10,7 @@ import { root } from './load-source.mjs';
 const OTHER_MEANINGS = new Set([
   ...['READ', 'WRITE', 'CREATE', 'DELETE', 'ALTER', 'ALL', 'TOPIC', 'GROUP', 'CLUSTER', 'USER'], // in ACLs
   ...['UNAVAILABLE', 'CANCELLED'], // gRPC status codes
+  'RETENTION_PAUSED', // a code of the health report
   ...['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL', 'ACL', 'ISR', 'JSON'],
 ]);
 
