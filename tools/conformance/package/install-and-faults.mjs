@@ -18,8 +18,8 @@ export const covers = [
   'tools/conformance/harness/package/',
 ];
 
-/** About 0.6 MB of this is tiered storage, backup and mirror topics: the package cannot enable them, but imports them. */
-const unpackedBytesMax = 6.5e6;
+/** About 0.7 MB of this is tiered storage, backup and mirror topics: the package cannot enable them, but imports them. */
+const unpackedBytesMax = 6.7e6;
 const examples = join(root, 'docs', 'examples');
 
 async function runTests(node, file, options, note) {
