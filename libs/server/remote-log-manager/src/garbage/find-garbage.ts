@@ -48,6 +48,8 @@ export interface Sweep {
 export interface CommittedLog extends SweepBasis {
   /** Undefined if the remote log is empty. */
   readonly manifest: Manifest | undefined;
+  /** The leader's wall clock, in milliseconds since 1970. */
+  readonly nowMs: number;
   /** The objects whose deletion has already been decided. */
   readonly queuedKeys: ReadonlySet<string>;
   /** The names of this leader's own failed uploads, which it has read from its log. */
@@ -97,7 +99,7 @@ export async function findGarbage(access: RemoteAccess, log: CommittedLog): Prom
   const unexplained = [
     ...foreign.filter(({ kind }) => kind === 'log'),
     ...abandoned.filter((object) => object.kind === 'log' && (markers.has(object.name) || !isProved(object))),
-  ].map((object) => describe(object, { listing, ownerTag: log.ownerTag }, markers.get(object.name) ?? []));
+  ].map((object) => describe(object, { ...log, listing }, markers.get(object.name) ?? []));
   const retained = new Set(unexplained.flatMap(({ keys }) => keys));
   const isListing = ({ kind }: ParsedKey): boolean => kind === 'manifest' || kind === 'page';
   const keysOf = (some: readonly ParsedKey[]): string[] =>
@@ -139,14 +141,16 @@ function markersByName(keys: readonly string[]): ReadonlyMap<string, readonly st
 
 function describe(
   segment: ParsedKey,
-  { listing, ownerTag }: { readonly listing: Listing; readonly ownerTag: string },
+  { listing, ownerTag, nowMs }: Pick<CommittedLog, 'ownerTag' | 'nowMs'> & { readonly listing: Listing },
   markers: readonly string[],
 ): UnexplainedSegment {
   const { name } = segment;
   const objects = [objectKey(segment, name, 'log'), objectKey(segment, name, 'index')];
+  // A marker from the future was written with a wrong clock, and would retain the segment for arbitrarily long.
   const times = markers
     .flatMap((key) => parseMarkerKey(key) ?? [])
-    .flatMap((marker) => (marker.ownerTag === ownerTag && marker.sinceMs > 0 ? marker.sinceMs : []));
+    .filter((marker) => marker.ownerTag === ownerTag && marker.sinceMs > 0 && marker.sinceMs <= nowMs)
+    .map(({ sinceMs }) => sinceMs);
   return {
     name,
     keys: [...objects, ...markers],

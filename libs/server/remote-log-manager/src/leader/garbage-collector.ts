@@ -143,6 +143,7 @@ export class GarbageCollector {
     const found = await findGarbage(access, {
       ...basis,
       manifest,
+      nowMs: this.context.platform.clock.wallMs(),
       queuedKeys: new Set(this.queuedKeys),
       failedNames: new Set(this.#failedNames),
       held: () => this.#held(),
