@@ -242,15 +242,13 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
     });
   }
 
-  hasSegments(
-    { topicId, topicPartition: { partition } }: Partition,
-    state: RemoteLogState,
-    from: Offset,
-  ): Promise<boolean> {
+  hasSegments(hosted: Partition, state: RemoteLogState, range: { from: Offset; to: Offset }): Promise<boolean> {
+    const partition = { topicId: hosted.topicId, partition: hosted.topicPartition.partition };
     return new Promise((resolve) => {
       this.#restarts.add(async () => {
-        const access = { store: this.store, partition: { topicId, partition }, signal: this.#abort.signal };
-        const found = await hasSegments(access, state, from);
+        const found = await hasSegments({ store: this.store, partition, signal: this.#abort.signal }, state, range);
+        // A sweep names the missing objects in the health report.
+        if (found.ok && !found.value) this.#leaders.of(hosted)?.suspectGarbage();
         resolve(found.ok && found.value);
       });
     });

@@ -15,8 +15,8 @@ export interface LocalRetention {
   readonly now: TimestampMs;
   /** Returns the offset below which the remote log has this log's records. It is called again before the deletion. */
   readonly uploadedEnd: () => Offset;
-  /** If set, it is called when segments have expired, and they are deleted only if it resolves to true. */
-  readonly confirm: (() => Promise<boolean>) | undefined;
+  /** Resolves to whether the store still has the records below `end`, which have expired. If not, they stay. */
+  readonly confirm: (end: Offset) => Promise<boolean>;
 }
 
 /** Implements `LogTiering.deleteUploadedSegments`. */
@@ -40,15 +40,12 @@ export async function deleteUploadedSegments(
   if (count > 0 && count === segments.all.length && !tryRoll(log, { deletesAll: false })) count -= 1;
   const first = count > 0 ? segments.all[count] : undefined;
   if (first === undefined) return 0;
-  if (
-    confirm !== undefined &&
-    !((await confirm()) && isOpen() && log.truncations === truncations && segments.all.includes(first))
-  )
-    return 0;
+  const isDeletable = (): boolean =>
+    isOpen() && log.truncations === truncations && segments.all.indexOf(first) > 0 && first.baseOffset <= uploadedEnd();
+  if (!(await confirm(first.baseOffset)) || !isDeletable()) return 0;
   await persistStateAt(log, first.baseOffset, isOpen);
-  const isUnchanged = isOpen() && log.truncations === truncations && first.baseOffset <= uploadedEnd();
-  const index = isUnchanged ? segments.all.indexOf(first) : -1;
-  if (index <= 0) return 0;
+  if (!isDeletable()) return 0;
+  const index = segments.all.indexOf(first);
   invariant(log.startMarker.offset !== undefined, 'only a tiered log has a local retention', { dir: log.options.dir });
   dropFirstSegments(log, index);
   return index;

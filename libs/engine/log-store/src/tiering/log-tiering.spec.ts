@@ -49,7 +49,7 @@ function deleteBelow(log: PartitionLog, end: number): Promise<number> {
     limits: KEEP_NOTHING,
     now: NOW,
     uploadedEnd: () => at(end),
-    confirm: undefined,
+    confirm: () => Promise.resolve(true),
   });
 }
 
@@ -188,7 +188,11 @@ describe('a tiered log', () => {
     const log = threeSegments(disk);
     disk.flipBits(`${DIR}/${logName(10)}`, BATCH_BYTES - 1, 1);
     valueOf(await log.integrity.scan(at(10), () => Promise.resolve(true)));
-    const retention = { limits: { retentionMs: undefined, retentionBytes: undefined }, now: NOW, confirm: undefined };
+    const retention = {
+      limits: { retentionMs: undefined, retentionBytes: undefined },
+      now: NOW,
+      confirm: () => Promise.resolve(true),
+    };
     expect(await log.tiering.deleteUploadedSegments({ ...retention, uploadedEnd: () => at(14) })).toBe(0);
     expect(await log.tiering.deleteUploadedSegments({ ...retention, uploadedEnd: () => at(20) })).toBe(2);
   });

@@ -191,7 +191,12 @@ class TieredPartition {
     }
     const limits = { ...log.config, retentionBytes: 0 };
     const uploadedEnd = (): Offset => this.state?.endOffset ?? ZERO_OFFSET;
-    await log.tiering.deleteUploadedSegments({ limits, now: timestampMs(0), uploadedEnd, confirm: undefined });
+    await log.tiering.deleteUploadedSegments({
+      limits,
+      now: timestampMs(0),
+      uploadedEnd,
+      confirm: () => Promise.resolve(true),
+    });
   }
 
   /** Commits a new manifest, and deletes the objects that it replaces. */

@@ -233,6 +233,21 @@ describe('a cluster on an incomplete copy of its store', () => {
   });
 });
 
+describe('a store that loses an object while the brokers run', () => {
+  it.each(['log', 'index'] as const)('stops local retention before the segment of a lost .%s', async (kind) => {
+    const cluster = await new BackupFixture().startWithTopic([1, 2]);
+    await cluster.writeSegments('a', 'b', 'c');
+    await cluster.time.advance(20 * SETTLE_MS);
+    cluster.objectService.objects.delete(`${STORE_URL}/${cluster.topicKeys(kind)[1]}`);
+    cluster.setTopicConfig({ 'local.retention.ms': '1' });
+    await cluster.writeSegments('d');
+    await cluster.time.advance(2 * SETTLE_MS);
+    for (const brokerId of [1, 2]) expect(replicaOn(cluster, brokerId).log.localLogStartOffset).toBeLessThanOrEqual(1);
+    expect(await cluster.readable(1)).toEqual(['a', 'b', 'c', 'd']);
+    expect(cluster.manager(1).partitionStatuses()).toMatchObject([{ lacksSegments: true }]);
+  });
+});
+
 describe('retention after a restore', () => {
   it.each([{ 'retention.ms': '20000' }, { 'retention.bytes': '1' }])(
     'deletes nothing with %j until it is resumed',

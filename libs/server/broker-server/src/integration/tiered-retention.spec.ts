@@ -117,17 +117,21 @@ describe('garbage collection', () => {
     expect(tiered.topicKeys()).toEqual(await tiered.committedKeys());
   });
 
-  it('lists an idle or steadily uploading partition ever more rarely', async () => {
+  it('sweeps a steadily uploading partition ever more rarely, and lists only what local retention deletes', async () => {
     const { tiered } = await uploaded([1]);
     await tiered.time.advance(200_000);
-    const requests = { list: 0, put: 0 };
+    const requests = { sweep: 0, list: 0, put: 0 };
     const { store } = tiered.manager(1);
     const list = store.list.bind(store);
     const put = store.put.bind(store);
-    store.list = (prefix, ...rest) => ((requests.list += Number(prefix.startsWith('topics/'))), list(prefix, ...rest));
+    store.list = (prefix, after, signal) => {
+      requests[after === undefined ? 'sweep' : 'list'] += Number(prefix.startsWith('topics/'));
+      return list(prefix, after, signal);
+    };
     store.put = (key, ...rest) => ((requests.put += Number(key.startsWith('topics/'))), put(key, ...rest));
     for (const value of VALUES) await tiered.writeSegments(value).then(() => tiered.time.advance(5_000));
-    expect(requests.list).toBeLessThanOrEqual(1);
+    expect(requests.sweep).toBeLessThanOrEqual(1);
+    expect(requests.list).toBe(VALUES.length);
     // Three objects per segment, and a page for every second one.
     expect(requests.put).toBe(21);
     expect(tiered.topicKeys()).toEqual(await tiered.committedKeys());

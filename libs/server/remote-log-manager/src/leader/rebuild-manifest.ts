@@ -35,7 +35,7 @@ export async function rebuildManifest(
   const { committed: state, hasGap } = partition.tiering;
   const isIntact =
     state !== undefined && hasRemoteRecords(state)
-      ? await hasSegments(access, state, state.startOffset)
+      ? await hasSegments(access, state, { from: state.startOffset, to: state.endOffset })
       : success(true);
   if (!isIntact.ok) return failure('KAFKA_STORAGE_ERROR', isIntact.error.message);
   if (state === undefined || (isIntact.value && !hasGap)) return success({ isNeeded: false, state });

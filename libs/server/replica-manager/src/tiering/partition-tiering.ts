@@ -41,8 +41,6 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
   committed: RemoteLogState | undefined;
   #recovery: RemoteRecovery<Partition> | undefined;
   #reportedLocalStart: Offset | undefined;
-  /** Whether this process has seen that the store has what was uploaded before it started. */
-  #isStoreComplete = false;
   #isDeleting = false;
   #deletesAgain = false;
   #hasWarned = false;
@@ -184,7 +182,6 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     if (this.finalLocalStart !== this.#reportedLocalStart)
       replica.options.events.onFinalLocalStartChanged(replica.partition);
     this.#reportedLocalStart = this.finalLocalStart;
-    this.#isStoreComplete ||= !hasRemoteRecords(remoteLog) && replica.options.remoteLogs?.mayApplyRetention === true;
     this.#warnIfUnreachable(remoteLog);
     this.recover();
     void this.deleteUploadedSegments();
@@ -285,12 +282,11 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
         const uploadedEnd = (): Offset => (log === this.replica.log ? this.#uploadedEnd() : ZERO_OFFSET);
         if (limits === undefined || uploadedEnd() <= log.localLogStartOffset) return;
         this.#rollIfPartlyUploaded();
-        const confirm = this.#isStoreComplete ? undefined : () => this.#confirmUploads();
         const segments = await log.tiering.deleteUploadedSegments({
           limits,
           now: clock.wallMs(),
           uploadedEnd,
-          confirm,
+          confirm: (end) => this.#isStoredBelow(end),
         });
         const facts = { ...topicPartition, segments, localLogStart: log.localLogStartOffset };
         if (segments > 0) logger.info('deleted uploaded log segments due to local retention', facts);
@@ -306,14 +302,12 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     }
   }
 
-  /** The broker may have been restarted on an incomplete copy of the store, which has the heartbeats all the same. */
-  async #confirmUploads(): Promise<boolean> {
+  /** A commit does not prove that an object still exists: a lifecycle rule or an interrupted copy may have lost it. */
+  async #isStoredBelow(to: Offset): Promise<boolean> {
     const { remoteLog } = this;
     const { log, options, partition } = this.replica;
-    this.#isStoreComplete =
-      remoteLog !== undefined &&
-      (await options.remoteLogs?.hasSegments(partition, remoteLog, log.localLogStartOffset)) === true;
-    return this.#isStoreComplete;
+    if (remoteLog === undefined || options.remoteLogs === undefined) return false;
+    return options.remoteLogs.hasSegments(partition, remoteLog, { from: log.localLogStartOffset, to });
   }
 
   /** The offset below which this broker can read every record of its log from the remote log. */
