@@ -108,6 +108,12 @@ export const TIERED_STORAGE_BUGS = [
     { file: 'compare-heartbeats.ts', find: 'stored.includes(previousHeartbeat)', replace: 'true' },
     { file: 'store-history.ts', find: 'lists && !isLater(this.#laterUpload)', replace: 'false' },
   ),
+  mistake('a copy does not wait for the next heartbeat of its original', {
+    file: 'store-history.ts',
+    after: "state.heartbeat === '' ||",
+    find: 'watch.isSilent',
+    replace: 'true',
+  }),
   mistake('a copy deletes the last upload of its original as a failed attempt', {
     file: 'store-history.ts',
     find: 'marked.has(index.name)',
@@ -117,6 +123,11 @@ export const TIERED_STORAGE_BUGS = [
     file: 'remote-log-leader.ts',
     find: 'highest <= start',
     replace: 'highest < Infinity',
+  }),
+  mistake('a replica move after tiering was turned off drops records', {
+    file: 'remote-log-leader.ts',
+    find: 'minOffset(reported, earlier ?? reported)',
+    replace: 'reported',
   }),
   mistake('brokers do not prove that they see the same store', {
     file: 'store-history.ts',

@@ -26,6 +26,8 @@ interface TopicRecords {
   records: readonly RequiredRecord[];
   /** The offset before which this cluster's commits have dropped segments; Infinity once it has deleted the topic. */
   droppedBefore: number;
+  /** The offset from which a replica had the records after tiering was turned off; see `holdLocalRecords`. */
+  heldFrom: number;
   /** The images of the last `APPLY_MS`, any of which a broker may still act on. */
   images: readonly { readonly image: MetadataImage; readonly untilMs: number }[];
 }
@@ -45,7 +47,7 @@ export class RequiredRecords {
   ) {
     this.#image = cluster.image;
     for (const topic of TOPICS)
-      this.#topics.set(topic, { records: source?.of(topic) ?? [], droppedBefore: 0, images: [] });
+      this.#topics.set(topic, { records: source?.of(topic) ?? [], droppedBefore: 0, heldFrom: Infinity, images: [] });
     // A copy replays the metadata log of its original first.
     const replayedOffset = source?.cluster.id === cluster.id ? source.cluster.image.provenance.offset : -1;
     cluster.truth.watch((_records, after) => {
@@ -71,6 +73,11 @@ export class RequiredRecords {
   /** Begins to count `droppedBefore` again, because the cluster is copied. */
   copied(): void {
     for (const records of this.#topics.values()) records.droppedBefore = 0;
+  }
+
+  /** Requires what any in-sync replica now has on its disk, even after that replica is moved, while tiering stays off. */
+  holdLocalRecords(topic: string): void {
+    if (!isEnabled(this.#image, topic)) this.#topic(topic).heldFrom = Math.min(...this.#localStarts(topic));
   }
 
   /** Releases the records that `isReleased` selects. */
@@ -107,18 +114,20 @@ export class RequiredRecords {
     const topicId = before.topicByName(topic)?.id;
     if (topicId === undefined) return;
     if (after.topicById(topicId) === undefined) {
-      this.#topics.set(topic, { records: [], droppedBefore: Infinity, images: [] });
+      this.#topics.set(topic, { records: [], droppedBefore: Infinity, heldFrom: Infinity, images: [] });
       return;
     }
     state.images = [...state.images, { image: before, untilMs: this.cluster.world.time.nowMs() + APPLY_MS }];
     this.applyConfigs(topic);
+    if (isEnabled(after, topic)) state.heldFrom = Infinity;
     const was = before.remoteLog(topicId, 0);
     const is = after.remoteLog(topicId, 0);
     if (is === undefined || is === was) return;
     const starts = this.#localStarts(topic);
     const isOff = [after, ...state.images.map(({ image }) => image)].some((image) => !isEnabled(image, topic));
     // Turning tiering off deletes the records that no in-sync replica has on its disk.
-    if (isOff && hasRemoteRecords(was)) this.release(topic, ({ offset }) => starts.every((start) => offset < start));
+    if (isOff && hasRemoteRecords(was))
+      this.release(topic, ({ offset }) => offset < Math.min(state.heldFrom, ...starts));
     this.#checkStart(topic, is.startOffset, 'the committed start offset');
     if (isOff && !hasRemoteRecords(is))
       this.#checkStart(topic, Math.max(...starts), 'without a remote log, a local start');

@@ -25,8 +25,8 @@ export class TieringCheckers {
   readonly replicas: TieredReplicas;
   /** By topic id, then by partition index. */
   readonly #topics = new Map<Uuid, TieredPartition[]>();
-  /** The remote logs whose tiering has ever been turned off. */
-  readonly #turnedOff = new Set<CommittedRemoteLog>();
+  /** The remote logs whose tiering has ever been turned off, each with its `lowestLocalStart`. */
+  readonly #turnedOff = new Map<CommittedRemoteLog, number>();
   #image: MetadataImage;
   /** The metadata at the last `checkRestore`, which stands for the last backup. */
   #backup: MetadataImage | undefined;
@@ -49,6 +49,11 @@ export class TieringCheckers {
     const found = this.#topics.get(this.#image.topicByName(topic)?.id ?? '')?.[partition];
     if (found === undefined) throw new Error(`${topic}-${partition} is not tiered`);
     return found.remote.history;
+  }
+
+  /** Returns the lowest offset that a replica has had on its disk since tiering was last turned off. */
+  lowestLocalStart(remote: CommittedRemoteLog): number {
+    return this.#turnedOff.get(remote) ?? Infinity;
   }
 
   /** Call it after each event. */
@@ -102,7 +107,7 @@ export class TieringCheckers {
       if (remoteLog !== undefined && remoteLog !== before.remoteLog(topicId, partition)) {
         remote.committed(remoteLog, { leaderEpoch, isTiered });
       }
-      if (!isTiered) this.#turnedOff.add(remote);
+      if (!isTiered && isEnabled(before, topic)) this.#turnedOff.set(remote, Infinity);
     }
   }
 
@@ -110,6 +115,12 @@ export class TieringCheckers {
   #releaseTurnedOff(): void {
     for (const { topicId, topic, partition, remote } of this.partitions) {
       if (!this.#turnedOff.has(remote) || remote.segments.length === 0) continue;
+      const ranges = this.replicas.localRanges(
+        remote.history,
+        this.options.brokers.map(({ nodeId }) => nodeId),
+      );
+      const starts = ranges.flatMap(({ localStart, end }) => (end >= remote.history.remoteEnd ? localStart : []));
+      this.#turnedOff.set(remote, Math.min(this.lowestLocalStart(remote), ...starts));
       const { leader, isr = [] } = this.#image.partition(topicId, partition) ?? {};
       const image = this.options.brokers.find(({ nodeId }) => nodeId === leader)?.image();
       if (image?.topicById(topicId) === undefined || isEnabled(image, topic)) continue;

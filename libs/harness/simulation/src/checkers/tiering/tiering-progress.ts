@@ -41,7 +41,8 @@ export function findBacklog(cluster: TieredCluster): string | undefined {
   return cluster.image.remoteTombstones.size > 0 ? 'TS8: the tombstone of a deleted topic was not removed' : undefined;
 }
 
-function remoteBacklog({ brokers, image, hasWrongClocks }: TieredCluster, tiered: TieredPartition): string | undefined {
+function remoteBacklog(cluster: TieredCluster, tiered: TieredPartition): string | undefined {
+  const { checkers, brokers, image, hasWrongClocks } = cluster;
   const { topicId, topic, partition, remote } = tiered;
   const { segments, history } = remote;
   const leader = image.partition(topicId, partition)?.leader;
@@ -51,9 +52,8 @@ function remoteBacklog({ brokers, image, hasWrongClocks }: TieredCluster, tiered
   if (!isTiered && segments.length > 0) {
     const starts = brokers.flatMap((broker) => broker.replica(tiered)?.localLogStartOffset ?? []);
     // The replica that had the first records may have been moved away since.
-    const isTrimmed =
-      Math.min(...starts) <= history.remoteStart || image.remoteLog(topicId, partition)?.isTrimmed === true;
-    const isNeeded = isTrimmed && history.remoteStart < Math.max(...starts);
+    const isNeeded =
+      checkers.lowestLocalStart(remote) <= history.remoteStart && history.remoteStart < Math.max(...starts);
     if (!isNeeded) return `has retained its remote log, although its replicas start at ${starts.join(', ')}`;
   }
   const isCopying = isTiered && configured(image, topic, 'remote.log.copy.disable') !== 'true';

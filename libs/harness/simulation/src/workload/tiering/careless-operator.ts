@@ -71,8 +71,10 @@ export class CarelessOperator {
   }
 
   async #changeConfigs(): Promise<void> {
-    if (this.#choose('tiering ends after a move', [false, true, true]))
+    if (this.#choose('tiering ends after a move', [false, true, true])) {
       await this.#main.addReplicaAndTurnOff(SHIFT_MS / 4);
+      if (this.#choose('the first replica is then removed', [false, true])) await this.#main.removeFirstReplica();
+    }
     await this.#main.work('indecisive', SHIFT_MS);
   }
 

@@ -121,6 +121,13 @@ export class TopicOperator {
     }
   }
 
+  /** Removes the replica that `addReplicaAndTurnOff` began with, which may be the only one with all records. */
+  async removeFirstReplica(): Promise<void> {
+    const [topic] = TOPICS;
+    this.required.holdLocalRecords(topic);
+    await this.#move(topic, [2]);
+  }
+
   #draw(habit: Habit): TopicAction {
     const random = this.#random;
     const topic = habit === 'indecisive' ? TOPICS[0] : pickOne(random, TOPICS);
