@@ -1,4 +1,4 @@
-import type { Offset, RemoteLogState } from '@milena/model';
+import type { RemoteLogState } from '@milena/model';
 import { allSegments, segmentKeys } from './find-segment';
 import type { RemoteRange } from './format/manifest';
 import { objectKey, partitionPrefix } from './format/object-keys';
@@ -13,7 +13,7 @@ import { isObjectLost, type RemoteResult } from './remote-result';
 export async function hasSegments(
   access: RemoteAccess,
   state: RemoteLogState,
-  { from, to }: { readonly from: Offset; readonly to: Offset },
+  { from, to }: { readonly from: number; readonly to: number },
 ): Promise<RemoteResult<boolean>> {
   const overlaps = ({ baseOffset, endOffset }: RemoteRange): boolean => endOffset > from && baseOffset < to;
   const manifest = await readManifest(access, state.manifest);

@@ -20,10 +20,10 @@ export interface RemoteLogState {
   /** The name of the object that lists the segments, within the partition's prefix; empty if the remote log is empty. */
   readonly manifest: string;
   /**
-   * Set once tiering is turned off, and `startOffset` has risen to the first offset that any replica then had on its disk.
-   * A later change of the replicas does not raise it again.
+   * The lowest local log start offset that any replica has reported since tiering was turned off. Turning it off drops no
+   * record from this offset on, even if that replica is moved away. Unset while tiering is on.
    */
-  readonly isTrimmed?: true;
+  readonly lowestLocalStart?: Offset;
 }
 
 /** How far a restore or a take-over raises the version of a remote log, so that it ranks above the former owner's. */

@@ -2,15 +2,7 @@ import { BrokerStartFailure, type BrokerConfig } from '@milena/broker-lifecycle'
 import type { EffectiveServerConfig } from '@milena/config-schema';
 import type { RemoteLogClient } from '@milena/controller-client';
 import { storeGeneration, type MetadataDelta, type MetadataImage } from '@milena/metadata';
-import {
-  failure,
-  success,
-  type Offset,
-  type RemoteLogState,
-  type Result,
-  type TopicPartition,
-  type Uuid,
-} from '@milena/model';
+import { failure, success, type RemoteLogState, type Result, type TopicPartition, type Uuid } from '@milena/model';
 import { RateLimitedWarning, Waiters, type ObjectStore, type Platform, type Timer } from '@milena/platform';
 import { hasSegments, retryingStore } from '@milena/remote-log';
 import type { BrokerReplicas, Partition, PartitionObserver, RemoteLogs, RestartPoint } from '@milena/replica-manager';
@@ -242,7 +234,7 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
     });
   }
 
-  hasSegments(hosted: Partition, state: RemoteLogState, range: { from: Offset; to: Offset }): Promise<boolean> {
+  hasSegments(hosted: Partition, state: RemoteLogState, range: { from: number; to: number }): Promise<boolean> {
     const partition = { topicId: hosted.topicId, partition: hosted.topicPartition.partition };
     return new Promise((resolve) => {
       this.#restarts.add(async () => {

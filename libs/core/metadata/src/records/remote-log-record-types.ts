@@ -83,7 +83,7 @@ export const remoteLogStateOnWire = {
     // Producers choose timestamps, and may exceed the range that `fromWire` accepts.
     maxTimestamp: BigInt(Math.max(-1, Math.min(Math.floor(state.maxTimestamp), Number.MAX_SAFE_INTEGER))),
     manifest: state.manifest,
-    isTrimmed: state.isTrimmed === true,
+    ...(state.lowestLocalStart !== undefined && { lowestLocalStartOffset: BigInt(state.lowestLocalStart) }),
   }),
   fromWire(message: MessageShape<typeof RemoteLogStateSchema> | undefined): RemoteLogState {
     if (message === undefined) throw new MalformedInput('the state of the remote log is missing');
@@ -96,7 +96,9 @@ export const remoteLogStateOnWire = {
       segmentCount: message.segmentCount,
       maxTimestamp: longFromWire(message.maxTimestamp),
       manifest: message.manifest,
-      ...(message.isTrimmed && { isTrimmed: true }),
+      ...(message.lowestLocalStartOffset !== undefined && {
+        lowestLocalStart: offsetFromWire(message.lowestLocalStartOffset),
+      }),
     };
   },
 };

@@ -59,6 +59,8 @@ describe('a copy of a cluster on the same store', () => {
   });
 });
 
+const TAIL_ONLY = { 'follower.fetch.last.tiered.offset.enable': 'true' };
+
 describe('turning tiering off', () => {
   /** Broker 1 has all records on its disk. Broker 2 became a replica after their upload, and is then elected. */
   async function disableAndElect(config: Record<string, string>): Promise<TieredFixture> {
@@ -86,7 +88,7 @@ describe('turning tiering off', () => {
   });
 
   it('retains the remote records that a tail-only replica lacks, until they are deleted', async () => {
-    const cluster = await disableAndElect({ 'follower.fetch.last.tiered.offset.enable': 'true' });
+    const cluster = await disableAndElect(TAIL_ONLY);
     expect(await cluster.readable(2)).toEqual(['a', 'b', 'c']);
     expect(replicaOn(cluster, 1).log.localLogStartOffset).toBe(0);
     cluster.deleteRecords(2, 2);
@@ -95,15 +97,54 @@ describe('turning tiering off', () => {
   });
 
   it('retains those records when the only replica that has them is moved away', async () => {
-    const cluster = await disableAndElect({ 'follower.fetch.last.tiered.offset.enable': 'true' });
+    const cluster = await disableAndElect(TAIL_ONLY);
     cluster.controller.reassign(TOPIC.name, [2]);
     await cluster.time.advance(SETTLE_MS);
     expect(cluster.partition.replicas).toEqual([2]);
     expect(await cluster.readable(2)).toEqual(['a', 'b', 'c']);
   });
+
+  it.each([1, 2])('retains them too if a third replica was down, and broker %d led', async (leader) => {
+    const cluster = new TieredFixture({ config: TAIL_ONLY });
+    await cluster.start(2);
+    await cluster.start(3);
+    await cluster.startWithTopic([1], ONLY_REMOTE);
+    await cluster.writeSegments('a');
+    await cluster.time.advance(5_000);
+    cluster.setTopicConfig({ 'local.retention.ms': '-2' });
+    await cluster.writeSegments('b', 'c');
+    await cluster.time.advance(5_000);
+    cluster.controller.reassign(TOPIC.name, [1, 2, 3]);
+    await cluster.time.runUntil(() => cluster.partition.isr.length === 3);
+    cluster.kill(3);
+    cluster.changePartition({ leader, isr: [1, 2] });
+    cluster.setTopicConfig(DISABLED);
+    await cluster.time.advance(1_000);
+    cluster.controller.reassign(TOPIC.name, [2]);
+    await cluster.time.advance(SETTLE_MS);
+    expect(cluster.partition.replicas).toEqual([2]);
+    expect(cluster.log.image.remoteLog(TOPIC.id, 0)).toMatchObject({ startOffset: 1, endOffset: 3 });
+    expect(replicaOn(cluster, 2).log.logStartOffset).toBe(1);
+  });
 });
 
 describe('a new replica', () => {
+  it.each([0, 1])('is not tail-only if the store has lost what the leader has from offset %d on', async (start) => {
+    const cluster = new TieredFixture({ config: TAIL_ONLY });
+    await cluster.start(2);
+    await cluster.startWithTopic([1], ONLY_REMOTE);
+    await cluster.writeSegments(...['a'].slice(0, start));
+    await cluster.time.advance(5_000);
+    cluster.setTopicConfig({ 'local.retention.ms': '-2' });
+    await cluster.writeSegments('b', 'c');
+    await cluster.time.advance(5_000);
+    cluster.objectService.objects.delete(`${STORE_URL}/${cluster.topicKeys('log')[start]}`);
+    cluster.controller.reassign(TOPIC.name, [2]);
+    await cluster.time.advance(SETTLE_MS);
+    expect(cluster.partition.replicas).toEqual([2]);
+    expect(await cluster.readable(2)).toEqual(['a', 'b', 'c'].slice(1 - start));
+  });
+
   it('copies the records within the local retention, although the leader has deleted older ones', async () => {
     const cluster = new TieredFixture();
     await cluster.start(2);

@@ -160,6 +160,25 @@ describe('the take-over of a store', () => {
     expect([...copy.manager(1).retainedData().unknown.keys()]).toEqual([TOPIC.id]);
   });
 
+  it('deletes the objects of a topic that is deleted afterwards only when retention is resumed', async () => {
+    const { original, copy } = await replaced();
+    expect((await takeOver(copy)).ok).toBe(true);
+    copy.log.append([{ type: 'RemoveTopicRecord', topicId: TOPIC.id }]);
+    await copy.time.advance(2 * SETTLE_MS);
+    expect(copy.topicKeys()).toEqual(expect.arrayContaining(original.topicKeys()));
+    expect((await copy.time.resolve(copy.manager(1).resumeRetention(false))).ok).toBe(true);
+    await copy.time.advance(2 * SETTLE_MS);
+    expect(copy.topicKeys()).toEqual([]);
+  });
+
+  it('does not advise a restore to delete a topic that shares its objects with the backup', async () => {
+    const cluster = await (await twins()).original.successor();
+    cluster.createTopic([1]);
+    await cluster.time.advance(100);
+    const { error } = await cluster.restore({ takeOver: true });
+    expect(error?.message).toContain('Restore into a newly formatted cluster');
+  });
+
   it.each([1, 2])('can be rolled back although the copy has deleted the records before offset %d', async (before) => {
     const { original, copy } = await twins();
     await original.time.advance(SETTLE_MS);

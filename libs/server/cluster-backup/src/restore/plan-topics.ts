@@ -40,7 +40,11 @@ export async function planTopics(pass: RestorePass, backup: MetadataBackup): Pro
     if (slicer.isDue()) await slicer.pause();
     if (isInternalTopic(name) || name === config.server.string('schema.registry.topic')) continue;
     const existing = image.topicByName(name);
-    if (existing !== undefined && (existing.id !== id || image.restore === undefined)) conflicts.push(name);
+    if (existing?.id === id && image.restore === undefined) {
+      const message = `This cluster is the source of the backup, or a copy of it: it has the same topic '${name}'. Do not delete the topic, whose objects the backup needs. Restore into a newly formatted cluster.`;
+      return failure('POLICY_VIOLATION', message);
+    }
+    if (existing !== undefined && existing.id !== id) conflicts.push(name);
     const configs = restorableConfig(backup.config({ type: 'TOPIC', name }));
     const isTiered = resolveTopicConfig(configs, server).boolean('remote.storage.enable');
     for (const [key, text] of inherited) {
@@ -60,7 +64,7 @@ export async function planTopics(pass: RestorePass, backup: MetadataBackup): Pro
   }
   if (conflicts.length > 0) {
     const message = `This cluster already has topics with names from the backup: ${namesText(conflicts)}. Delete them, and keep clients away until the restore is complete.`;
-    return failure('TOPIC_ALREADY_EXISTS', message);
+    return failure('POLICY_VIOLATION', message);
   }
   report.warnAbout(
     inherited.map(([key, text]) => `${key}=${text}`),

@@ -40,6 +40,7 @@ export async function runRestore(
 async function checkTarget(pass: RestorePass): Promise<Result<void>> {
   const { request, source, store, ownership, report } = pass;
   const { restore } = pass.image();
+  // The controller rejects this too, but only after the checks below would have taken this cluster for a running source.
   if (restore?.isComplete === true)
     return failure('POLICY_VIOLATION', `This cluster has already been restored from ${restore.sourceUrl}.`);
   if (isRestoredInPlace(pass)) {

@@ -123,7 +123,7 @@ function waitingFindings(reports: readonly StorageReport[]): readonly Finding[] 
 function corruptFindings(reports: readonly StorageReport[]): readonly Finding[] {
   return merged(reports, (report) => report.corrupt).map(({ topics, resources }) => ({
     code: 'REMOTE_OBJECT_CORRUPT',
-    problem: `Objects of ${named('topic', topics)} are corrupt or missing in the object store, so their records cannot be read.`,
+    problem: `Objects of ${named('topic', topics)} are corrupt or missing in the object store, so their records can be read only where a broker's disk still has them.`,
     action:
       '`milena topic describe TOPIC` names the objects. `milena topic rebuild-manifest TOPIC` replaces a manifest or a page. ' +
       'Put other objects back from a copy of the bucket, and check that no lifecycle rule deletes objects. ' +

@@ -59,7 +59,9 @@ export class DeletedTopics {
     const { image, nodeId, ownership, platform } = this.options;
     const tombstones = new Map(remoteStorageBroker(image()) === nodeId ? image().remoteTombstones : []);
     for (const topicId of this.#deletions.keys()) if (!tombstones.has(topicId)) this.#deletions.delete(topicId);
-    if (tombstones.size > 0 && !ownership.mayWrite) return;
+    // A tombstone waits for the end of a pause. Only a restore in progress needs it gone, to restore the topic again.
+    const isWaiting = image().remoteStorage?.isRetentionPaused === true && image().restore?.isComplete !== false;
+    if (tombstones.size > 0 && (isWaiting || !ownership.mayWrite)) return;
     this.#isRunning = true;
     let failed: { readonly topic: string; readonly error: string } | undefined;
     let failures = 0;
@@ -111,7 +113,7 @@ export class DeletedTopics {
         .filter((key) => (parseObjectKey(key) ?? parseMarkerKey(key)) !== undefined);
       if (keys.length > 0 && !(await ownership.check())) return 'The owner of the object store is not verified.';
       // A take-over removes the tombstones, because the former owner may still have had the topic.
-      if (!image().remoteTombstones.has(topicId)) break;
+      if (!image().remoteTombstones.has(topicId) || image().remoteStorage?.isRetentionPaused === true) break;
       invariant(image().topicById(topicId) === undefined, 'only a deleted topic has a tombstone', { topicId });
       const deleted = await deleteObjects(store, keys, signal);
       if (!deleted.ok) return deleted.error.message;

@@ -1,4 +1,4 @@
-import type { Offset, RemoteLogState } from '@milena/model';
+import { hasRemoteRecords, type Offset, type RemoteLogState } from '@milena/model';
 import { SerialQueue, Waiters } from '@milena/platform';
 import { Attempts, type AttemptFailure } from './attempts';
 import type { LeaderContext } from './leader-context';
@@ -30,8 +30,13 @@ export class Committer {
    * Sends a commit until the metadata image shows its version, so that an outage of the controller wastes no upload.
    * Resolves to undefined if the image has this very state. Only the image decides, because a response can be lost.
    */
-  async commit(state: RemoteLogState, uploadOffset: Offset | undefined): Promise<AttemptFailure | undefined> {
+  async commit(next: RemoteLogState, uploadOffset: Offset | undefined): Promise<AttemptFailure | undefined> {
     const { controller, partition, leaderEpoch, access, platform, taskIntervalMs } = this.context;
+    const { lowestLocalStart } = partition.tiering.committed ?? {};
+    // No manifest has this field, so a state that was derived from one lacks it.
+    const isCarried =
+      lowestLocalStart !== undefined && partition.settings.tiering === undefined && hasRemoteRecords(next);
+    const state = isCarried ? { lowestLocalStart, ...next } : next;
     const isOpen = (): boolean => !access.signal.aborted && (partition.tiering.committed?.version ?? 0) < state.version;
     while (isOpen()) {
       const result = await controller.commit({ ...access.partition, leaderEpoch, state, uploadOffset });

@@ -17,6 +17,8 @@ export interface UploadFacts {
   readonly isRetentionPaused: boolean;
   /** Whether the local log still has records that are uploaded. */
   readonly hasUploadedSegment: boolean;
+  /** Whether the last sweep has missed objects of committed segments. */
+  readonly lacksSegments: boolean;
 }
 
 /** Returns the one reason that an operator should look at first. It stays the same while an upload is retried. */
@@ -26,8 +28,10 @@ export function localRetentionReason(facts: UploadFacts): LocalRetentionReason {
   if (state === 'owner-missing' || state === 'diverged' || state === 'not-shared' || state === 'read-only')
     return state;
   if (state === 'foreign-owner' || state === 'awaiting-restore') return 'foreign-owner';
-  if (blocker === 'active-segment' && facts.hasUploadedSegment)
+  if (blocker === 'active-segment' && facts.hasUploadedSegment) {
+    if (facts.lacksSegments) return 'remote-corruption';
     return facts.isRetentionPaused ? 'retention-paused' : 'within-local-retention';
+  }
   if (blocker !== undefined) return blocker;
   if (state === 'unverified') return `store-${storeFailure ?? 'unreachable'}`;
   if (lastFailure !== undefined && lastFailure !== 'queued') return lastFailure;

@@ -101,12 +101,11 @@ async function findSegments(
 }
 
 function missingSegmentFailure({ partition: { log } }: LeaderContext, intactFrom: number): Result<never> {
-  const { logStartOffset, localLogStartOffset } = log;
+  const { localLogStartOffset } = log;
   const problem = `The segment before offset ${intactFrom} is missing or corrupt in the object store. Put its objects back`;
-  const earlier = localLogStartOffset > logStartOffset ? ', which gives up the earlier ones' : '';
   const remedy =
     localLogStartOffset < intactFrom
-      ? `. The leader's disk has the offsets from ${localLogStartOffset} on: to upload them again instead, turn tiered storage off and on${earlier}.`
+      ? `. The leader's disk has the offsets from ${localLogStartOffset} on, and retains them. Turning tiered storage off and on uploads them again, but DELETES the records before LOCAL FROM in EVERY partition of the topic; see \`milena topic describe\`.`
       : ', or give up the records before that offset with `milena topic delete-records`, and repeat the command.';
   return failure('CORRUPT_MESSAGE', problem + remedy);
 }

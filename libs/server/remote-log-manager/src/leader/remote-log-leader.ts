@@ -3,9 +3,10 @@ import {
   failure,
   hasRemoteRecords,
   maxOffset,
-  offset,
+  minOffset,
   success,
   topicPartitionName,
+  ZERO_OFFSET,
   type Offset,
   type RemoteLogState,
   type Result,
@@ -163,6 +164,7 @@ export class RemoteLogLeader {
     if (blocker === 'not-leader') return undefined;
     const { ownership, store, throttle, storage } = this.#context;
     const { attempts: commits } = this.#committer;
+    const missing = this.#garbage.missing.lastError;
     const reason = localRetentionReason({
       blocker,
       ownership,
@@ -172,8 +174,8 @@ export class RemoteLogLeader {
       isUploading: this.#running.upload,
       isRateLimited: throttle.isRateLimited,
       hasUploadedSegment: log.localLogStartOffset < (state?.endOffset ?? 0),
+      lacksSegments: missing !== undefined,
     });
-    const missing = this.#garbage.missing.lastError;
     const uploadError = blocker === undefined ? this.#uploads.lastError : undefined;
     return {
       ...topicPartition,
@@ -320,20 +322,20 @@ export class RemoteLogLeader {
 
   /**
    * Applies total retention and DeleteRecords; undefined if that changes nothing. After tiering is turned off, the remote
-   * log drops what no replica has at that time, and stays for as long as a replica lacks any of the rest.
+   * log drops what no replica has had since, and stays for as long as a replica lacks any of the rest.
    */
   #stateAfterRetention(state: RemoteLogState): RemoteLogState | undefined {
     const { tiering, log, settings } = this.partition;
-    const { lowest = Infinity, highest = Infinity } = tiering.finalLocalStarts ?? {};
-    const wasTrimmed = state.isTrimmed === true;
-    const trimsNow = !wasTrimmed && (highest < Infinity || lowest <= state.startOffset);
-    const isTrimmed = settings.tiering === undefined && (wasTrimmed || trimsNow);
+    const { lowest: reported, highest = Infinity } = tiering.finalLocalStarts ?? {};
+    const { lowestLocalStart: earlier } = state;
+    const lowest = reported === undefined ? earlier : minOffset(reported, earlier ?? reported);
+    const lowestLocalStart = settings.tiering === undefined ? lowest : undefined;
     const retainedFrom = this.#startAfter(state, this.#context.mayApplyRetention() ? log.config : NO_LIMITS);
-    const start = isTrimmed && trimsNow ? maxOffset(offset(lowest), retainedFrom) : retainedFrom;
+    const start = highest < Infinity ? maxOffset(lowestLocalStart ?? ZERO_OFFSET, retainedFrom) : retainedFrom;
     if (highest <= start) return emptyRemoteLog(state.version + 1, start);
-    if (start === state.startOffset && isTrimmed === wasTrimmed) return undefined;
-    const { isTrimmed: _wasTrimmed, ...next } = stateWithStart(state, this.#manifests.ranges(state), start);
-    return isTrimmed && hasRemoteRecords(next) ? { ...next, isTrimmed } : next;
+    if (start === state.startOffset && lowestLocalStart === earlier) return undefined;
+    const { lowestLocalStart: _earlier, ...next } = stateWithStart(state, this.#manifests.ranges(state), start);
+    return lowestLocalStart !== undefined && hasRemoteRecords(next) ? { ...next, lowestLocalStart } : next;
   }
 
   /** Returns the log start offset after a retention with these limits. */

@@ -202,10 +202,14 @@ export class PartitionLeader<Partition extends ReplicaOwner> {
     const { leaderState: state, log, options, partition } = this.replica;
     if (state === undefined) return;
     const nowMs = this.#now();
-    const previousStart = state.follower(fetch.replicaId)?.logStartOffset ?? 0;
+    const follower = state.follower(fetch.replicaId);
+    const previousStart = follower?.logStartOffset ?? 0;
+    const previousLocalStart = follower?.localLogStartOffset;
     if (!state.followerFetched({ ...fetch, nowMs }, log.logEndOffset)) return;
     const { logStartOffset = 0 } = fetch;
     if (logStartOffset > previousStart) options.events.onFollowerDeletedRecords(partition);
+    // The remote log must record what the follower has, before a reassignment can remove that follower.
+    if (fetch.localLogStartOffset !== previousLocalStart) this.replica.tieringIsDue();
     // A follower that missed a DeleteRecords request must not become eligible as leader before it has applied it.
     const proposal = logStartOffset < log.logStartOffset ? undefined : state.proposeExpansion(fetch.replicaId);
     if (proposal !== undefined) options.events.onProposal(partition, proposal);

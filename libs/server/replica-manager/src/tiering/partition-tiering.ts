@@ -242,14 +242,13 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     const { log, settings } = this.replica;
     const isEmpty = log.logStartOffset === log.logEndOffset;
     if (isEmpty && settings.tiering?.startsAtRemoteEnd === true && !this.agreesWithRemoteLog)
-      this.#startedRecovery()?.skipAhead({ to: Infinity, delaysFetch: true });
+      this.#startedRecovery()?.skipAhead(undefined);
     return this.#recovery?.delaysFetch(nowMs) === true;
   }
 
   /** Handles OFFSET_MOVED_TO_TIERED_STORAGE: the leader no longer has the next records of this follower. */
   offsetMoved(leaderLocalStart: number): void {
-    const isTailOnly = this.replica.settings.tiering?.startsAtRemoteEnd === true || leaderLocalStart < 0;
-    this.#startedRecovery()?.skipAhead({ to: isTailOnly ? Infinity : leaderLocalStart, delaysFetch: false });
+    this.#startedRecovery()?.skipAhead(leaderLocalStart < 0 ? Infinity : leaderLocalStart);
   }
 
   /**

@@ -29,7 +29,7 @@ export interface RemoteLogs<Partition> {
    */
   restartPoint(partition: Partition, state: RemoteLogState, from: number): Promise<Result<RestartPoint>>;
   /** Resolves to whether the store has the segments of `state` in `range`; to false if it fails. Never rejects. */
-  hasSegments(partition: Partition, state: RemoteLogState, range: { from: Offset; to: Offset }): Promise<boolean>;
+  hasSegments(partition: Partition, state: RemoteLogState, range: { from: number; to: number }): Promise<boolean>;
   /**
    * Reports that a tiered partition that this broker leads may have something to upload or to commit: a closed segment
    * has become stable, the log start offset has advanced, the settings have changed, or the broker has begun to lead. It

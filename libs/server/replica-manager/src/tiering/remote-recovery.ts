@@ -14,6 +14,7 @@ import { DiskError, type Timer } from '@milena/platform';
 import type { EpochEntry } from '@milena/replication';
 import type { LocalReplica, ReplicaOwner } from '../partition/local-replica';
 import { encodeLostMarkers, producersWithLostMarker, type RemoteTransactions } from './lost-markers';
+import type { RemoteLogs, RestartPoint } from './remote-logs';
 
 const BACKOFF = { initialMs: 100, maxMs: 5_000 };
 /** How long an empty follower waits for the store before it also tries to copy the leader's entire log. */
@@ -51,8 +52,8 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
   #retry: Timer | undefined;
   #failures = 0;
   #lostDownloads = 0;
-  /** The offset up to which this follower is to skip the records that the remote log has; Infinity for all of them. */
-  #skipsTo: number | undefined;
+  /** Set while this follower is to skip records that the remote log has; see `skipAhead`. */
+  #skip: { readonly leaderLocalStart: number | undefined } | undefined;
   #fetchDelayedUntilMs = -Infinity;
   #hasRestoredEpochs = false;
   #isClosed = false;
@@ -78,13 +79,14 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
   }
 
   /**
-   * Restarts this follower's log at the first end of a remote segment from offset `to` on, or else at the remote end,
-   * unless it reaches that end by itself first.
+   * Restarts this follower's log at the first end of a remote segment from `leaderLocalStart` on, unless it reaches the
+   * remote end by itself first. A tail-only follower restarts at the remote end. It passes undefined before its first
+   * fetch, which then waits.
    */
-  skipAhead({ to, delaysFetch }: { readonly to: number; readonly delaysFetch: boolean }): void {
-    if (delaysFetch && this.#status === undefined)
+  skipAhead(leaderLocalStart: number | undefined): void {
+    if (leaderLocalStart === undefined && this.#status === undefined)
       this.#fetchDelayedUntilMs = this.replica.options.clock.monotonicMs() + FIRST_FETCH_DELAY_MS;
-    this.#skipsTo = to;
+    this.#skip = { leaderLocalStart: leaderLocalStart ?? this.#skip?.leaderLocalStart };
     this.start();
   }
 
@@ -107,7 +109,7 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     this.#status = undefined;
     this.#failures = 0;
     this.#lostDownloads = 0;
-    this.#skipsTo = undefined;
+    this.#skip = undefined;
   }
 
   /** Returns the remote log if there is something to recover from it. */
@@ -120,7 +122,7 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
 
   #mustRestart(remote: RemoteLogState): boolean {
     const { role, log } = this.replica;
-    const isWanted = role.kind === 'follower' && (this.#skipsTo !== undefined || log.isRestarting);
+    const isWanted = role.kind === 'follower' && (this.#skip !== undefined || log.isRestarting);
     return (isWanted || role.kind === 'restarting') && !log.tiering.agreesWith(remote);
   }
 
@@ -157,7 +159,7 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     if (this.#mustRestart(remote)) {
       const restarted = await this.#restart(point, current);
       if (!restarted.ok || this.#isClosed) return restarted;
-      this.#skipsTo = undefined;
+      this.#skip = undefined;
     } else if (this.lacksEpochs) {
       this.replica.log.tiering.restoreEpochs(point.epochs);
       this.replica.tieringIsDue();
@@ -167,18 +169,12 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
   }
 
   async #download(remote: RemoteLogState): Promise<Result<DownloadedPoint>> {
-    const { options, partition } = this.replica;
+    const { options } = this.replica;
     const { endOffset } = remote;
     if (!hasRemoteRecords(remote)) return success({ endOffset, epochs: [], producers: [], abortedTransactions: [] });
     if (options.remoteLogs === undefined)
       return failure('KAFKA_STORAGE_ERROR', 'This broker does not have remote.log.storage.system.enable=true.');
-    // After a lost index, the remote end serves as well.
-    const isPartial = this.replica.role.kind === 'follower' && this.#mustRestart(remote) && this.#lostDownloads === 0;
-    const point = await options.remoteLogs.restartPoint(
-      partition,
-      remote,
-      (isPartial ? this.#skipsTo : undefined) ?? Infinity,
-    );
+    const point = await this.#restartPoint(options.remoteLogs, remote);
     this.#lostDownloads = !point.ok && point.error.code === 'CORRUPT_MESSAGE' ? this.#lostDownloads + 1 : 0;
     if (!point.ok) {
       const givesUp = this.#lostDownloads >= LOST_DOWNLOADS && this.replica.role.kind === 'restarting';
@@ -193,6 +189,23 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
         `The remote producer snapshot at offset ${point.value.endOffset} is corrupt: ${error.message}`,
       );
     }
+  }
+
+  async #restartPoint(remoteLogs: RemoteLogs<Partition>, remote: RemoteLogState): Promise<Result<RestartPoint>> {
+    const { partition, role, settings } = this.replica;
+    const pointFrom = (from: number) => remoteLogs.restartPoint(partition, remote, from);
+    // After a lost index, the remote end serves as well.
+    if (this.#skip === undefined || role.kind !== 'follower' || !this.#mustRestart(remote) || this.#lostDownloads > 0)
+      return pointFrom(Infinity);
+    const { leaderLocalStart } = this.#skip;
+    if (leaderLocalStart !== undefined && settings.tiering?.startsAtRemoteEnd !== true)
+      return pointFrom(leaderLocalStart);
+    const last = await pointFrom(Infinity);
+    // This replica may replace the leader, whose disk has the last copy of whatever the store has lost.
+    const skipped = { from: leaderLocalStart ?? remote.startOffset, to: remote.endOffset };
+    if (!last.ok || (await remoteLogs.hasSegments(partition, remote, skipped))) return last;
+    if (leaderLocalStart !== undefined) return pointFrom(leaderLocalStart);
+    return failure('KAFKA_STORAGE_ERROR', 'The object store does not list all segments, so the leader must send them.');
   }
 
   /**

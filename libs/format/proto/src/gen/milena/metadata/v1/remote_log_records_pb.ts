@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/metadata/v1/remote_log_records.proto.
  */
 export const file_milena_metadata_v1_remote_log_records: GenFile = /*@__PURE__*/
-  fileDesc("CittaWxlbmEvbWV0YWRhdGEvdjEvcmVtb3RlX2xvZ19yZWNvcmRzLnByb3RvEhJtaWxlbmEubWV0YWRhdGEudjEixwEKDlJlbW90ZUxvZ1N0YXRlEg8KB3ZlcnNpb24YASABKAMSFAoMc3RhcnRfb2Zmc2V0GAIgASgDEhIKCmVuZF9vZmZzZXQYAyABKAMSEgoKbGFzdF9lcG9jaBgEIAEoERISCgpzaXplX2J5dGVzGAUgASgDEhUKDXNlZ21lbnRfY291bnQYBiABKAUSFQoNbWF4X3RpbWVzdGFtcBgHIAEoEhIQCghtYW5pZmVzdBgIIAEoCRISCgppc190cmltbWVkGAkgASgIImwKD1JlbW90ZUxvZ1JlY29yZBIQCgh0b3BpY19pZBgBIAEoCRIUCgxwYXJ0aXRpb25faWQYAiABKAUSMQoFc3RhdGUYAyABKAsyIi5taWxlbmEubWV0YWRhdGEudjEuUmVtb3RlTG9nU3RhdGUinAEKE1JlbW90ZVN0b3JhZ2VSZWNvcmQSEgoKc3RvcmFnZV9pZBgBIAEoCRISCgpnZW5lcmF0aW9uGAIgASgFEhEKCW93bmVyX3RhZxgDIAEoCRIRCgloZWFydGJlYXQYBCABKAkSGgoScHJldmlvdXNfaGVhcnRiZWF0GAUgASgJEhsKE2lzX3JldGVudGlvbl9wYXVzZWQYBiABKAgiNwoVUmVtb3RlVG9tYnN0b25lUmVjb3JkEhAKCHRvcGljX2lkGAEgASgJEgwKBG5hbWUYAiABKAkiLwobUmVtb3ZlUmVtb3RlVG9tYnN0b25lUmVjb3JkEhAKCHRvcGljX2lkGAEgASgJYgZwcm90bzM");
+  fileDesc("CittaWxlbmEvbWV0YWRhdGEvdjEvcmVtb3RlX2xvZ19yZWNvcmRzLnByb3RvEhJtaWxlbmEubWV0YWRhdGEudjEi/wEKDlJlbW90ZUxvZ1N0YXRlEg8KB3ZlcnNpb24YASABKAMSFAoMc3RhcnRfb2Zmc2V0GAIgASgDEhIKCmVuZF9vZmZzZXQYAyABKAMSEgoKbGFzdF9lcG9jaBgEIAEoERISCgpzaXplX2J5dGVzGAUgASgDEhUKDXNlZ21lbnRfY291bnQYBiABKAUSFQoNbWF4X3RpbWVzdGFtcBgHIAEoEhIQCghtYW5pZmVzdBgIIAEoCRImChlsb3dlc3RfbG9jYWxfc3RhcnRfb2Zmc2V0GAogASgDSACIAQFCHAoaX2xvd2VzdF9sb2NhbF9zdGFydF9vZmZzZXRKBAgJEAoibAoPUmVtb3RlTG9nUmVjb3JkEhAKCHRvcGljX2lkGAEgASgJEhQKDHBhcnRpdGlvbl9pZBgCIAEoBRIxCgVzdGF0ZRgDIAEoCzIiLm1pbGVuYS5tZXRhZGF0YS52MS5SZW1vdGVMb2dTdGF0ZSKcAQoTUmVtb3RlU3RvcmFnZVJlY29yZBISCgpzdG9yYWdlX2lkGAEgASgJEhIKCmdlbmVyYXRpb24YAiABKAUSEQoJb3duZXJfdGFnGAMgASgJEhEKCWhlYXJ0YmVhdBgEIAEoCRIaChJwcmV2aW91c19oZWFydGJlYXQYBSABKAkSGwoTaXNfcmV0ZW50aW9uX3BhdXNlZBgGIAEoCCI3ChVSZW1vdGVUb21ic3RvbmVSZWNvcmQSEAoIdG9waWNfaWQYASABKAkSDAoEbmFtZRgCIAEoCSIvChtSZW1vdmVSZW1vdGVUb21ic3RvbmVSZWNvcmQSEAoIdG9waWNfaWQYASABKAliBnByb3RvMw");
 
 /**
  * The committed state of the remote log of one partition, which holds the offsets from `start_offset` to `end_offset`.
@@ -78,11 +78,11 @@ export type RemoteLogState = Message<"milena.metadata.v1.RemoteLogState"> & {
   manifest: string;
 
   /**
-   * Whether tiering is turned off, and `start_offset` has risen to the first offset that any replica then had on its disk.
+   * Lowest local log start offset that any replica has reported since tiering was turned off. Unset while tiering is on.
    *
-   * @generated from field: bool is_trimmed = 9;
+   * @generated from field: optional int64 lowest_local_start_offset = 10;
    */
-  isTrimmed: boolean;
+  lowestLocalStartOffset?: bigint | undefined;
 };
 
 /**
