@@ -182,3 +182,16 @@ describe('the backup of a cluster', () => {
     expect(cluster.uploads('')).toEqual(before);
   });
 });
+
+it('backs a new topic up within seconds, although the previous round has waited for the check of the store', async () => {
+  const config = { 'remote.log.manager.task.interval.ms': '30000', 'remote.log.backup.interval.ms': '300000' };
+  const cluster = await new BackupFixture(config).startWithTopic([1]);
+  await cluster.backUp(1);
+  cluster.kill(1);
+  await cluster.start(1);
+  await cluster.time.advance(100_000);
+  const before = cluster.uploads('metadata').at(-1);
+  await cluster.createPlainTopic('late', 77);
+  await cluster.time.advance(10_000);
+  expect(cluster.uploads('metadata').at(-1)).not.toBe(before);
+});

@@ -77,6 +77,8 @@ export class BackupWriter {
   readonly #uploads = new Map<BackupPart, Upload>();
   readonly #failures = new Map<BackupPart, PartFailures>();
   #isDeletionFailing = false;
+  /** The total duration of the uploads so far. */
+  #uploadsMs = 0;
   /** The image that the replicas and coordinators have applied. */
   #image = emptyImage;
   #metadataChanges = 0;
@@ -129,16 +131,17 @@ export class BackupWriter {
     return this.#nextForcedRound;
   }
 
-  #schedule(lastRoundMs: number): void {
+  /** `uploadsMs` is how long the last round has uploaded, without its wait for the check of the store. */
+  #schedule(uploadsMs: number): void {
     const { platform, signal } = this.context;
     if (signal.aborted) return;
     // A large cluster whose topics change all the time must not be uploading all the time.
-    const delayMs = Math.min(this.#intervalMs, Math.max(CHECK_INTERVAL_MS, 10 * lastRoundMs));
+    const delayMs = Math.min(this.#intervalMs, Math.max(CHECK_INTERVAL_MS, 10 * uploadsMs));
     this.#timer = platform.timers.after(delayMs, () => {
       this.#round = this.#round.then(async () => {
-        const startMs = platform.clock.monotonicMs();
+        const before = this.#uploadsMs;
         await this.#runRound(false);
-        this.#schedule(this.#error === '' ? platform.clock.monotonicMs() - startMs : 0);
+        this.#schedule(this.#error === '' ? this.#uploadsMs - before : 0);
       });
     });
   }
@@ -229,7 +232,9 @@ export class BackupWriter {
       const version = { part, generation, ...image.provenance, position, timeMs: Math.floor(now.wallMs), origin };
       const isContinued = part === 'metadata' || (last?.stamp === stamp && position >= last.position);
       const allowed = isContinued ? success(undefined) : await this.#checkNothingLost(version, round);
+      const startMs = clock.monotonicMs();
       const uploaded = allowed.ok ? await this.#upload(version, content.value) : allowed;
+      this.#uploadsMs += clock.monotonicMs() - startMs;
       if (!uploaded.ok) return uploaded;
       round.verified.push(version);
     }

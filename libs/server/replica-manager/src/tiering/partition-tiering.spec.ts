@@ -216,6 +216,14 @@ describe('retention of a tiered partition', () => {
     expect(replicaOn(brokers, 2).log.isTiered).toBe(false);
   });
 
+  it('keeps its log start offset if a quorum recovery has lost that the topic is tiered', async () => {
+    const brokers = await withUpload(NO_LOCAL_RETENTION);
+    await brokers.configure('remote.storage.enable', 'false');
+    replicaOn(brokers, 1).applyRemoteLog(undefined, brokers.partition);
+    expect(brokers.offsets(1)).toEqual([0, 3, 4]);
+    expect(JSON.stringify(brokers.broker(1).logger)).toContain('the metadata log has no remote log');
+  });
+
   it('deletes nothing on a broker without tiered storage, which reports that', async () => {
     const brokers = await withUpload(NO_LOCAL_RETENTION);
     brokers.kill(2);

@@ -171,9 +171,11 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     const { replica, remoteLog } = this;
     const { log, role } = replica;
     if (role.kind === 'offline' || this.#isClosed) return;
-    // A tiered log whose tiered topic has no remote log shows that the metadata log has lost commits. Its start must stay.
-    if (remoteLog === undefined && (!log.isTiered || replica.settings.tiering !== undefined)) return;
-    const { logStartOffset } = log;
+    if (remoteLog === undefined && !log.isTiered) return;
+    const { logStartOffset, localLogStartOffset } = log;
+    // Only the deletion of a topic removes its remote log, so the metadata log has lost commits. The log start must stay.
+    if (this.committed === undefined && logStartOffset < localLogStartOffset) return this.#warnOfLostCommits();
+    if (remoteLog === undefined && replica.settings.tiering !== undefined) return;
     const applied = replica.onLog(() =>
       remoteLog === undefined ? success(log.tiering.disable()) : this.#adopt(remoteLog),
     );
@@ -211,6 +213,16 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     logger.error(
       'partition is tiered, but this broker lacks remote.log.storage.system.enable=true: it uploads nothing, retains its local segments, and cannot serve remote records',
       { ...topicPartition },
+    );
+  }
+
+  #warnOfLostCommits(): void {
+    const { log, options } = this.replica;
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    options.logger.error(
+      'the first records of the partition are in the object store, but the metadata log has no remote log; set remote.storage.enable=true, and run milena topic rebuild-manifest',
+      { ...options.topicPartition, localLogStart: log.localLogStartOffset },
     );
   }
 
