@@ -125,9 +125,9 @@ export const TIERED_STORAGE_BUGS = [
     replace: 'highest < Infinity',
   }),
   mistake('a replica move after tiering was turned off drops records', {
-    file: 'remote-log-leader.ts',
-    find: 'minOffset(reported, earlier ?? reported)',
-    replace: 'reported',
+    file: 'local-starts.ts',
+    find: '[earlier?.lowest, ...reports.values()]',
+    replace: '[...reports.values()]',
   }),
   mistake('brokers do not prove that they see the same store', {
     file: 'store-history.ts',

@@ -132,9 +132,9 @@ export class LeaderState {
     return followers.map(({ logStartOffset }) => logStartOffset);
   }
 
-  /** Returns the local log start offset of every follower, in or out of the ISR; undefined where it is not reported. */
-  followerLocalLogStartOffsets(): readonly (Offset | undefined)[] {
-    return Array.from(this.#followers.values(), ({ localLogStartOffset }) => localLogStartOffset);
+  /** Returns the local log start offset of every follower by id, in or out of the ISR; undefined if unreported. */
+  followerLocalLogStartOffsets(): Map<number, Offset | undefined> {
+    return new Map(Array.from(this.#followers, ([id, { localLogStartOffset }]) => [id, localLogStartOffset]));
   }
 
   /** Returns the lowest clean offset of all replicas, including those outside the ISR, given the leader's own. */

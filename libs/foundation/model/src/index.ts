@@ -89,4 +89,10 @@ export {
   type SchemaReference,
   type SchemaType,
 } from './schema';
-export { emptyRemoteLog, REMOTE_LOG_VERSION_STEP, hasRemoteRecords, type RemoteLogState } from './remote-log-state';
+export {
+  emptyRemoteLog,
+  REMOTE_LOG_VERSION_STEP,
+  hasRemoteRecords,
+  type RemoteLogState,
+  type ReportedLocalStarts,
+} from './remote-log-state';

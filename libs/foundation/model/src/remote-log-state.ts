@@ -19,11 +19,16 @@ export interface RemoteLogState {
   readonly maxTimestamp: number;
   /** The name of the object that lists the segments, within the partition's prefix; empty if the remote log is empty. */
   readonly manifest: string;
-  /**
-   * The lowest local log start offset that any replica has reported since tiering was turned off. Turning it off drops no
-   * record from this offset on, even if that replica is moved away. Unset while tiering is on.
-   */
-  readonly lowestLocalStart?: Offset;
+  /** Unset while tiering is on. */
+  readonly localStarts?: ReportedLocalStarts;
+}
+
+/** What the replicas of a partition have reported about their disks since its tiering was turned off. */
+export interface ReportedLocalStarts {
+  /** The lowest local log start offset. No later record is dropped, even if its replica is moved away. */
+  readonly lowest: Offset;
+  /** The ids of the replicas of that time that have not reported. Each of them may have had all records. */
+  readonly unreported: readonly number[];
 }
 
 /** How far a restore or a take-over raises the version of a remote log, so that it ranks above the former owner's. */

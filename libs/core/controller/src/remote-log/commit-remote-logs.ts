@@ -83,6 +83,6 @@ function checkCommit(
 
 function isSameState(left: RemoteLogState, right: RemoteLogState): boolean {
   return (Object.keys({ ...left, ...right }) as (keyof RemoteLogState)[]).every(
-    (field) => left[field] === right[field],
+    (field) => JSON.stringify(left[field]) === JSON.stringify(right[field]),
   );
 }

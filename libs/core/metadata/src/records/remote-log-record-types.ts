@@ -83,7 +83,10 @@ export const remoteLogStateOnWire = {
     // Producers choose timestamps, and may exceed the range that `fromWire` accepts.
     maxTimestamp: BigInt(Math.max(-1, Math.min(Math.floor(state.maxTimestamp), Number.MAX_SAFE_INTEGER))),
     manifest: state.manifest,
-    ...(state.lowestLocalStart !== undefined && { lowestLocalStartOffset: BigInt(state.lowestLocalStart) }),
+    ...(state.localStarts !== undefined && {
+      lowestLocalStartOffset: BigInt(state.localStarts.lowest),
+      unreportedReplicas: [...state.localStarts.unreported],
+    }),
   }),
   fromWire(message: MessageShape<typeof RemoteLogStateSchema> | undefined): RemoteLogState {
     if (message === undefined) throw new MalformedInput('the state of the remote log is missing');
@@ -97,7 +100,7 @@ export const remoteLogStateOnWire = {
       maxTimestamp: longFromWire(message.maxTimestamp),
       manifest: message.manifest,
       ...(message.lowestLocalStartOffset !== undefined && {
-        lowestLocalStart: offsetFromWire(message.lowestLocalStartOffset),
+        localStarts: { lowest: offsetFromWire(message.lowestLocalStartOffset), unreported: message.unreportedReplicas },
       }),
     };
   },

@@ -104,27 +104,43 @@ describe('turning tiering off', () => {
     expect(await cluster.readable(2)).toEqual(['a', 'b', 'c']);
   });
 
-  it.each([1, 2])('retains them too if a third replica was down, and broker %d led', async (leader) => {
+  /** Only the store has a, broker 1 has b and c, and the other replicas are tail-only. */
+  async function withLaterReplicas(replicas: readonly number[]): Promise<TieredFixture> {
     const cluster = new TieredFixture({ config: TAIL_ONLY });
-    await cluster.start(2);
-    await cluster.start(3);
+    for (const id of replicas.slice(1)) await cluster.start(id);
     await cluster.startWithTopic([1], ONLY_REMOTE);
     await cluster.writeSegments('a');
     await cluster.time.advance(5_000);
     cluster.setTopicConfig({ 'local.retention.ms': '-2' });
     await cluster.writeSegments('b', 'c');
     await cluster.time.advance(5_000);
-    cluster.controller.reassign(TOPIC.name, [1, 2, 3]);
-    await cluster.time.runUntil(() => cluster.partition.isr.length === 3);
-    cluster.kill(3);
-    cluster.changePartition({ leader, isr: [1, 2] });
+    cluster.controller.reassign(TOPIC.name, replicas);
+    await cluster.time.runUntil(() => cluster.partition.isr.length === replicas.length);
+    return cluster;
+  }
+
+  it.each([1, 3])('drops nothing if broker %d was down, and is removed without having reported', async (down) => {
+    const cluster = await withLaterReplicas([1, 2, 3]);
+    cluster.kill(down);
+    cluster.changePartition({ leader: 2, isr: [2, 4 - down] });
     cluster.setTopicConfig(DISABLED);
     await cluster.time.advance(1_000);
     cluster.controller.reassign(TOPIC.name, [2]);
     await cluster.time.advance(SETTLE_MS);
     expect(cluster.partition.replicas).toEqual([2]);
-    expect(cluster.log.image.remoteLog(TOPIC.id, 0)).toMatchObject({ startOffset: 1, endOffset: 3 });
-    expect(replicaOn(cluster, 2).log.logStartOffset).toBe(1);
+    expect(await cluster.readable(2)).toEqual(['a', 'b', 'c']);
+  });
+
+  it.each([0, 1_000])('drops only what no replica had, if a move follows after %d ms', async (delayMs) => {
+    const cluster = await withLaterReplicas([1, 2]);
+    cluster.changePartition({ leader: 2 });
+    await cluster.time.advance(1_000);
+    cluster.setTopicConfig(DISABLED);
+    await cluster.time.advance(50 + delayMs);
+    cluster.controller.reassign(TOPIC.name, [2]);
+    await cluster.time.advance(SETTLE_MS);
+    expect(cluster.partition.replicas).toEqual([2]);
+    expect(replicaOn(cluster, 2).log.logStartOffset).toBeLessThanOrEqual(1);
   });
 });
 

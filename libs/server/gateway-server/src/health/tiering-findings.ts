@@ -173,7 +173,7 @@ function retainedFindings(reports: readonly StorageReport[]): readonly Finding[]
   return [
     {
       code: 'REMOTE_LOG_RETAINED',
-      problem: `Tiering is turned off for ${partitionsOf(logs.length, topics)}, but the remote log stays and compaction waits, because a replica is down or lacks records that another one had.`,
+      problem: `Tiering is turned off for ${partitionsOf(logs.length, topics)}, but the remote log stays and compaction waits, because a replica is or was down, or lacks records that another one had.`,
       action: `Start all replicas, and let retention delete those records. To give up the ${endOffset - startOffset} offsets of ${topic}-${partition} now, run \`milena topic delete-records ${topic} --partition ${partition} --before-offset ${endOffset}\`.`,
       resources: topics.map(topicName),
     },

@@ -32,11 +32,10 @@ export class Committer {
    */
   async commit(next: RemoteLogState, uploadOffset: Offset | undefined): Promise<AttemptFailure | undefined> {
     const { controller, partition, leaderEpoch, access, platform, taskIntervalMs } = this.context;
-    const { lowestLocalStart } = partition.tiering.committed ?? {};
+    const { localStarts } = partition.tiering.committed ?? {};
     // No manifest has this field, so a state that was derived from one lacks it.
-    const isCarried =
-      lowestLocalStart !== undefined && partition.settings.tiering === undefined && hasRemoteRecords(next);
-    const state = isCarried ? { lowestLocalStart, ...next } : next;
+    const isCarried = localStarts !== undefined && partition.settings.tiering === undefined && hasRemoteRecords(next);
+    const state = isCarried ? { localStarts, ...next } : next;
     const isOpen = (): boolean => !access.signal.aborted && (partition.tiering.committed?.version ?? 0) < state.version;
     while (isOpen()) {
       const result = await controller.commit({ ...access.partition, leaderEpoch, state, uploadOffset });

@@ -3,10 +3,8 @@ import {
   failure,
   hasRemoteRecords,
   maxOffset,
-  minOffset,
   success,
   topicPartitionName,
-  ZERO_OFFSET,
   type Offset,
   type RemoteLogState,
   type Result,
@@ -21,6 +19,7 @@ import { BacklogAge } from './backlog-age';
 import { Committer } from './committer';
 import { GarbageCollector } from './garbage-collector';
 import type { BrokerContext, LeaderContext } from './leader-context';
+import { highestLocalStart, withReports } from './local-starts';
 import { localRetentionReason } from './local-retention-reason';
 import { ManifestCache, type SegmentTotals } from './manifest-cache';
 import { rebuildManifest } from './rebuild-manifest';
@@ -215,7 +214,7 @@ export class RemoteLogLeader {
     const { platform, taskIntervalMs } = this.#context;
     const waitedMs = platform.clock.monotonicMs() - (this.#turnedOffMs ?? Infinity);
     if (committed === undefined || !hasRemoteRecords(committed) || waitedMs < 2 * taskIntervalMs) return undefined;
-    return { from: committed.startOffset, before: finalLocalStarts?.highest ?? committed.endOffset };
+    return { from: committed.startOffset, before: highestLocalStart(finalLocalStarts) ?? committed.endOffset };
   }
 
   /**
@@ -326,16 +325,15 @@ export class RemoteLogLeader {
    */
   #stateAfterRetention(state: RemoteLogState): RemoteLogState | undefined {
     const { tiering, log, settings } = this.partition;
-    const { lowest: reported, highest = Infinity } = tiering.finalLocalStarts ?? {};
-    const { lowestLocalStart: earlier } = state;
-    const lowest = reported === undefined ? earlier : minOffset(reported, earlier ?? reported);
-    const lowestLocalStart = settings.tiering === undefined ? lowest : undefined;
+    const reports = settings.tiering === undefined ? tiering.finalLocalStarts : undefined;
+    const localStarts = reports && withReports(state.localStarts, reports);
     const retainedFrom = this.#startAfter(state, this.#context.mayApplyRetention() ? log.config : NO_LIMITS);
-    const start = highest < Infinity ? maxOffset(lowestLocalStart ?? ZERO_OFFSET, retainedFrom) : retainedFrom;
+    const start = localStarts?.unreported.length === 0 ? maxOffset(localStarts.lowest, retainedFrom) : retainedFrom;
+    const highest = (reports && highestLocalStart(reports)) ?? Infinity;
     if (highest <= start) return emptyRemoteLog(state.version + 1, start);
-    if (start === state.startOffset && lowestLocalStart === earlier) return undefined;
-    const { lowestLocalStart: _earlier, ...next } = stateWithStart(state, this.#manifests.ranges(state), start);
-    return lowestLocalStart !== undefined && hasRemoteRecords(next) ? { ...next, lowestLocalStart } : next;
+    if (start === state.startOffset && localStarts === state.localStarts) return undefined;
+    const { localStarts: _earlier, ...next } = stateWithStart(state, this.#manifests.ranges(state), start);
+    return localStarts !== undefined && hasRemoteRecords(next) ? { ...next, localStarts } : next;
   }
 
   /** Returns the log start offset after a retention with these limits. */

@@ -92,20 +92,10 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     return isTurnedOff && this.agreesWithRemoteLog ? this.replica.log.localLogStartOffset : undefined;
   }
 
-  /**
-   * The lowest `finalLocalStart` that this leader knows of any replica, and the highest one if it knows all of them.
-   * Undefined if it knows none.
-   */
-  get finalLocalStarts(): { readonly lowest: Offset; readonly highest: Offset | undefined } | undefined {
-    const { leaderState } = this.replica;
-    if (leaderState === undefined) return undefined;
-    const starts = [this.finalLocalStart, ...leaderState.followerLocalLogStartOffsets()];
-    const known = starts.filter((start) => start !== undefined);
-    if (known.length === 0) return undefined;
-    return {
-      lowest: known.reduce((left, right) => minOffset(left, right)),
-      highest: known.length === starts.length ? known.reduce((left, right) => maxOffset(left, right)) : undefined,
-    };
+  /** The `finalLocalStart` of each replica by broker id, as far as this leader knows it. Empty on a follower. */
+  get finalLocalStarts(): ReadonlyMap<number, Offset | undefined> {
+    const { leaderState, options } = this.replica;
+    return leaderState?.followerLocalLogStartOffsets().set(options.nodeId, this.finalLocalStart) ?? new Map();
   }
 
   /** Undefined unless the replica waits for the store, in order to restart its log or to restore its state. */

@@ -51,7 +51,7 @@ export class TieringCheckers {
     return found.remote.history;
   }
 
-  /** Returns the lowest offset that a replica has had on its disk since tiering was last turned off. */
+  /** Returns the lowest offset that a replica may have had on its disk since tiering was last turned off. */
   lowestLocalStart(remote: CommittedRemoteLog): number {
     return this.#turnedOff.get(remote) ?? Infinity;
   }
@@ -108,6 +108,9 @@ export class TieringCheckers {
         remote.committed(remoteLog, { leaderEpoch, isTiered });
       }
       if (!isTiered && isEnabled(before, topic)) this.#turnedOff.set(remote, Infinity);
+      // A replica that is removed before the leader has heard from it may have had all records.
+      const isRemoved = was?.replicas.some((id) => !state.replicas.includes(id)) === true;
+      if (!isTiered && isRemoved) this.#turnedOff.set(remote, 0);
     }
   }
 
