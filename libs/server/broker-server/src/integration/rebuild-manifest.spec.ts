@@ -97,6 +97,24 @@ describe('rebuilding a manifest', () => {
     await cluster.time.advance(SETTLE_MS);
     expect(await cluster.readable(1)).toEqual(VALUES);
   });
+
+  it('brings the records back after a quorum recovery has lost that the topic is tiered', async () => {
+    const { cluster } = await uploaded();
+    await restartWithout(cluster, [], () => {
+      const topicId = TOPIC.id;
+      cluster.log.append([
+        { type: 'RemoveTopicRecord', topicId },
+        { type: 'RemoveRemoteTombstoneRecord', topicId },
+      ]);
+      cluster.createTopic([1]);
+    });
+    expect((await cluster.fetched(1, 0)).error).not.toMatch(/NONE|OFFSET_OUT_OF_RANGE/);
+    cluster.setTopicConfig({ 'remote.storage.enable': 'true' });
+    await cluster.time.advance(SETTLE_MS);
+    expect(await rebuild(cluster)).toMatchObject({ value: { state: { startOffset: 0, endOffset: 6 } } });
+    await cluster.time.advance(SETTLE_MS);
+    expect(await cluster.readable(1)).toEqual(VALUES);
+  });
 });
 
 describe('an uploaded segment that the metadata log does not have', () => {

@@ -127,6 +127,7 @@ function corruptFindings(reports: readonly StorageReport[]): readonly Finding[] 
     action:
       '`milena topic describe TOPIC` names the objects. `milena topic rebuild-manifest TOPIC` replaces a manifest or a page. ' +
       'Put other objects back from a copy of the bucket, and check that no lifecycle rule deletes objects. ' +
+      'Until then, remove no replica of these topics: its disk may have the last copy. ' +
       'To give up their records and all older ones, use `milena topic delete-records`.',
     resources,
   }));

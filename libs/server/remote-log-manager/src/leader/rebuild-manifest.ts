@@ -38,6 +38,11 @@ export async function rebuildManifest(
       ? await hasSegments(access, state, { from: state.startOffset, to: state.endOffset })
       : success(true);
   if (!isIntact.ok) return failure('KAFKA_STORAGE_ERROR', isIntact.error.message);
+  if (state === undefined && hasGap)
+    return failure(
+      'POLICY_VIOLATION',
+      ownership.lastError?.message ?? 'The remote log is not created yet. Repeat the command.',
+    );
   if (state === undefined || (isIntact.value && !hasGap)) return success({ isNeeded: false, state });
   const chain = await findSegments(context, state, garbage.queuedKeys);
   if (!chain.ok) return chain;
@@ -106,7 +111,7 @@ function missingSegmentFailure({ partition: { log } }: LeaderContext, intactFrom
   const remedy =
     localLogStartOffset < intactFrom
       ? `. The leader's disk has the offsets from ${localLogStartOffset} on, and retains them. Turning tiered storage off and on uploads them again, but DELETES the records before LOCAL FROM in EVERY partition of the topic; see \`milena topic describe\`.`
-      : ', or give up the records before that offset with `milena topic delete-records`, and repeat the command.';
+      : ", and repeat the command. If a follower's disk still has those records, elect that replica. Otherwise give up the records before that offset with `milena topic delete-records`.";
   return failure('CORRUPT_MESSAGE', problem + remedy);
 }
 

@@ -246,7 +246,10 @@ export class RemoteLogLeader {
   }
 
   #isUploadDue(): boolean {
-    return this.#mayUseStore && this.partition.tiering.uploadBlocker === undefined;
+    const { uploadBlocker, committed, hasGap } = this.partition.tiering;
+    // The first step of an upload commits an empty remote log, which a rebuilt manifest needs to close a gap.
+    const needsFirstCommit = uploadBlocker === 'local-corruption' && hasGap && committed === undefined;
+    return this.#mayUseStore && (uploadBlocker === undefined || needsFirstCommit);
   }
 
   #isCleanupDue(): boolean {
