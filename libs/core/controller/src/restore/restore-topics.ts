@@ -106,7 +106,8 @@ function topicError(image: MetadataImage, topic: RestorableTopic): string | unde
   const { topicId, partitionCount, leaderEpoch, remoteLogs } = topic;
   if (topicId === ZERO_UUID || topicId === METADATA_TOPIC_ID || image.topicById(topicId) !== undefined)
     return `its id ${topicId} is in use`;
-  if (image.remoteTombstones.has(topicId)) return 'it was deleted from this cluster, which is deleting its objects';
+  if (image.remoteTombstones.has(topicId))
+    return 'it was deleted from this cluster, and the brokers have not finished with that yet';
   for (const [index, state] of remoteLogs) {
     const reason = index < partitionCount ? malformedStateError({ state, leaderEpoch }) : 'it does not exist';
     if (reason !== undefined) return `the remote log of partition ${index} is invalid: ${reason}`;

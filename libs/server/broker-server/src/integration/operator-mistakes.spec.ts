@@ -129,6 +129,11 @@ describe('turning tiering off', () => {
     await cluster.time.advance(SETTLE_MS);
     expect(cluster.partition.replicas).toEqual([2]);
     expect(await cluster.readable(2)).toEqual(['a', 'b', 'c']);
+    // The broker returns as a new replica, whose report says nothing about the removed one.
+    await cluster.start(down);
+    cluster.controller.reassign(TOPIC.name, [2, down]);
+    await cluster.time.advance(SETTLE_MS);
+    expect(await cluster.readable(2)).toEqual(['a', 'b', 'c']);
   });
 
   it.each([0, 1_000])('drops only what no replica had, if a move follows after %d ms', async (delayMs) => {

@@ -290,3 +290,35 @@ describe('retention after a restore', () => {
     },
   );
 });
+
+describe('a restore', () => {
+  it('brings back a remote log that has stayed after tiering was turned off', async () => {
+    const source = new BackupFixture();
+    await source.startWithTopic([1, 2], { 'local.retention.ms': '1' });
+    await source.writeSegments('a', 'b');
+    await source.time.advance(SETTLE_MS);
+    source.kill(2);
+    source.setTopicConfig({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' });
+    await source.backUp(1);
+    const cluster = await source.successor();
+    await cluster.start(2);
+    const { error, warnings } = await cluster.restore({ takeOver: true });
+    expect({ error, warnings }).toEqual({ error: undefined, warnings: expect.stringContaining('restored as tiered') });
+    expect(await cluster.readable(cluster.partition.leader)).toEqual(['a', 'b']);
+  });
+
+  it('is not complete if another restore has taken the store over meanwhile', async () => {
+    const cluster = await (await twins()).original.successor();
+    const { objects } = cluster.objectService;
+    const url = `${STORE_URL}/owner.json`;
+    const foreign = objects.get(url)!;
+    const append = cluster.log.append.bind(cluster.log);
+    cluster.log.append = (records) => {
+      if (records.some(({ type }) => type === 'TopicRecord')) objects.set(url, foreign);
+      return append(records);
+    };
+    const { error } = await cluster.restore({ takeOver: true });
+    expect(error?.message).toContain('Another cluster has taken');
+    expect(cluster.log.image.restore?.isComplete).toBe(false);
+  });
+});

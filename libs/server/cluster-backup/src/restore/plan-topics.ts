@@ -1,6 +1,6 @@
 import { layeredServerConfig, resolveTopicConfig } from '@milena/config-schema';
 import { isInternalTopic } from '@milena/metadata';
-import { failure, success, type Result } from '@milena/model';
+import { failure, hasRemoteRecords, success, type Result } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
 import { TOPIC_DEFAULTS, topicDefaults, type BackupTopic, type MetadataBackup } from '../format/metadata-entries';
 import { listPartitions } from './list-partitions';
@@ -34,6 +34,7 @@ export async function planTopics(pass: RestorePass, backup: MetadataBackup): Pro
   const topics: PlannedTopic[] = [];
   const conflicts: string[] = [];
   const untiered: string[] = [];
+  const retained: string[] = [];
   const slicer = new TimeSlicer(pass.platform);
   for (const topic of backup.topics.values()) {
     const { name, id } = topic;
@@ -46,11 +47,19 @@ export async function planTopics(pass: RestorePass, backup: MetadataBackup): Pro
     }
     if (existing !== undefined && existing.id !== id) conflicts.push(name);
     const configs = restorableConfig(backup.config({ type: 'TOPIC', name }));
-    const isTiered = resolveTopicConfig(configs, server).boolean('remote.storage.enable');
+    const isEnabled = resolveTopicConfig(configs, server).boolean('remote.storage.enable');
+    const isRetained = !isEnabled && withObjects.value.has(id) && [...topic.remoteLogs.values()].some(hasRemoteRecords);
+    if (isRetained) {
+      retained.push(name);
+      configs.set('remote.storage.enable', 'true');
+      if (configs.has('cleanup.policy'))
+        configs.set('cleanup.policy', withoutCompaction(configs.get('cleanup.policy')));
+    }
+    const isTiered = isEnabled || isRetained;
     for (const [key, text] of inherited) {
       // A tiered topic does not inherit compaction.
       const isPolicy = isTiered && key === 'cleanup.policy';
-      if (!configs.has(key)) configs.set(key, isPolicy ? (/delete/.exec(text)?.[0] ?? '') : text);
+      if (!configs.has(key)) configs.set(key, isPolicy ? withoutCompaction(text) : text);
     }
     if (isTiered && request.unlimitedRetention) configs.set('retention.ms', '-1').set('retention.bytes', '-1');
     const listed = withObjects.value.get(id) ?? [];
@@ -70,8 +79,16 @@ export async function planTopics(pass: RestorePass, backup: MetadataBackup): Pro
     inherited.map(([key, text]) => `${key}=${text}`),
     "The source's brokers had other topic defaults than this cluster's. Each topic that inherited one gets it as its own config",
   );
+  report.warnAbout(
+    retained,
+    'Tiering was turned off for these topics, but their remote logs had stayed. They are restored as tiered, without compaction',
+  );
   warnOfOtherObjects(pass, backup, { topicIds: [...withObjects.value.keys()], untiered });
   return success(topics.sort((left, right) => (left.name < right.name ? -1 : 1)));
+}
+
+function withoutCompaction(cleanupPolicy = ''): string {
+  return cleanupPolicy.includes('delete') ? 'delete' : '';
 }
 
 function warnOfOtherObjects(

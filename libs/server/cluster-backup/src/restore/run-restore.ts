@@ -84,7 +84,7 @@ async function runPass(pass: RestorePass): Promise<Result<Summary>> {
   if (!restored.ok) return restored;
   const users = await restoreUsers(pass, metadata);
   if (!users.ok) return users;
-  const completed = pass.isDryRun ? success(null) : await updateState(pass, backup, true);
+  const completed = pass.isDryRun ? success(null) : await complete(pass, backup);
   if (!completed.ok) return completed;
   return success({
     sourceUrl: pass.source.url,
@@ -131,6 +131,18 @@ async function begin(pass: RestorePass, backup: LoadedBackup): Promise<Result<Lo
   const last = await loadBackup(pass);
   const stillTolerated = checkDataLoss(pass);
   return stillTolerated.ok ? last : stillTolerated;
+}
+
+async function complete(pass: RestorePass, backup: LoadedBackup): Promise<Result<null>> {
+  const { request, ownership, store } = pass;
+  // Two restores of one source both find it stopped, and the later take-over wins.
+  const isOwner = !request.takeOver || (await ownership.checkAfterWait());
+  if (!isOwner && ['foreign-owner', 'awaiting-restore'].includes(ownership.state))
+    return failure(
+      'POLICY_VIOLATION',
+      `Another cluster has taken ${store.url} over during this restore. Stop one of the two.`,
+    );
+  return updateState(pass, backup, true);
 }
 
 function checkDataLoss({ isDryRun, request, report }: RestorePass): Result<void> {

@@ -1,4 +1,4 @@
-import { maxOffset, minOffset, type Offset, type ReportedLocalStarts } from '@milena/model';
+import { maxOffset, minOffset, ZERO_OFFSET, type Offset, type ReportedLocalStarts } from '@milena/model';
 
 /** The first offset on the disk of each replica, by broker id; undefined for a replica that has not reported it. */
 type Reports = ReadonlyMap<number, Offset | undefined>;
@@ -10,7 +10,9 @@ export function withReports(
 ): ReportedLocalStarts | undefined {
   const starts = [earlier?.lowest, ...reports.values()].filter((start) => start !== undefined);
   if (starts.length === 0) return undefined;
-  const lowest = starts.reduce((left, right) => minOffset(left, right));
+  // A replica that was removed without a report may have had all records. A later one on its broker is another replica.
+  const isUnknown = reports.size > 0 && earlier?.unreported.some((id) => !reports.has(id)) === true;
+  const lowest = isUnknown ? ZERO_OFFSET : starts.reduce((left, right) => minOffset(left, right));
   const unreported = (earlier?.unreported ?? [...reports.keys()]).filter((id) => reports.get(id) === undefined);
   return lowest === earlier?.lowest && unreported.length === earlier.unreported.length
     ? earlier
