@@ -99,7 +99,7 @@ export class PartitionAssignment {
     this.#leaderChanges = [];
     const added = together(() => this.#updateHosted(delta, image));
     // A new topic may have the name of a deleted one, and so its directories.
-    yield* this.#deleteRemovedLogs();
+    yield* this.#deleteRemovedLogs(image);
     // At startup the logs are open already, and a checkpoint between two steps would omit high watermarks.
     const stepSize = this.#isFirst ? added.length : LOGS_PER_STEP;
     for (let first = 0; first < added.length; first += stepSize) {
@@ -193,10 +193,12 @@ export class PartitionAssignment {
     if (before.leaderEpoch !== state.leaderEpoch) this.#leaderChanges.push(partition);
   }
 
-  *#deleteRemovedLogs(): Steps {
+  *#deleteRemovedLogs(image: MetadataImage): Steps {
     const deleteLogs = (partitions: readonly Partition[]): void => {
-      for (const { directory, topicPartition, settings } of partitions)
-        this.#removeLog(directory, topicPartition, 'delete', settings.fileDeleteDelayMs);
+      for (const { directory, topicId, topicPartition, settings, tiering } of partitions) {
+        const isNeeded = image.topicById(topicId) && tiering.mayHaveLastCopy();
+        this.#removeLog(directory, topicPartition, 'delete', { delayMs: settings.fileDeleteDelayMs, isNeeded });
+      }
     };
     try {
       while (this.#removed.length > LOGS_PER_STEP) {
@@ -360,7 +362,10 @@ export class PartitionAssignment {
     { logs, failure }: BrokerDirectory,
     topicPartition: TopicPartition,
     how: 'delete' | 'stray',
-    deleteDelayMs?: number,
+    {
+      delayMs,
+      isNeeded,
+    }: { readonly delayMs?: number | undefined; readonly isNeeded?: Promise<boolean> | undefined } = {},
   ): void {
     if (failure !== undefined) return;
     const { logger } = this.options;
@@ -369,7 +374,8 @@ export class PartitionAssignment {
       partition: name,
       how,
     });
-    const retired = how === 'delete' ? logs.delete(topicPartition, deleteDelayMs) : logs.isolateStray(topicPartition);
+    const retired =
+      how === 'delete' ? logs.delete(topicPartition, delayMs, isNeeded) : logs.isolateStray(topicPartition);
     retired.catch((error: unknown) => {
       logger.error('failed to remove partition directory; continuing, and its files stay on disk', {
         partition: name,

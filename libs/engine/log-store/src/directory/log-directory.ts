@@ -277,10 +277,19 @@ export class LogDirectory {
 
   /**
    * Takes a partition out of use and renames its directory to `.<id>-delete`. The files are deleted after `delayMs`.
+   * If `isNeeded` resolves to true, the directory becomes a stray one instead.
    */
-  async delete(topicPartition: TopicPartition, delayMs?: number): Promise<void> {
+  async delete(topicPartition: TopicPartition, delayMs?: number, isNeeded?: Promise<boolean>): Promise<void> {
+    const { disk } = this.options;
     const dir = await this.#retire(topicPartition, 'delete');
-    if (dir !== undefined) this.#removeLater(dir, delayMs);
+    if (dir === undefined) return;
+    if (isNeeded === undefined || !(await isNeeded) || this.#isClosed) return this.#removeLater(dir, delayMs);
+    const name = this.#retiredName(topicPartition, 'stray');
+    disk.rename(dir, `${this.path}/${name}`);
+    this.loaded.retired.add(name);
+    this.#strays.add(name);
+    this.checkpointSoon();
+    await disk.fsyncDirectory(this.path);
   }
 
   /**

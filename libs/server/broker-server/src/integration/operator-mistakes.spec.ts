@@ -180,6 +180,20 @@ describe('a new replica', () => {
   });
 });
 
+describe('a replica that is moved away', () => {
+  it.each([true, false])('stays as a stray directory only if the store has lost its records: %s', async (isLost) => {
+    const cluster = new TieredFixture();
+    await cluster.startWithTopic([1, 2]);
+    await cluster.writeSegments('a', 'b');
+    await cluster.time.advance(5_000);
+    if (isLost) cluster.objectService.objects.delete(`${STORE_URL}/${cluster.topicKeys('log')[0]}`);
+    const { logs } = replicaOn(cluster, 2).directory;
+    cluster.controller.reassign(TOPIC.name, [1]);
+    await cluster.time.advance(SETTLE_MS);
+    expect(logs.strays()).toHaveLength(Number(isLost));
+  });
+});
+
 describe('brokers with different stores', () => {
   it.each([1, 2])('delete no segment until the typo on broker %d is corrected', async (mistyped) => {
     const cluster = new TieredFixture();

@@ -303,6 +303,22 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     }
   }
 
+  /**
+   * Resolves to whether the store may lack uploaded records of this replica, which is being removed. The other replicas
+   * may start later. Undefined if the replica has no uploaded record.
+   */
+  mayHaveLastCopy(): Promise<boolean> | undefined {
+    const { log, options } = this.replica;
+    const end = minOffset(this.remoteLog?.endOffset ?? ZERO_OFFSET, log.logEndOffset);
+    if (end <= log.localLogStartOffset || options.remoteLogs === undefined) return undefined;
+    return this.#isStoredBelow(end).then((isStored) => {
+      const message =
+        'failed to find the records of a removed replica in the object store; retaining it as a stray directory';
+      if (!isStored) options.logger.warn(message, { ...options.topicPartition });
+      return !isStored;
+    });
+  }
+
   /** A commit does not prove that an object still exists: a lifecycle rule or an interrupted copy may have lost it. */
   async #isStoredBelow(to: Offset): Promise<boolean> {
     const { remoteLog } = this;
