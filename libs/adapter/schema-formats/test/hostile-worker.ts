@@ -1,6 +1,6 @@
 // A worker whose only format does what the text of a schema or payload says.
 import { threadId } from 'node:worker_threads';
-import { failure, success } from '@milena/model';
+import { failure, success, verbatimForms } from '@milena/model';
 import type { SchemaFormat } from '../src/schema-format';
 import { serveFormats } from '../src/worker/serve-formats';
 
@@ -27,7 +27,7 @@ const format: SchemaFormat<string> = {
     parseCount += 1;
     return text === 'invalid' ? failure('INVALID_REQUEST', 'Invalid schema.') : success(text);
   },
-  forms: (text) => ({ canonical: obey(text), normalized: String(parseCount) }),
+  forms: (text) => ({ ...verbatimForms(''), canonical: obey(text), normalized: String(parseCount) }),
   compare: ({ reader, writer }) =>
     Array.from({ length: reader === 'many' ? 1_000 : 1 }, () => ({ kind: reader, path: writer, description: writer })),
   serialize: obey,

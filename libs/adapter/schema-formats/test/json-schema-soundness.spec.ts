@@ -1,4 +1,5 @@
 import { createSeededRandom } from '@milena/platform/testing';
+import { jsonSchemaIncompatibilities } from '@milena/schemas';
 import Ajv from 'ajv';
 import Ajv2020 from 'ajv/dist/2020';
 import { jsonSchemaFormat } from '../src/json/json-schema-format';
@@ -44,7 +45,8 @@ it.each([7, 2020] as const)(
         [before, after],
         [after, before],
       ] as const) {
-        const isCompatible = jsonSchemaFormat.compare({ reader: reader.parsed, writer: writer.parsed }).length === 0;
+        const isCompatible =
+          jsonSchemaIncompatibilities({ reader: reader.parsed.schema, writer: writer.parsed.schema }).length === 0;
         const written = values.filter((value) => writer.isValid(value));
         const lost = written.findIndex((value) => !reader.isValid(value));
         if (isCompatible && lost !== -1)

@@ -49,6 +49,8 @@ export {
   type ConfigUpdate,
   type SubjectSettings,
 } from './state/subject-settings';
+export { compareJsonSchemas } from './compatibility/json/compare-json-schemas';
+export type { WrittenJsonSchema } from './compatibility/json/written-shapes';
 export { JsonNumber } from './compatibility/json/json-number';
 export {
   ANYTHING,

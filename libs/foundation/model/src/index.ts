@@ -85,6 +85,8 @@ export {
   type Incompatibility,
   type ResolvedSchema,
   type SchemaForms,
+  type SchemaKeys,
+  verbatimForms,
   type SchemaImport,
   type SchemaReference,
   type SchemaType,

@@ -36,6 +36,22 @@ export interface SchemaForms {
   readonly canonical: string;
   /** The text that a registry stores with `normalize=true`, in which insignificant order is removed too. */
   readonly normalized: string;
+  readonly keys: SchemaKeys;
+}
+
+/** Strings that are equal for schemas that may share an id. Such schemas give each Protobuf message the same index. */
+export interface SchemaKeys {
+  /** Ignores only what changes when a client or another registry prints the schema again. */
+  readonly asWritten: string;
+  /** Also ignores the order that normalization removes. */
+  readonly sorted: string;
+  /** The `sorted` key of the normalized text. It differs if normalization changes the index of a message. */
+  readonly normalized: string;
+}
+
+/** Returns the forms of a schema whose text is stored and compared as it is. */
+export function verbatimForms(text: string): SchemaForms {
+  return { canonical: text, normalized: text, keys: { asWritten: text, sorted: text, normalized: text } };
 }
 
 /** One reason why a reader's schema cannot read data that was written with a writer's schema. */
@@ -46,6 +62,8 @@ export interface Incompatibility {
   readonly path: string;
   /** A sentence that names the field or type, and calls the two schemas "the reader" and "the writer". */
   readonly description: string;
+  /** Set if Confluent's registry accepts the change, so that only the strict check rejects it. */
+  readonly isStrict?: true;
 }
 
 /** A record's key or value, decoded with its schema. */

@@ -40,6 +40,7 @@ export function createRegistryServer({ security, platform, metadata, client }: R
       memoryBytesMax: server.number('schema.registry.parser.memory.max.bytes'),
     }),
     defaultLevel: server.string('schema.registry.compatibility.level') as CompatibilityLevel,
+    isStrict: server.boolean('schema.registry.compatibility.strict'),
     openLog: (consumer) => new TopicSchemaLog(topic, consumer),
     access: (caller, api) =>
       metadata.hasCaughtUp() ? success(authorizer.access(metadata.image(), caller, api)) : NOT_CAUGHT_UP,

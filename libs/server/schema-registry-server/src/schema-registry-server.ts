@@ -31,6 +31,8 @@ export interface SchemaRegistryServerOptions extends RegistryStoreOptions {
   readonly engine: SchemaEngine;
   /** The compatibility level that applies while no global level is set. */
   readonly defaultLevel: CompatibilityLevel;
+  /** Whether to reject the changes that Confluent's registry accepts, but that a reader may fail on. Default: false. */
+  readonly isStrict?: boolean;
   /** Returns the caller's current authorization. It must fail while the node may lack some of the cluster's ACLs. */
   readonly access: (caller: RegistryCaller, api: string) => Result<Access>;
   /** Returns the id of the Kafka cluster; undefined until it is known. */
@@ -45,9 +47,9 @@ export class SchemaRegistryServer {
   readonly #context: RegistryContext;
 
   constructor(private readonly options: SchemaRegistryServerOptions) {
-    const { platform, engine, defaultLevel, clusterId } = options;
+    const { platform, engine, defaultLevel, isStrict = false, clusterId } = options;
     const store = new RegistryStore(options);
-    this.#context = { platform, engine, defaultLevel, store, normalizedFingerprints: new WeakMap() };
+    this.#context = { platform, engine, defaultLevel, isStrict, store, storedKeys: new WeakMap() };
     this.operations = {
       listSubjects: this.#operation('ListSubjects', listSubjects),
       listVersions: this.#operation('ListVersions', listVersions),

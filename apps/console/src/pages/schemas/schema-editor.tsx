@@ -68,7 +68,8 @@ export function SchemaEditor({ subject, draft, onChange }: SchemaEditorProps): R
 
 function Verdict({ response }: { readonly response: CheckCompatibilityResponse }): ReactNode {
   const level = CompatibilityLevel[response.compatibilityLevel];
-  if (response.compatible === true) {
+  const { compatible = false, reasons, warnings } = response;
+  if (compatible && warnings.length === 0) {
     return (
       <Notice tone="success" title="Compatible">
         The schema satisfies the level {level}.
@@ -76,9 +77,12 @@ function Verdict({ response }: { readonly response: CheckCompatibilityResponse }
     );
   }
   return (
-    <Notice tone="danger" title={`Incompatible at level ${level}`}>
+    <Notice
+      tone={compatible ? 'warning' : 'danger'}
+      title={compatible ? `Compatible at level ${level}, but a reader may fail` : `Incompatible at level ${level}`}
+    >
       <ul className="reasons">
-        {response.reasons.map((reason, index) => (
+        {[...reasons, ...warnings].map((reason, index) => (
           <li key={index}>{reason}</li>
         ))}
       </ul>

@@ -1,6 +1,7 @@
 import { idIn, keyValues, printable, type GatewayOptions } from '@milena/cli-runtime';
 import { printMessage, printMessages } from '@milena/cli-runtime/gateway';
 import { SchemaService, SubjectVersionSchema, type RegisterSchemaResponse } from '@milena/proto/admin/schema';
+import { printWarnings } from '../print-warnings';
 import { mentions, readSchema, readText, type Reference, type SchemaFileOptions } from './schema-file';
 import { VERSION_COLUMNS } from './schema-output';
 import { withRegistry } from './with-registry';
@@ -38,6 +39,7 @@ export async function registerSchema(subject: string, file: string, options: Reg
         normalize,
       });
       if (output === 'table') process.stdout.write(outcomeText(registered, false));
+      printWarnings(registered.warnings);
       known.push({ name: referenced.name, subject: name, version: registered.version?.version ?? 1 });
     }
     // References are part of a schema's identity, and serializers list only the direct ones.
@@ -53,6 +55,7 @@ export async function registerSchema(subject: string, file: string, options: Reg
   });
   if (output === 'table') process.stdout.write(outcomeText(response, dryRun));
   else await printMessage(output, SchemaService.method.registerSchema.output, response);
+  printWarnings(response.warnings);
 }
 
 function outcomeText({ version, created }: RegisterSchemaResponse, isDryRun: boolean): string {

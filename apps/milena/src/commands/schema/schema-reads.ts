@@ -16,6 +16,7 @@ import {
 } from '@milena/proto/admin/schema';
 import type { ListOptions } from '../list-options';
 import { listRows } from '../list-rows';
+import { printWarnings } from '../print-warnings';
 import { readSchema, type SchemaFileOptions } from './schema-file';
 import { printSchemaText, VERSION_COLUMNS } from './schema-output';
 import { levelText, modeText } from './subject-config';
@@ -120,6 +121,7 @@ export async function checkSchema(
   if (options.output !== 'table') await printMessage(options.output, method.checkCompatibility.output, response);
   else if (compatible) process.stdout.write(`${verdict}.\n`);
   else process.stdout.write(`${verdict}:\n${reasons.map((reason) => `- ${printable(reason)}\n`).join('')}`);
+  printWarnings(response.warnings);
   if (!compatible) process.exitCode = 1;
 }
 

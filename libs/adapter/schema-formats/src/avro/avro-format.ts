@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { failure, success, type ErrorName, type Result } from '@milena/model';
 import type { PayloadOptions } from '@milena/platform';
-import { compareAvro, type AvroType } from '@milena/schemas';
+import { compareAvro, fingerprint, type AvroType } from '@milena/schemas';
 import type { SchemaFormat } from '../schema-format';
 import { parseJson } from './avro-json';
 import { checkDefaults } from './check-defaults';
@@ -46,9 +46,13 @@ export const avroFormat: SchemaFormat<AvroSchema> = {
     // Other registries store schemas with invalid defaults. Those stay readable, but no new one is accepted.
     const checked = attempt('INVALID_REQUEST', 'Invalid Avro schema', () => checkDefaults(type, new Set(imported)));
     if (!checked.ok) throw new MalformedInput(checked.error.message);
+    const canonical = printSchema(type, { imported, isSorted: false });
+    const normalized = printSchema(type, { imported, isSorted: true });
+    // Karapace sorts the keys of JSON objects when it stores a schema. A fingerprint ignores their order.
     return {
-      canonical: printSchema(type, { imported, isSorted: false }),
-      normalized: printSchema(type, { imported, isSorted: true }),
+      canonical,
+      normalized,
+      keys: { asWritten: fingerprint(canonical) + normalized, sorted: normalized, normalized },
     };
   },
 

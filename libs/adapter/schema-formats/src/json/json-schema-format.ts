@@ -1,14 +1,13 @@
 import { isUtf8 } from 'node:buffer';
 import { failure, success, type ErrorName, type Result, type SchemaForms } from '@milena/model';
-import { jsonSchemaIncompatibilities, jsonText, jsonViolation, type JsonSchema } from '@milena/schemas';
+import { compareJsonSchemas, jsonText, jsonViolation, type WrittenJsonSchema } from '@milena/schemas';
 import type { SchemaFormat } from '../schema-format';
 import { MetaSchemas } from './drafts';
 import { InvalidJson, parseJson } from './parse-json';
 import { readSchema } from './read-schema';
 import { SchemaReferences } from './schema-references';
 
-interface ParsedJsonSchema {
-  readonly schema: JsonSchema;
+interface ParsedJsonSchema extends WrittenJsonSchema {
   readonly forms: SchemaForms;
 }
 
@@ -29,12 +28,15 @@ function createJsonSchemaFormat(): SchemaFormat<ParsedJsonSchema> {
       attempt('INVALID_REQUEST', () => {
         const references = new SchemaReferences(resolved);
         const { value } = references.root;
-        const forms = { canonical: jsonText(value, 'verbatim'), normalized: jsonText(value, 'sorted') };
-        return { schema: readSchema(references, metaSchemas), forms };
+        // Clients and other registries sort keys, and print numbers in their own way: Java prints 1e-07 as 1E-7.
+        const key = jsonText(value, 'comparable');
+        const keys = { asWritten: key, sorted: key, normalized: key };
+        const forms = { canonical: jsonText(value, 'verbatim'), normalized: jsonText(value, 'sorted'), keys };
+        return { ...readSchema(references, metaSchemas), forms };
       }),
     forms: ({ forms }) => forms,
     serialize: ({ forms }) => forms.canonical,
-    compare: ({ reader, writer }) => jsonSchemaIncompatibilities({ reader: reader.schema, writer: writer.schema }),
+    compare: compareJsonSchemas,
     // Confluent's serializers do not validate by default, so a payload that violates its schema is still shown.
     decode: (_schema, payload) =>
       attempt('INVALID_RECORD', () => {

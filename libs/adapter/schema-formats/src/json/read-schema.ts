@@ -1,11 +1,18 @@
-import { ANYTHING, inPlaceSubschemas, NOTHING, type JsonSchema, type JsonValue } from '@milena/schemas';
+import {
+  ANYTHING,
+  inPlaceSubschemas,
+  NOTHING,
+  type JsonSchema,
+  type JsonValue,
+  type WrittenJsonSchema,
+} from '@milena/schemas';
 import type { MetaSchemas } from './drafts';
 import { readKeywords, type Subschemas } from './read-keywords';
 import type { Place } from './schema-document';
 import type { SchemaReferences } from './schema-references';
 
 /** Builds the graph of the subschemas that the root of `references` uses. Throws `InvalidJson`. */
-export function readSchema(references: SchemaReferences, metaSchemas: MetaSchemas): JsonSchema {
+export function readSchema(references: SchemaReferences, metaSchemas: MetaSchemas): WrittenJsonSchema {
   const schemas = new Map<JsonValue, JsonSchema>([
     [true, ANYTHING],
     [false, NOTHING],
@@ -38,7 +45,11 @@ export function readSchema(references: SchemaReferences, metaSchemas: MetaSchema
   // The loop also visits the places that it adds, so a long chain of references needs no recursion.
   for (const [schema, place] of places) Object.assign(schema, readKeywords(place, subschemas));
   rejectEndlessReferences(places);
-  return root;
+  const written = Array.from(places, ([schema, { value, document }]) => {
+    const keywords = value instanceof Map ? value : new Map<string, JsonValue>();
+    return [schema, { keywords, isModern: document.draft >= 2019 }] as const;
+  });
+  return { schema: root, written: new Map(written) };
 }
 
 /** Validation would never end with a schema that applies itself to the same value. */

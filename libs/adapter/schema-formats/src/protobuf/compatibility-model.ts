@@ -18,7 +18,18 @@ export function compatibilityModel({ file, registry }: ProtobufSchema): Protobuf
 function fieldOf(field: DescField | DescExtension): ProtobufField {
   const singular = field.presence === FeatureSet_FieldPresence.LEGACY_REQUIRED ? 'required' : 'optional';
   const label = field.proto.label === Label.REPEATED ? 'repeated' : singular;
-  const common = { name: field.name, number: field.number, label, oneof: field.oneof?.name } as const;
+  const { name, number, oneof, proto } = field;
+  const { syntax } = (field.kind === 'field' ? field.parent : field).file.proto;
+  const isImplied = proto.label === Label.OPTIONAL && !proto.proto3Optional && !['', 'proto2'].includes(syntax);
+  const hasLabel = !isImplied && oneof === undefined && field.fieldKind !== 'map';
+  const common = {
+    name,
+    number,
+    label,
+    hasLabel,
+    isExtension: field.kind === 'extension',
+    oneof: oneof?.name,
+  } as const;
   const value = elementType(field);
   if (field.fieldKind !== 'map') return { ...common, type: value };
   const key = scalarType(field.mapKey, field);

@@ -1,9 +1,15 @@
 import { create, createFileRegistry, type DescFile, type FileRegistry, fromBinary } from '@bufbuild/protobuf';
-import { type FileDescriptorProto, FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
+import {
+  type DescriptorProto,
+  type FileDescriptorProto,
+  FileDescriptorProtoSchema,
+  FileDescriptorSetSchema,
+} from '@bufbuild/protobuf/wkt';
 import { failure, type ResolvedSchema, type Result, success } from '@milena/model';
 import { builtInFile } from './built-in-files';
 import { isolateLocalNames } from './isolate-local-names';
 import { linkFile } from './link-file';
+import { countedEntries, type CountedEntries } from './map-entries';
 import { interpretOptions, type PendingOptions } from './options';
 import { printFile } from './print-file';
 import { messageOf, SourceError } from './source-error';
@@ -18,6 +24,9 @@ export interface ProtobufSchema {
   /** The types of the schema and of all that it imports. */
   readonly registry: FileRegistry;
   readonly names: NameResolver;
+  readonly counted: CountedEntries;
+  /** Whether the schema was given as a descriptor. */
+  readonly isDescriptor: boolean;
   readonly canonical: string;
 }
 
@@ -29,7 +38,8 @@ export function loadSchema(schema: ResolvedSchema): Result<ProtobufSchema> {
   const given = new Loader(schema).load({ hasPositions: true });
   if (!given.ok || given.value.canonical === schema.text) return given;
   // A registry stores the canonical text. Loading that too proves that it is valid, whatever a descriptor contained.
-  return new Loader({ ...schema, text: given.value.canonical }).load({ hasPositions: false });
+  const stored = new Loader({ ...schema, text: given.value.canonical }).load({ hasPositions: false });
+  return stored.ok ? success({ ...stored.value, isDescriptor: given.value.isDescriptor }) : stored;
 }
 
 interface LoadedFile {
@@ -38,7 +48,11 @@ interface LoadedFile {
   /** The symbols that an importing file sees: the file's own, and those of its public imports. */
   readonly exported: readonly Symbols[];
   readonly options: readonly PendingOptions[];
+  /** See `SourceFile.impliedEntries`. Undefined if the file was given as a descriptor. */
+  readonly impliedEntries?: ReadonlySet<DescriptorProto> | undefined;
 }
+
+type ParsedFile = Pick<LoadedFile, 'proto' | 'options' | 'impliedEntries'>;
 
 class Loader {
   /** Each file follows its imports. */
@@ -52,14 +66,16 @@ class Loader {
 
   load({ hasPositions }: { hasPositions: boolean }): Result<ProtobufSchema> {
     try {
-      const { proto, names, options } = this.#loadFile(FILE_NAME, this.schema.text);
+      const { proto, names, options, impliedEntries } = this.#loadFile(FILE_NAME, this.schema.text);
       const files = [...this.#files.values()].map((each) => each.proto);
       const registry = createFileRegistry(create(FileDescriptorSetSchema, { file: files }));
       isolateLocalNames(registry);
       const file = registry.getFile(FILE_NAME) as DescFile;
       validateFile(file, registry);
       for (const pending of options) interpretOptions(pending, { names, registry });
-      return success({ file, registry, names, canonical: printFile(proto, { names, registry, isSorted: false }) });
+      const counted = countedEntries(proto, impliedEntries ?? new Set());
+      const canonical = printFile(proto, { names, registry, counted, isSorted: false, layout: 'source' });
+      return success({ file, registry, names, counted, isDescriptor: impliedEntries === undefined, canonical });
     } catch (error) {
       const { name, text } = this.#loading.at(-1) ?? { name: FILE_NAME, text: this.schema.text };
       const at = error instanceof SourceError && hasPositions ? error.at : undefined;
@@ -71,7 +87,8 @@ class Loader {
 
   #loadFile(name: string, content: string | FileDescriptorProto): LoadedFile {
     this.#loading.push({ name, text: typeof content === 'string' ? content : '' });
-    const { proto, options } = typeof content === 'string' ? this.#parse(content) : { proto: content, options: [] };
+    const { proto, options, impliedEntries }: ParsedFile =
+      typeof content === 'string' ? this.#parse(content) : { proto: content, options: [] };
     if (new Set(proto.dependency).size < proto.dependency.length) throw new Error('a file is imported twice');
     const imports = proto.dependency.map((path) => this.#import(path));
     const symbols = declareSymbols(proto, this.#symbols);
@@ -85,7 +102,7 @@ class Loader {
     const exported = [
       ...new Set([symbols, ...proto.publicDependency.flatMap((index) => imports[index]?.exported ?? [])]),
     ];
-    const file = { proto, names, exported, options };
+    const file = { proto, names, exported, options, impliedEntries };
     this.#files.set(name, file);
     this.#loading.pop();
     return file;
@@ -103,7 +120,7 @@ class Loader {
     return this.#loadFile(path, content);
   }
 
-  #parse(text: string): Pick<LoadedFile, 'proto' | 'options'> {
+  #parse(text: string): ParsedFile {
     if (text.trim() === '') throw new Error('the text is empty');
     if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text.trim())) return new SourceFile(text, this.#offsets);
     try {

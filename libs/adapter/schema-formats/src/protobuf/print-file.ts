@@ -3,6 +3,7 @@ import { protoCamelCase } from '@bufbuild/protobuf/reflect';
 import * as wkt from '@bufbuild/protobuf/wkt';
 import { ENUM_NUMBER_MAX, FIELD_NUMBER_MAX, FieldType, joinName, Label } from './descriptors';
 import { quote, SCALAR_TYPES, scalarKeyword } from './literals';
+import { type CountedEntries, isMapEntry } from './map-entries';
 import { type Extensions, type OptionOwner, printOptions } from './options';
 import { TYPE_KINDS } from './symbols';
 
@@ -13,18 +14,28 @@ type Members = Pick<wkt.DescriptorProto, 'field' | 'extension' | 'nestedType' | 
 const KEYWORDS =
   /^(message|enum|oneof|option|optional|required|repeated|reserved|extend|extensions|group|map|stream|service|export|local)$/;
 
-/**
- * Prints a linked descriptor as `.proto` source, in the layout of Confluent's registry. With `isSorted`, imports, fields,
- * enum values and reservations are sorted. Messages never are, because records identify them by position.
- */
-export function printFile(file: wkt.FileDescriptorProto, options: Extensions & { isSorted: boolean }): string {
+/** How to print a descriptor. */
+export interface PrintOptions extends Extensions {
+  /** Whether to sort imports, fields, enum values and reservations. Records identify messages by position, so they never are. */
+  readonly isSorted: boolean;
+  /** These are printed as messages with `option map_entry`, and all other entry types as `map<K, V>`. */
+  readonly counted: CountedEntries;
+  /**
+   * With `source`, protoc gives each message the position that it has in the descriptor. `comparable` drops the orders
+   * that Confluent's Java client does not retain: it prints plain fields first, then oneofs, and then nested messages.
+   */
+  readonly layout: 'source' | 'comparable';
+}
+
+/** Prints a linked descriptor as `.proto` source. */
+export function printFile(file: wkt.FileDescriptorProto, options: PrintOptions): string {
   return `${new FilePrinter(file, options).lines().join('\n')}\n`;
 }
 
 class FilePrinter {
   constructor(
     private readonly file: wkt.FileDescriptorProto,
-    private readonly context: Extensions & { isSorted: boolean },
+    private readonly context: PrintOptions,
   ) {}
 
   lines(): string[] {
@@ -40,7 +51,7 @@ class FilePrinter {
     return sections(
       [version, ...(file.package === '' ? [] : [`package ${file.package};`])],
       [
-        ...this.#sorted(imports, (line) => line),
+        ...(this.context.layout === 'comparable' ? imports.toSorted() : this.#sorted(imports, (line) => line)),
         ...file.optionDependency.map((path) => `import option ${quote(path)};`),
       ],
       this.#optionStatements(file, file.package),
@@ -54,10 +65,13 @@ class FilePrinter {
     const nested = new Map(members.nestedType.map((type) => [`.${joinName(scope, type.name)}`, type]));
     const implicitType = (field: Field) => {
       const type = nested.get(field.typeName);
-      return field.type === FieldType.GROUP || type?.options?.mapEntry === true ? type : undefined;
+      const isMap = type !== undefined && isMapEntry(type) && !this.context.counted.has(type);
+      return field.type === FieldType.GROUP || isMap ? type : undefined;
     };
     const implicit = new Set(fields.map(implicitType));
-    const unprinted = members.nestedType.toReversed();
+    const hasGroup = fields.some(({ type }) => type === FieldType.GROUP);
+    const hasFieldsFirst = this.context.layout === 'comparable' && !hasGroup;
+    const unprinted = members.nestedType.filter((type) => !hasFieldsFirst || !implicit.has(type)).reverse();
     // A map or group declares a nested type. The messages before that type are printed first, to keep their indexes.
     const messagesUntilImplicit = () => {
       const types = [];
@@ -65,8 +79,9 @@ class FilePrinter {
         types.push(type);
       return types.flatMap((type) => this.#message(type, scope));
     };
-    const hasGroup = fields.some(({ type }) => type === FieldType.GROUP);
-    const ordered = hasGroup ? members.field : this.#sorted(members.field, ({ number }) => number);
+    const sorted = hasGroup ? members.field : this.#sorted(members.field, ({ number }) => number);
+    const isChoice = (field: Field): number => Number(oneofOf(field, members) !== undefined);
+    const ordered = hasFieldsFirst ? sorted.toSorted((left, right) => isChoice(left) - isChoice(right)) : sorted;
     const printed = [...ordered, ...members.extension].flatMap((field) => {
       const oneof = oneofOf(field, members);
       if (oneof !== undefined) {
@@ -78,7 +93,7 @@ class FilePrinter {
       const type = implicitType(field);
       const lines = this.#field(field, { scope, label: this.#label(field), type });
       return [
-        ...(type === undefined ? [] : messagesUntilImplicit()),
+        ...(type === undefined || hasFieldsFirst ? [] : messagesUntilImplicit()),
         ...(field.extendee === '' ? lines : block(`extend ${this.#typeName(field.extendee, scope)}`, lines)),
       ];
     });

@@ -45,13 +45,15 @@ describe('Protobuf compatibility', () => {
   });
 
   it('compares the imported messages that fields use, and extensions', () => {
-    const version = (type: string) =>
+    const version = (type: string, importedType = type) =>
       load(
         `import "i.proto"; message A { map<int32, Used> a = 1; extensions 9; } extend A { optional ${type} x = 9; }`,
-        `message Used { optional ${type} a = 1; } message Unused { optional ${type} a = 1; }`,
+        `message Used { optional ${importedType} a = 1; } message Unused { optional ${type} a = 1; }`,
       );
     const found = protobufFormat.compare({ reader: version('float'), writer: version('double') });
-    expect(found.map(({ path }) => path)).toEqual(['#/A/9', '#/Used/1']);
+    expect(found.map(({ path }) => path)).toEqual(['#/Used/1']);
+    const ofExtension = protobufFormat.compare({ reader: version('float', 'double'), writer: version('double') });
+    expect(ofExtension).toMatchObject([{ path: '#/A/9', isStrict: true }]);
   });
 });
 

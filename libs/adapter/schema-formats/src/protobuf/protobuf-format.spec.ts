@@ -86,9 +86,13 @@ describe('Protobuf schemas, compared with the compiler of buf', () => {
     // Equal descriptors may order the bytes of custom options differently, so those are compared as text below.
     const plain = (text: string): unknown =>
       JSON.parse(JSON.stringify({ ...read(text), name: '' }, (key, value) => (key === '$unknown' ? 'custom' : value)));
-    expect(plain(protobufFormat.serialize(schema))).toEqual(plain(compiled.get(name)!));
-    expect(forms(compiled.get(name)!, Object.fromEntries(compiled))).toEqual(protobufFormat.forms(schema));
-    expect(forms(protobufFormat.serialize(schema), SOURCES)).toEqual(protobufFormat.forms(schema));
+    const given = parse(compiled.get(name)!, Object.fromEntries(compiled));
+    const inSourceOrder = Buffer.from(toBinary(FileDescriptorProtoSchema, schema.file.proto)).toString('base64');
+    expect(plain(inSourceOrder)).toEqual(plain(compiled.get(name)!));
+    expect(plain(protobufFormat.serialize(given))).toEqual(plain(compiled.get(name)!));
+    // In three.proto, a message follows a map, so the descriptor gives it another index than the source.
+    expect(given.canonical === schema.canonical).toBe(name !== 'three.proto');
+    expect(forms(protobufFormat.serialize(schema), SOURCES).keys).toEqual(protobufFormat.forms(schema).keys);
   });
 });
 
@@ -233,14 +237,14 @@ describe('Protobuf payloads', () => {
   it.each([
     [undefined, '{"id":"1"}', '000801', 'p.A'],
     ['B', '{"n":1}', '02020801', 'p.B'],
-    ['p.A.Inner', '{"on":true}', '0400040801', 'p.A.Inner'],
+    ['p.A.Inner', '{"on":true}', '0400020801', 'p.A.Inner'],
   ])('names the message %s by its indexes', (name, json, hex, typeName) => {
     expect(hexOf(encode(json, name))).toBe(hex);
     expect(valueOf(decode(hex))).toEqual({ json, typeName });
   });
 
-  it('reads the indexes of a client that does not count map entries', () => {
-    expect(valueOf(decode('040000')).typeName).toBe('p.A.G');
+  it("reads the indexes of a client that counts the entry type of a map as protoc does, if Java's would name it", () => {
+    expect(valueOf(decode('040004')).typeName).toBe('p.A.Inner');
   });
 
   it('reads the first message of a client that writes no indexes', () => {

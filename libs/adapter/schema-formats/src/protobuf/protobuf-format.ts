@@ -8,8 +8,9 @@ import { compatibilityModel } from './compatibility-model';
 import { joinName } from './descriptors';
 import { parseExactJson, stringifyExactJson } from './exact-json';
 import { loadSchema, type ProtobufSchema } from './load-schema';
+import { type CountedEntries, inIndexOrder } from './map-entries';
 import { readMessageIndexes, writeMessageIndexes } from './message-indexes';
-import { printFile } from './print-file';
+import { printFile, type PrintOptions } from './print-file';
 import { messageOf } from './source-error';
 import { checkWireFormat } from './wire-check';
 
@@ -17,22 +18,36 @@ import { checkWireFormat } from './wire-check';
 export const protobufFormat: SchemaFormat<ProtobufSchema> = {
   parse: loadSchema,
 
-  forms: ({ canonical, file, names, registry }) => ({
-    canonical,
-    normalized: printFile(file.proto, { names, registry, isSorted: true }),
-  }),
+  forms({ canonical, file, names, registry, counted, isDescriptor }) {
+    const print = (options: Pick<PrintOptions, 'isSorted' | 'layout' | 'counted'>): string =>
+      printFile(file.proto, { names, registry, ...options });
+    // With normalization, Java sends source and counts no entry type. Python sends a descriptor, and counts them all the same.
+    const normalizedEntries: CountedEntries = isDescriptor ? counted : new Set();
+    const sorted = print({ isSorted: true, layout: 'comparable', counted });
+    const isRenumbered = normalizedEntries.size < counted.size;
+    return {
+      canonical,
+      normalized: print({ isSorted: true, layout: 'source', counted: normalizedEntries }),
+      keys: {
+        asWritten: print({ isSorted: false, layout: 'comparable', counted }),
+        sorted,
+        normalized: isRenumbered ? print({ isSorted: true, layout: 'comparable', counted: normalizedEntries }) : sorted,
+      },
+    };
+  },
 
   compare: ({ reader, writer }) =>
     compareProtobuf({ reader: compatibilityModel(reader), writer: compatibilityModel(writer) }),
 
-  serialize: ({ file }) => Buffer.from(toBinary(FileDescriptorProtoSchema, file.proto)).toString('base64'),
+  serialize: ({ file, counted }) =>
+    Buffer.from(toBinary(FileDescriptorProtoSchema, inIndexOrder(file.proto, counted))).toString('base64'),
 
   decode: (schema, payload, { framing, messageName }) =>
     attempt('Cannot decode the payload as Protobuf', () => {
       const { registry } = schema;
       const { message, body } =
         framing === 'confluent'
-          ? readMessageIndexes(schema.file, payload)
+          ? readMessageIndexes(schema, payload)
           : { message: findMessage(schema, messageName), body: payload };
       checkWireFormat(message, body, registry);
       const json = stringifyExactJson(toJson(message, fromBinary(message, body), { registry }));
@@ -44,7 +59,7 @@ export const protobufFormat: SchemaFormat<ProtobufSchema> = {
       const { registry } = schema;
       const message = findMessage(schema, messageName);
       const body = toBinary(message, fromJson(message, parseExactJson(message, text, registry), { registry }));
-      return framing === 'confluent' ? Buffer.concat([writeMessageIndexes(message), body]) : body;
+      return framing === 'confluent' ? Buffer.concat([writeMessageIndexes(message, schema.counted), body]) : body;
     }),
 };
 

@@ -16,6 +16,8 @@ type Members = Pick<wkt.DescriptorProto, 'field' | 'extension' | 'nestedType' | 
 export class SourceFile {
   readonly proto = create(wkt.FileDescriptorProtoSchema);
   readonly options: PendingOptions[] = [];
+  /** The entry types of the `map<K, V>` fields. */
+  readonly impliedEntries = new Set<wkt.DescriptorProto>();
   readonly #tokens: readonly Token[];
   readonly #offsets: Map<object, number>;
 
@@ -156,6 +158,7 @@ export class SourceFile {
     for (const element of [entry, ...entry.field]) this.#offsets.set(element, this.#token(source.name).offset);
     field.label = Label.REPEATED;
     field.typeName = name;
+    this.impliedEntries.add(entry);
     return entry;
   }
 

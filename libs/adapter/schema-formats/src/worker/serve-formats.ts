@@ -1,6 +1,7 @@
+import { createHash } from 'node:crypto';
 import { getHeapStatistics } from 'node:v8';
 import { parentPort, workerData } from 'node:worker_threads';
-import { failure, success, type ErrorName, type Result, type SchemaType } from '@milena/model';
+import { failure, success, type ErrorName, type Result, type SchemaForms, type SchemaType } from '@milena/model';
 import type { SchemaFormat } from '../schema-format';
 import { ParsedSchemas } from './parsed-schemas';
 import {
@@ -73,13 +74,21 @@ function convert(
   return results;
 }
 
+function withHashedKeys({ keys, ...texts }: SchemaForms): SchemaForms {
+  const digest = (key: string): string => createHash('sha256').update(key).digest('base64');
+  return {
+    ...texts,
+    keys: { asWritten: digest(keys.asWritten), sorted: digest(keys.sorted), normalized: digest(keys.normalized) },
+  };
+}
+
 function handle(format: SchemaFormat<unknown>, cache: ParsedSchemas, request: WorkerRequest): WorkerResponse {
   const parsed = cache.parse(format, request.schema);
   if (!parsed.ok) return parsed;
   switch (request.method) {
     case 'parse': {
       const bytesMax = FORMS_MAX.baseBytes + FORMS_MAX.factor * request.schema.text.length;
-      return guarded('INVALID_REQUEST', bytesMax, () => success(format.forms(parsed.value)));
+      return guarded('INVALID_REQUEST', bytesMax, () => success(withHashedKeys(format.forms(parsed.value))));
     }
     case 'serialize':
       return success(format.serialize(parsed.value));
@@ -88,11 +97,7 @@ function handle(format: SchemaFormat<unknown>, cache: ParsedSchemas, request: Wo
       if (!writer.ok) return writer;
       const reasons = format.compare({ reader: parsed.value, writer: writer.value }).slice(0, REASONS_MAX);
       return success(
-        reasons.map(({ kind, path, description }) => ({
-          kind,
-          path: clipped(path),
-          description: clipped(description),
-        })),
+        reasons.map((reason) => ({ ...reason, path: clipped(reason.path), description: clipped(reason.description) })),
       );
     }
     case 'convert':

@@ -27,6 +27,8 @@ export interface RegisteredVersion {
   readonly content: SchemaContent;
   /** False if the subject had the schema already. */
   readonly isNew: boolean;
+  /** What the strict compatibility check has found about a new version. */
+  readonly warnings?: readonly string[];
 }
 
 /** New ids are above all imported ones, so an import of the highest possible id would end all registrations. */

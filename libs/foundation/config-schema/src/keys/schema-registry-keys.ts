@@ -39,6 +39,12 @@ export const SCHEMA_REGISTRY_KEYS = {
     values: ['NONE', 'BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FORWARD_TRANSITIVE', 'FULL', 'FULL_TRANSITIVE'],
     doc: 'Compatibility level that applies until a global level is set through the API. Use the same value on all instances.',
   },
+  'schema.registry.compatibility.strict': {
+    ...OF_REGISTRY,
+    type: 'boolean',
+    default: false,
+    doc: "Whether to also reject the schema changes that Confluent's registry accepts although a reader may fail on a writer's data. Otherwise the CLI and the console show them as warnings. Use the same value on all instances.",
+  },
   'schema.registry.request.max.bytes': {
     ...OF_REGISTRY,
     type: 'int',

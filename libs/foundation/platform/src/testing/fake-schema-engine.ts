@@ -1,4 +1,4 @@
-import { failure, success } from '@milena/model';
+import { failure, success, verbatimForms } from '@milena/model';
 import type { SchemaEngine } from '../schema-engine';
 
 const MISMATCH = failure('INVALID_RECORD', 'does not match');
@@ -10,9 +10,7 @@ const MISMATCH = failure('INVALID_RECORD', 'does not match');
  */
 export const fakeSchemaEngine: SchemaEngine = {
   parse: ({ text }) =>
-    Promise.resolve(
-      text === '' ? failure('INVALID_REQUEST', 'is empty') : success({ canonical: text, normalized: text }),
-    ),
+    Promise.resolve(text === '' ? failure('INVALID_REQUEST', 'is empty') : success(verbatimForms(text))),
   compare: () => Promise.resolve(success([])),
   serialize: ({ text }) => Promise.resolve(success(text)),
   decode({ text: name }, payloads) {

@@ -59,10 +59,11 @@ function readHandlers(
         caller,
       );
       if (!verdict.ok) return verdict;
-      const { level, reasons } = verdict.value;
+      const { level, reasons, warnings } = verdict.value;
       return success({
         compatible: reasons.length === 0,
         reasons: [...reasons],
+        warnings: [...warnings],
         compatibilityLevel: CompatibilityLevel[level],
       });
     },
@@ -76,9 +77,13 @@ function changeHandlers(operations: RegistryOperations): Pick<SchemaHandlers, 'r
       const registration = { ...requestedSchema(request), normalize, id: schemaId, version, validateOnly };
       const registered = await operations.registerSchema(registration, caller);
       if (!registered.ok) return registered;
-      const { id, content, isNew } = registered.value;
+      const { id, content, isNew, warnings = [] } = registered.value;
       const schema = { id, type: content.type };
-      return success({ version: versionMessage({ ...registered.value, schema, deleted: false }), created: isNew });
+      return success({
+        version: versionMessage({ ...registered.value, schema, deleted: false }),
+        created: isNew,
+        warnings: [...warnings],
+      });
     },
     async deleteSubject({ name, version, permanent, validateOnly }, caller) {
       const deleted = await operations.deleteVersions(

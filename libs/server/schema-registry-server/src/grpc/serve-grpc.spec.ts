@@ -133,3 +133,19 @@ it('reports a malformed record until a tombstone with its key follows', async ()
   expect(await skippedAfter('order-2', Buffer.from('x'))).toEqual([0, 1]);
   expect(await skippedAfter('order-1', null)).toEqual([1]);
 });
+
+it.each([false, true])(
+  'reports a finding of the strict check as a warning, unless that is enforced: %s',
+  async (isStrict) => {
+    const { call, register } = start(new RegistryFixture(), { isStrict });
+    await register('a', {});
+    const findings = [expect.stringContaining('RISK: may fail')];
+    const checked = await call('checkCompatibility', { name: 'subjects/a', schema: { text: '{"risky":0}' } });
+    expect(checked).toMatchObject(
+      isStrict ? { compatible: false, reasons: findings } : { compatible: true, warnings: findings },
+    );
+    expect(await register('a', { risky: 0 })).toMatchObject(
+      isStrict ? { error: findings[0] } : { created: true, warnings: findings },
+    );
+  },
+);

@@ -101,8 +101,8 @@ export const checkCompatibility: Handler<'checkCompatibility'> = (context, reque
         versions = [found.value];
       }
       const { level } = settingsOf(state, subject, context.defaultLevel);
-      const reasons = candidate.incompatibilities(state, level, versions);
-      return reasons.ok ? registrySuccess({ level, reasons: reasons.value }) : reasons;
+      const verdict = candidate.verdict(state, level, versions);
+      return verdict.ok ? registrySuccess({ level, ...verdict.value }) : verdict;
     })
   );
 };

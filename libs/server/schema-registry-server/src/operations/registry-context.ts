@@ -1,3 +1,4 @@
+import type { SchemaKeys } from '@milena/model';
 import type { SchemaEngine } from '@milena/platform';
 import type { CompatibilityLevel, RegistryResult, StoredSchema } from '@milena/schemas';
 import type { RegistryCall, RegistryPlatform } from './registry-call';
@@ -10,8 +11,10 @@ export interface RegistryContext {
   readonly engine: SchemaEngine;
   readonly store: RegistryStore;
   readonly defaultLevel: CompatibilityLevel;
-  /** The fingerprints of stored schemas' normalized texts, so that a registration does not parse all versions again. */
-  readonly normalizedFingerprints: WeakMap<StoredSchema, number>;
+  /** `schema.registry.compatibility.strict`. */
+  readonly isStrict: boolean;
+  /** The keys of stored schemas, so that a registration does not parse all versions again. */
+  readonly storedKeys: WeakMap<StoredSchema, SchemaKeys>;
 }
 
 /** The implementation of an operation. */

@@ -48,6 +48,8 @@ export interface CompatibilityVerdict {
   readonly level: CompatibilityLevel;
   /** One sentence for each difference from the newest incompatible version; empty if the schema is compatible. */
   readonly reasons: readonly string[];
+  /** Why `schema.registry.compatibility.strict` would reject a compatible schema, a sentence for each difference. */
+  readonly warnings: readonly string[];
 }
 
 /** A subject in a list. */

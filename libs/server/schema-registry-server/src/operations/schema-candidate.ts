@@ -1,4 +1,11 @@
-import { isSameList, type Failure, type ResolvedSchema, type SchemaForms } from '@milena/model';
+import {
+  isSameList,
+  verbatimForms,
+  type Failure,
+  type ResolvedSchema,
+  type SchemaForms,
+  type SchemaKeys,
+} from '@milena/model';
 import {
   fingerprint,
   hasSameReferences,
@@ -18,7 +25,7 @@ import {
 } from '@milena/schemas';
 import { denial, inSpan, type RegistryCall } from './registry-call';
 import type { RegistryContext } from './registry-context';
-import type { SchemaRequest } from './registry-operations';
+import type { CompatibilityVerdict, SchemaRequest } from './registry-operations';
 import type { Pending } from './registry-store';
 
 /** The most schemas of other subjects that are parsed to find one that differs only in its layout. */
@@ -30,9 +37,12 @@ interface Findings {
   readonly resolved: ResolvedSchema;
   readonly isNormalized: boolean;
   forms?: RegistryResult<SchemaForms>;
-  readonly isEqual: Map<StoredSchema, boolean>;
-  readonly reasons: Record<Comparison['direction'], Map<SubjectVersion, readonly string[]>>;
+  /** The stored schemas that the engine could not parse. */
+  readonly unparsable: Set<StoredSchema>;
+  readonly verdicts: Record<Comparison['direction'], Map<SubjectVersion, Verdict>>;
 }
+
+type Verdict = Omit<CompatibilityVerdict, 'level'>;
 
 /** A request's schema in the form to store, and the stored schemas that equal it apart from their layout. */
 interface Matches {
@@ -73,7 +83,8 @@ export class SchemaCandidate {
       const live = versions.findLast(({ schema, deleted }) => !deleted && schema.text === text)?.schema;
       return id === undefined && live ? registrySuccess({ content: live, equalSchemas: [live] }) : undefined;
     };
-    const unparsed = sameText(raw.text);
+    // Normalization may change the indexes of Protobuf messages.
+    const unparsed = this.request.normalize && raw.type === 'PROTOBUF' ? undefined : sameText(raw.text);
     if (unparsed !== undefined) return unparsed;
     const forms = this.#forms(findings, { isImport: id !== undefined });
     if (!forms.ok) {
@@ -82,7 +93,12 @@ export class SchemaCandidate {
       const stored = versions.findLast(({ schema, deleted }) => !deleted && schema.fingerprint === wanted);
       return (stored && sameText(stored.schema.text)) ?? forms;
     }
-    const content = { ...raw, text: findings.isNormalized ? forms.value.normalized : forms.value.canonical };
+    const { canonical, normalized, keys } = forms.value;
+    // A client that has not requested normalization numbers the messages as its own text does.
+    const isNormalized = this.request.normalize || (findings.isNormalized && keys.normalized === keys.sorted);
+    const content = { ...raw, text: isNormalized ? normalized : canonical };
+    const isEqual = (stored: SchemaKeys): boolean =>
+      isNormalized ? stored.sorted === keys.normalized : stored.asWritten === keys.asWritten;
     const parsed = sameText(content.text);
     if (parsed !== undefined) return parsed;
     const similar = [...state.similarTo(content.text), ...state.similarTo(raw.text)].filter(isComparable);
@@ -93,29 +109,33 @@ export class SchemaCandidate {
       ...(named !== undefined && isComparable(named) ? [named] : []),
       ...similar.slice(0, SIMILAR_SCHEMAS_MAX),
     ]);
-    const equal = this.#equalAmong([...candidates], content.text, findings, forms.value);
+    const equal = this.#equalAmong([...candidates], content.text, findings, isEqual);
     return equal.ok ? registrySuccess({ content, equalSchemas: equal.value }) : equal;
   }
 
-  /** Returns why the schema is incompatible with the newest of `versions` that rejects it; empty if none does. */
-  incompatibilities(
+  /** Checks the schema against `versions`. */
+  verdict(
     state: SchemaState,
     level: CompatibilityLevel,
     versions: readonly SubjectVersion[],
-  ): RegistryResult<readonly string[]> | Pending {
+  ): RegistryResult<Verdict> | Pending {
     const resolved = this.#resolve(state);
     if (!resolved.ok) return resolved;
     const { findings } = resolved.value;
     const forms = this.#forms(findings, { isImport: false });
     if (!forms.ok) return forms;
     const comparisons = requiredComparisons(level, versions);
-    const reasonsOf = ({ earlier, direction }: Comparison) => findings.reasons[direction].get(earlier);
-    const missing = comparisons.filter((each) => reasonsOf(each) === undefined);
+    const verdictOf = ({ earlier, direction }: Comparison) => findings.verdicts[direction].get(earlier);
+    const missing = comparisons.filter((each) => verdictOf(each) === undefined);
     if (missing.length > 0)
       return { ok: false, work: missing.map((each) => () => this.#compare(state, findings, each)) };
-    const rejecting = comparisons.find((each) => reasonsOf(each)?.length !== 0)?.earlier;
-    const reasons = comparisons.flatMap((each) => (each.earlier === rejecting ? (reasonsOf(each) ?? []) : []));
-    return registrySuccess([...new Set(reasons)]);
+    const ofNewest = (kind: keyof Verdict): string[] => {
+      const found = (each: Comparison) => verdictOf(each)?.[kind] ?? [];
+      const newest = comparisons.find((each) => found(each).length > 0)?.earlier;
+      return [...new Set(comparisons.filter(({ earlier }) => earlier === newest).flatMap(found))];
+    };
+    const reasons = ofNewest('reasons');
+    return registrySuccess({ reasons, warnings: reasons.length === 0 ? ofNewest('warnings') : [] });
   }
 
   #resolve(state: SchemaState): RegistryResult<{ findings: Findings; content: SchemaContent }> {
@@ -133,8 +153,8 @@ export class SchemaCandidate {
       this.#findings = {
         resolved,
         isNormalized,
-        isEqual: new Map(),
-        reasons: { backward: new Map(), forward: new Map() },
+        unparsable: new Set(),
+        verdicts: { backward: new Map(), forward: new Map() },
       };
     return registrySuccess({ findings: this.#findings, content: { type, text, references: references.value } });
   }
@@ -148,7 +168,7 @@ export class SchemaCandidate {
       // A migration must not fail at a schema that is usable but not accepted as new, such as one with a wrong default.
       const isLenient = isImport && !forms.ok && forms.error.code === 'INVALID_REQUEST';
       if (isLenient && (await this.context.engine.compare({ reader: resolved, writer: resolved })).ok)
-        findings.forms = registrySuccess({ canonical: resolved.text, normalized: resolved.text });
+        findings.forms = registrySuccess(verbatimForms(resolved.text));
       return undefined;
     };
     return findings.forms ?? { ok: false, work: [parse] };
@@ -164,27 +184,27 @@ export class SchemaCandidate {
     candidates: readonly StoredSchema[],
     text: string,
     findings: Findings,
-    forms: SchemaForms,
+    isEqual: (stored: SchemaKeys) => boolean,
   ): RegistryResult<readonly StoredSchema[]> | Pending {
-    const { normalizedFingerprints } = this.context;
-    const wanted = fingerprint(forms.normalized);
+    const { storedKeys } = this.context;
     const unknown = candidates.filter(
-      (each) =>
-        each.text !== text && !findings.isEqual.has(each) && (normalizedFingerprints.get(each) ?? wanted) === wanted,
+      (each) => each.text !== text && !storedKeys.has(each) && !findings.unparsable.has(each),
     );
-    if (unknown.length === 0)
-      return registrySuccess(candidates.filter((each) => each.text === text || findings.isEqual.get(each) === true));
+    if (unknown.length === 0) {
+      const hasEqualKeys = (keys: SchemaKeys | undefined): boolean => keys !== undefined && isEqual(keys);
+      return registrySuccess(candidates.filter((each) => each.text === text || hasEqualKeys(storedKeys.get(each))));
+    }
     const check = async (stored: StoredSchema) => {
       const other = await this.#parse({ ...findings.resolved, text: stored.text });
       if (!other.ok && other.error.code === 'THROTTLING_QUOTA_EXCEEDED') return engineFailure(other.error);
-      if (other.ok) normalizedFingerprints.set(stored, fingerprint(other.value.normalized));
-      findings.isEqual.set(stored, other.ok && isEqual(findings, forms, other.value));
+      if (other.ok) storedKeys.set(stored, other.value.keys);
+      else findings.unparsable.add(stored);
       return undefined;
     };
     return { ok: false, work: unknown.map((stored) => () => check(stored)) };
   }
 
-  async #compare(state: SchemaState, { resolved, reasons }: Findings, { earlier, direction }: Comparison) {
+  async #compare(state: SchemaState, { resolved, verdicts }: Findings, { earlier, direction }: Comparison) {
     const { type, text, references } = earlier.schema;
     const version = `version ${earlier.version}`;
     // The reasons name fields of the referenced schemas.
@@ -199,20 +219,12 @@ export class SchemaCandidate {
     const roles = isBackward
       ? `reader: the new schema, writer: ${version}`
       : `reader: ${version}, writer: the new schema`;
-    const found = compared.value.slice(0, REASONS_MAX);
-    reasons[direction].set(
-      earlier,
-      found.map(
-        ({ kind, path, description }) => `${kind}${path === '' ? '' : ` at ${path}`}: ${description} (${roles})`,
-      ),
-    );
+    const sentences = (isWarning: boolean): string[] =>
+      compared.value
+        .filter(({ isStrict = false }) => isWarning === (isStrict && !this.context.isStrict))
+        .slice(0, REASONS_MAX)
+        .map(({ kind, path, description }) => `${kind}${path === '' ? '' : ` at ${path}`}: ${description} (${roles})`);
+    verdicts[direction].set(earlier, { reasons: sentences(false), warnings: sentences(true) });
     return undefined;
   }
-}
-
-function isEqual({ resolved, isNormalized }: Findings, left: SchemaForms, right: SchemaForms): boolean {
-  if (left.normalized !== right.normalized) return false;
-  if (isNormalized || left.canonical === right.canonical) return true;
-  // Karapace sorts the keys of JSON objects when it stores a schema.
-  return resolved.type !== 'PROTOBUF' && fingerprint(left.canonical) === fingerprint(right.canonical);
 }

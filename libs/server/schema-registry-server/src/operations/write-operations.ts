@@ -38,13 +38,15 @@ export const registerSchema: Handler<'registerSchema'> = (context, request, call
         const { level, mode } = settingsOf(state, subject, context.defaultLevel);
         if (!decided.ok || !decided.value.result.isNew || mode === 'IMPORT') return decided;
         const live = filterVersions(state.subjects.get(subject) ?? [], 'exclude');
-        const reasons = candidate.incompatibilities(state, level, live);
-        if (!reasons.ok) return reasons;
-        if (reasons.value.length === 0) return decided;
+        const verdict = candidate.verdict(state, level, live);
+        if (!verdict.ok) return verdict;
+        const { reasons, warnings } = verdict.value;
+        if (reasons.length === 0)
+          return registrySuccess({ ...decided.value, result: { ...decided.value.result, warnings } });
         return registryFailure(
           'INCOMPATIBLE_SCHEMA',
           `Schema being registered is incompatible with an earlier schema for subject "${subject}" ` +
-            `at compatibility level ${level}, details: ${reasons.value.join('; ')}`,
+            `at compatibility level ${level}, details: ${reasons.join('; ')}`,
         );
       },
       describe: ({ version, id }) => ({ subject, version, id }),

@@ -94,8 +94,17 @@ export class RegistryFixture {
         const fields = await load(schema);
         if (fields === undefined) return failure('INVALID_REQUEST', 'line 1, column 1: not an object');
         if ('legacy' in fields) return failure('INVALID_REQUEST', 'not accepted as new');
-        const normalized = JSON.stringify(fields, Object.keys(fields).sort());
-        return success({ canonical: JSON.stringify(fields), normalized });
+        // The field `entry` stands for a map entry type, whose removal renumbers the messages.
+        const normalized = JSON.stringify(
+          fields,
+          Object.keys(fields)
+            .filter((name) => name !== 'entry')
+            .sort(),
+        );
+        const canonical = JSON.stringify(fields);
+        const sorted = 'entry' in fields ? `${normalized} with an entry type` : normalized;
+        const asWritten = schema.type === 'PROTOBUF' ? canonical : normalized;
+        return success({ canonical, normalized, keys: { asWritten, sorted, normalized } });
       },
       compare: async ({ reader, writer }) => {
         this.engineCalls += 1;
@@ -103,7 +112,12 @@ export class RegistryFixture {
         const written = await load(writer);
         if (read === undefined || written === undefined) return failure('INVALID_REQUEST', 'not an object');
         const missing = Object.keys(read).filter((name) => read[name] === 1 && !(name in written));
-        return success(missing.map((name) => ({ kind: 'MISSING', path: `/${name}`, description: 'no default' })));
+        const risks =
+          'risky' in read ? [{ kind: 'RISK', path: '', description: 'may fail', isStrict: true as const }] : [];
+        return success([
+          ...missing.map((name) => ({ kind: 'MISSING', path: `/${name}`, description: 'no default' })),
+          ...risks,
+        ]);
       },
       serialize: ({ text, imports }) => Promise.resolve(success(`${text} with ${imports.length} imports, serialized`)),
       decode: unused,

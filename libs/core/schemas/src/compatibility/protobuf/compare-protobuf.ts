@@ -1,4 +1,5 @@
 import type { Incompatibility } from '@milena/model';
+import { combineVerdicts } from '../combine-verdicts';
 import type { ProtobufField, ProtobufModel, ProtobufType } from './protobuf-model';
 
 interface Pair<T> {
@@ -18,11 +19,17 @@ const SCALAR_FAMILIES = [
   ['double'],
 ];
 
+type Fields = ReadonlyMap<number, ProtobufField>;
+
 /**
- * Returns why a reader's Protobuf schema cannot read all data of a writer's schema; empty if it can. Messages are matched
+ * Returns Confluent's verdict on a change, or else why the reader cannot read all data of the writer. Messages are matched
  * by name, and fields by number. docs/reference/schema-compatibility.md lists the rules.
  */
-export function compareProtobuf({ reader, writer }: Pair<ProtobufModel>): Incompatibility[] {
+export function compareProtobuf(models: Pair<ProtobufModel>): readonly Incompatibility[] {
+  return combineVerdicts(compareMessages(models, false), () => compareMessages(models, true));
+}
+
+function compareMessages({ reader, writer }: Pair<ProtobufModel>, isStrict: boolean): Incompatibility[] {
   if (reader.packageName !== writer.packageName) {
     const description = `The package is '${reader.packageName}' in the reader, but '${writer.packageName}' in the writer.`;
     return [{ kind: 'PACKAGE_CHANGED', path: '#/', description }];
@@ -37,21 +44,35 @@ export function compareProtobuf({ reader, writer }: Pair<ProtobufModel>): Incomp
       found.push({ kind: 'MESSAGE_REMOVED', path, description: `The reader lacks the writer's message '${name}'.` });
       continue;
     }
-    const fields = { reader: byNumber(readerFields), writer: byNumber(writer.messages.get(name) ?? []) };
+    const fields = {
+      reader: byNumber(readerFields, isStrict),
+      writer: byNumber(writer.messages.get(name) ?? [], isStrict),
+    };
     for (const number of new Set([...fields.writer.keys(), ...fields.reader.keys()])) {
       const field = { reader: fields.reader.get(number), writer: fields.writer.get(number) };
-      const reason = compareField(name, field);
+      const reason = compareField(name, isStrict ? field : asConfluentPairs(field), isStrict);
       const used = messageOf(field.writer?.type);
       if (reason !== undefined) found.push({ ...reason, path: `${path}/${number}` });
       else if (used !== undefined && field.reader !== undefined) names.add(used);
     }
-    for (const [oneof, reason] of compareOneofs(name, fields)) found.push({ ...reason, path: `${path}/${oneof}` });
+    for (const [oneof, reason] of compareOneofs(name, fields, isStrict))
+      found.push({ ...reason, path: `${path}/${oneof}` });
   }
   return found;
 }
 
-function byNumber(fields: readonly ProtobufField[]): ReadonlyMap<number, ProtobufField> {
-  return new Map(fields.map((field) => [field.number, field]));
+/** Confluent's rules ignore extensions and groups. */
+function byNumber(fields: readonly ProtobufField[], isStrict: boolean): Fields {
+  const compared = fields.filter(
+    ({ isExtension, type, hasLabel }) => isStrict || !(isExtension || (type.kind === 'group' && hasLabel)),
+  );
+  return new Map(compared.map((field) => [field.number, field]));
+}
+
+/** Confluent's rules take a field that leaves its oneof for a new one, and do not compare a field that joins one. */
+function asConfluentPairs({ reader, writer }: Pair<ProtobufField | undefined>): Pair<ProtobufField | undefined> {
+  if (reader === undefined || reader.oneof === writer?.oneof) return { reader, writer };
+  return { reader, writer: undefined };
 }
 
 function messageOf(type: ProtobufType | undefined): string | undefined {
@@ -64,12 +85,16 @@ function familyOf(type: ProtobufType): readonly string[] | undefined {
   return SCALAR_FAMILIES.find((family) => family.includes(keyword));
 }
 
-function compareField(message: string, { reader, writer }: Pair<ProtobufField | undefined>): Reason | undefined {
+function compareField(
+  message: string,
+  { reader, writer }: Pair<ProtobufField | undefined>,
+  isStrict: boolean,
+): Reason | undefined {
   const reason = (kind: string, problem: string): Reason => ({
     kind,
     description: `Field '${(reader ?? writer)?.name}' of '${message}' ${problem}.`,
   });
-  if (reader?.label === 'required' && writer?.label !== 'required') {
+  if (reader?.label === 'required' && (isStrict ? writer?.label !== 'required' : writer === undefined)) {
     return reason('REQUIRED_FIELD_ADDED', 'is required in the reader, but the writer may omit it');
   }
   if (reader === undefined && writer?.label === 'required') {
@@ -77,15 +102,18 @@ function compareField(message: string, { reader, writer }: Pair<ProtobufField | 
   }
   if (reader === undefined || writer === undefined) return undefined;
   const change = typeChange({ reader: reader.type, writer: writer.type });
-  if (change !== undefined) {
+  if (change !== undefined && (isStrict || change !== 'FIELD_BYTES_CHANGED_TO_STRING')) {
     const show = ({ type }: ProtobufField) => (type.kind === 'group' ? `group ${type.name}` : type.name);
     return reason(change, `has type ${show(reader)} in the reader, which cannot read the writer's ${show(writer)}`);
   }
   const isNumeric = familyOf(reader.type)?.includes('bytes') === false;
-  if (isNumeric && (reader.label === 'repeated') !== (writer.label === 'repeated')) {
+  const hasOtherLabel = isStrict
+    ? (reader.label === 'repeated') !== (writer.label === 'repeated')
+    : reader.hasLabel && writer.hasLabel && reader.label !== writer.label;
+  if (isNumeric && hasOtherLabel) {
     return reason('FIELD_NUMERIC_LABEL_CHANGED', `is ${reader.label} in the reader, but ${writer.label} in the writer`);
   }
-  if (reader.label === 'required' && dropsValues({ reader: reader.type, writer: writer.type })) {
+  if (isStrict && reader.label === 'required' && dropsValues({ reader: reader.type, writer: writer.type })) {
     return reason('REQUIRED_ENUM_VALUE_REMOVED', "is required, and the reader's enum lacks values of the writer");
   }
   return undefined;
@@ -118,7 +146,8 @@ function dropsValues({ reader, writer }: Pair<ProtobufType>): boolean {
 /** Yields the names of the oneofs that lose data, each with the reason. */
 function* compareOneofs(
   message: string,
-  { reader, writer }: Pair<ReadonlyMap<number, ProtobufField>>,
+  { reader, writer }: Pair<Fields>,
+  isStrict: boolean,
 ): Generator<[string, Reason]> {
   const writerFields = [...writer.values()];
   for (const oneof of new Set([...reader.values()].flatMap((field) => field.oneof ?? []))) {
@@ -128,10 +157,15 @@ function* compareOneofs(
     for (const { name } of before.filter((field) => reader.get(field.number)?.oneof !== oneof)) {
       yield [oneof, { kind: 'ONEOF_FIELD_REMOVED', description: `${subject} lacks the writer's field '${name}'.` }];
     }
-    const [first, ...others] = kept;
-    const other = others.find((field) => field.oneof === undefined || field.oneof !== first?.oneof);
+    const moved = kept.filter((field) => field.oneof === undefined);
+    const [first] = isStrict ? kept : moved;
+    const other = kept.find(
+      (field) => first !== undefined && field !== first && (field.oneof === undefined || field.oneof !== first.oneof),
+    );
     if (other !== undefined) {
-      const kind = before.length > 0 ? 'FIELD_MOVED_TO_EXISTING_ONEOF' : 'MULTIPLE_FIELDS_MOVED_TO_ONEOF';
+      const kind = (isStrict ? before.length > 0 : moved.length === 1)
+        ? 'FIELD_MOVED_TO_EXISTING_ONEOF'
+        : 'MULTIPLE_FIELDS_MOVED_TO_ONEOF';
       const description = `${subject} holds one of '${first?.name}' and '${other.name}', but the writer may set both.`;
       yield [oneof, { kind, description }];
     }

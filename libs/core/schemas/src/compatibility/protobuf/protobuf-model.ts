@@ -13,6 +13,9 @@ export interface ProtobufField {
   readonly name: string;
   readonly number: number;
   readonly label: 'optional' | 'required' | 'repeated';
+  /** Whether the source has the label. A proto3 field without `optional` has none, nor has a map or a field of a oneof. */
+  readonly hasLabel: boolean;
+  readonly isExtension: boolean;
   /** Name of the field's oneof; undefined if it has none, or is only a proto3 `optional` field. */
   readonly oneof: string | undefined;
   readonly type: ProtobufType;

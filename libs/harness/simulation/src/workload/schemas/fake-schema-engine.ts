@@ -1,4 +1,4 @@
-import { failure, success, type ResolvedSchema } from '@milena/model';
+import { failure, success, verbatimForms, type ResolvedSchema } from '@milena/model';
 import { sleep, type Platform, type SchemaEngine } from '@milena/platform';
 
 /** The longest call. Other instances write meanwhile, so that a decision is often out of date. */
@@ -21,7 +21,7 @@ export function createFakeSchemaEngine({ timers, random }: Platform): SchemaEngi
   return {
     async parse({ text }: ResolvedSchema) {
       await work();
-      return success({ canonical: text, normalized: text });
+      return success(verbatimForms(text));
     },
     async compare({ reader, writer }) {
       await work();
