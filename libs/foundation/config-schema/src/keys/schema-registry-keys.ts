@@ -42,7 +42,7 @@ export const SCHEMA_REGISTRY_KEYS = {
   'schema.registry.compatibility.strict': {
     ...OF_REGISTRY,
     type: 'boolean',
-    default: false,
+    default: 'false',
     doc: "Whether to also reject the schema changes that Confluent's registry accepts although a reader may fail on a writer's data. Otherwise the CLI and the console show them as warnings. Use the same value on all instances.",
   },
   'schema.registry.request.max.bytes': {
