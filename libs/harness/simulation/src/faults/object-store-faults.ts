@@ -148,7 +148,7 @@ export class ObjectStoreFaults {
     // The request takes effect after half of its latency.
     world.time.timers.after(latencyMs * 0.6, () => {
       const size = service.objects.get(`${STORE_URL}/${key}`)?.length;
-      if (size === undefined) return;
+      if (size === undefined || size === 0) return;
       world.mark('an upload was stored with a flipped bit');
       service.corrupt(`${STORE_URL}/${key}`, this.#random.below(size));
     });

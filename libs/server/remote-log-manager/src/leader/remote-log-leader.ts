@@ -26,6 +26,9 @@ import { rebuildManifest } from './rebuild-manifest';
 import { RemoteLogWriter } from './remote-log-writer';
 import { retainedStart, stateWithStart, type RetentionInput } from './remote-retention';
 
+/** A leader takes its manifest for corrupt after this many corrupt downloads in a row. */
+const CORRUPT_DOWNLOADS = 5;
+
 const NO_LIMITS = { retentionMs: undefined, retentionBytes: undefined };
 
 /** The queues in which the leaders of a broker wait for their turn at the store. */
@@ -300,7 +303,10 @@ export class RemoteLogLeader {
   async #repairManifest(manifest: Manifest | undefined): Promise<AttemptFailure | undefined> {
     const { access, platform, partition } = this.#context;
     if (manifest === undefined) return undefined;
-    const stored = await readManifest(access, manifest.name);
+    let stored = await readManifest(access, manifest.name);
+    // A download may be corrupted in transit, and so may the upload that would replace an intact manifest.
+    for (let reads = 1; reads < CORRUPT_DOWNLOADS && !stored.ok && stored.error.kind === 'corrupt'; reads += 1)
+      stored = await readManifest(access, manifest.name);
     if (stored.ok || manifest.name !== partition.tiering.committed?.manifest) return undefined;
     if (!isObjectLost(stored.error)) return remoteFailure(stored.error);
     const facts = { ...partition.topicPartition, reason: stored.error.message };
