@@ -17,8 +17,8 @@ export function resetRecords(state: SchemaState, initial: readonly SchemaRecord[
   const initialIds = new Set(initial.map(({ value }) => value?.id));
   const retained = [...state.schemas.values()]
     .filter(({ id }) => state.version(RETAINED_SUBJECT, id) === undefined)
-    .map(({ id, type, text, references }): SchemaRecord => {
-      // The next test may register another schema as the version that a reference names.
+    .map(({ id, type, text, references, versions }): SchemaRecord => {
+      // The next test may register another schema as the version that a reference names. The GUID changes with them.
       const pinned = references.map(({ name, subject, version }) => ({
         name,
         subject: RETAINED_SUBJECT,
@@ -29,7 +29,7 @@ export function resetRecords(state: SchemaState, initial: readonly SchemaRecord[
         keytype: 'SCHEMA',
         subject: RETAINED_SUBJECT,
         version: id,
-        value: { ...value, deleted: false, extra: undefined },
+        value: { ...value, deleted: false, extra: versions[0]?.extra },
       };
     });
   return [

@@ -28,12 +28,15 @@ export {
   findReferrers,
   findVersion,
   findVersions,
+  findVersionsWith,
   type DeletedFilter,
   type VersionSelector,
 } from './state/find-versions';
 export { fingerprint } from './state/fingerprint';
+export { recordNamePrefix } from './state/record-name-prefix';
 export { requiredComparisons, type Comparison } from './state/required-comparisons';
 export { pinReferences, resolveImports, type ReferenceInput } from './state/resolve-references';
+export { parseMetadata, type SchemaMetadata } from './state/schema-metadata';
 export {
   hasSameReferences,
   SchemaState,

@@ -76,10 +76,16 @@ export type { TopicPartitions } from './topic-partitions';
 export { BROKERS_DIRECTORY } from './brokers-directory';
 export { meetsMinIsr, type MachineLookup } from './meets-min-isr';
 export {
+  ANY_RECORD_NAME,
+  prefixedSchemaGuid,
   prefixedSchemaId,
+  SCHEMA_GUID_PREFIX_BYTES,
+  SCHEMA_ID_HEADERS,
   SCHEMA_ID_PREFIX_BYTES,
   SCHEMA_IMPORTS_MAX,
   SCHEMA_TYPES,
+  schemaGuidText,
+  SEARCHED_HEADERS_MAX,
   type RecordPart,
   type DecodedPayload,
   type Incompatibility,
@@ -87,6 +93,7 @@ export {
   type SchemaForms,
   type SchemaKeys,
   verbatimForms,
+  type SchemaIdOrGuid,
   type SchemaImport,
   type SchemaReference,
   type SchemaType,

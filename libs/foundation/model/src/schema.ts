@@ -89,3 +89,29 @@ export function prefixedSchemaId(bytes: Buffer, start = 0, end = bytes.length): 
   const id = bytes.readInt32BE(start + 1);
   return id > 0 ? id : undefined;
 }
+
+/** A schema id, or a schema GUID in the form of `schemaGuidText`. */
+export type SchemaIdOrGuid = number | string;
+
+/** The headers in which a serializer can put the prefix of the wire format, or byte 1 and a schema GUID. */
+export const SCHEMA_ID_HEADERS = { key: '__key_schema_id', value: '__value_schema_id' } as const;
+
+/** The headers of a record that has more are not searched for a schema id. */
+export const SEARCHED_HEADERS_MAX = 1_000;
+
+/** Size of byte 1 and a schema GUID. */
+export const SCHEMA_GUID_PREFIX_BYTES = 17;
+
+/** Returns the text of the schema GUID in the 16 bytes from `start`: lower-case hex digits, grouped 8-4-4-4-12. */
+export function schemaGuidText(bytes: Buffer, start = 0): string {
+  const hex = bytes.toString('hex', start, start + 16);
+  return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join('-');
+}
+
+/** Returns the schema GUID at the start of a header's value, or undefined if it has none. */
+export function prefixedSchemaGuid(bytes: Buffer): string | undefined {
+  return bytes.length >= SCHEMA_GUID_PREFIX_BYTES && bytes[0] === 1 ? schemaGuidText(bytes, 1) : undefined;
+}
+
+/** At the end of a subject that a broker looks up, stands for the record name of each schema. No topic name has it. */
+export const ANY_RECORD_NAME = '<record name>';

@@ -1,6 +1,6 @@
 import type { ResolvedSchema, Result } from '@milena/model';
 
-/** Names a registered schema: by its id, by the GUID that Confluent's registry gives it, or by a subject's version. */
+/** Names a registered schema: by its id, by its GUID, or by a subject's version. */
 export type SchemaLocator =
   | { readonly id: number }
   | { readonly guid: string }

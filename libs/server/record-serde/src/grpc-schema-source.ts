@@ -12,10 +12,10 @@ export type CallSchemaService = <Input extends DescMessage, Output extends DescM
 /** Creates a source that reads from Milena's own registry by gRPC. */
 export function createGrpcSchemaSource(call: CallSchemaService): SchemaSource {
   return async (locator) => {
-    if ('guid' in locator) return failure('RESOURCE_NOT_FOUND', "Milena's schema registry has no schema GUIDs");
-    if ('id' in locator) {
-      const found = await call(SchemaService.method.getSchema, { schemaId: locator.id, includeImports: true });
-      return found.ok ? foundSchema(locator.id, found.value) : sourceFailure(found.error);
+    if (!('subject' in locator)) {
+      const named = 'id' in locator ? { schemaId: locator.id } : { schemaGuid: locator.guid };
+      const found = await call(SchemaService.method.getSchema, { ...named, includeImports: true });
+      return found.ok ? foundSchema(named.schemaId, found.value) : sourceFailure(found.error);
     }
     const { subject, version } = locator;
     const request = { name: `subjects/${subject}`, ...(version !== 'latest' && { version }), includeImports: true };
@@ -25,12 +25,12 @@ export function createGrpcSchemaSource(call: CallSchemaService): SchemaSource {
 }
 
 function foundSchema(
-  id: number,
+  id: number | undefined,
   { schema, imports }: Pick<GetSchemaResponse, 'schema' | 'imports'>,
 ): Result<FoundSchema> {
   const type = SCHEMA_TYPES.find((each) => SchemaType[each] === schema?.type);
   if (schema === undefined || type === undefined)
-    return failure('INVALID_REQUEST', `schema id ${id} has a format that this version does not know`);
+    return failure('INVALID_REQUEST', 'the schema has a format that this version does not know');
   return success({ id, type, text: schema.text, imports: imports.map(({ name, text }) => ({ name, text })) });
 }
 

@@ -1,4 +1,5 @@
 import {
+  SEARCHED_HEADERS_MAX,
   success,
   type DecodedPayload,
   type ErrorName,
@@ -17,8 +18,6 @@ import { headerFrame, prefixedFrame, type Frame, type Header } from './wire-form
 
 /** The limits of one call of `decode`. It starts no further lookup or call of the engine after `timeMs`. */
 const STEP = { records: 500, bytes: 256 * 1024, decodedCharacters: 4 * 1024 * 1024, timeMs: 250 };
-/** The headers of a record that has more are not searched for a schema id. */
-const HEADERS_MAX = 1_000;
 /** Bytes that begin with a larger "id" than this, which the registry does not resolve, are just binary data. */
 const PLAUSIBLE_ID_MAX = 2 ** 24 - 1;
 const FORMATS = { AVRO: 'avro', PROTOBUF: 'protobuf', JSON: 'json-schema' } as const;
@@ -132,7 +131,7 @@ export class RecordDecoder {
     const { key, value } = record;
     const isAuto = this.options.key === 'auto' || this.options.value === 'auto';
     const internal = isAuto && key !== null ? decodeInternalRecord(topic, { key, value }) : undefined;
-    const headers = record.headerCount > 0 && record.headerCount <= HEADERS_MAX ? record.headers() : [];
+    const headers = record.headerCount > 0 && record.headerCount <= SEARCHED_HEADERS_MAX ? record.headers() : [];
     const planOf = (part: RecordPart): Plan => {
       const format = this.options[part];
       const bytes = record[part];

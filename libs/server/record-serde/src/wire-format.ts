@@ -1,8 +1,13 @@
 // Confluent's wire format: byte 0, the schema id in four bytes, and the payload. Newer serializers can put that prefix,
 // or byte 1 and a GUID, in a header instead. Protobuf's message indexes follow the prefix wherever it is.
-import { prefixedSchemaId, SCHEMA_ID_PREFIX_BYTES, type RecordPart } from '@milena/model';
-
-const GUID_PREFIX_BYTES = 17;
+import {
+  prefixedSchemaGuid,
+  prefixedSchemaId,
+  SCHEMA_GUID_PREFIX_BYTES,
+  SCHEMA_ID_HEADERS,
+  SCHEMA_ID_PREFIX_BYTES,
+  type RecordPart,
+} from '@milena/model';
 
 /** A key or value that names its schema. */
 export interface Frame {
@@ -27,17 +32,15 @@ export function prefixedFrame(bytes: Buffer): Frame | undefined {
 
 /** Reads the schema id or GUID in the last `__key_schema_id` or `__value_schema_id` header. */
 export function headerFrame(part: RecordPart, bytes: Buffer, headers: readonly Header[]): Frame | undefined {
-  const name = part === 'key' ? '__key_schema_id' : '__value_schema_id';
-  const prefix = headers.findLast(({ key }) => key === name)?.value;
+  const prefix = headers.findLast(({ key }) => key === SCHEMA_ID_HEADERS[part])?.value;
   if (prefix === undefined || prefix === null) return undefined;
   const frame = prefixedFrame(prefix) ?? guidFrame(prefix);
   return frame && { locator: frame.locator, payload: Buffer.concat([frame.payload, bytes]), isInHeader: true };
 }
 
 function guidFrame(prefix: Buffer): Omit<Frame, 'isInHeader'> | undefined {
-  if (prefix.length < GUID_PREFIX_BYTES || prefix[0] !== 1) return undefined;
-  const guid = prefix.toString('hex', 1, GUID_PREFIX_BYTES).replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
-  return { locator: { guid }, payload: prefix.subarray(GUID_PREFIX_BYTES) };
+  const guid = prefixedSchemaGuid(prefix);
+  return guid === undefined ? undefined : { locator: { guid }, payload: prefix.subarray(SCHEMA_GUID_PREFIX_BYTES) };
 }
 
 /** Puts byte 0 and a schema id before a payload. */

@@ -1,13 +1,14 @@
 import type { Plain } from '@milena/cluster-protocol';
-import { success, type Result } from '@milena/model';
+import { ANY_RECORD_NAME, success, type Result } from '@milena/model';
 import type { SchemaEngine } from '@milena/platform';
-import type { GetStatusResponse } from '@milena/proto/registry/registry';
+import type { GetStatusResponse, SubjectSchemaIds } from '@milena/proto/registry/registry';
 import { registryFailure, type CompatibilityLevel, type RegistryResult } from '@milena/schemas';
 import type { Access } from '@milena/security';
 import {
   checkCompatibility,
   findSchema,
   getImports,
+  getLatestWithMetadata,
   getSchema,
   getSettings,
   getVersion,
@@ -17,6 +18,7 @@ import {
   listVersionsOfSchema,
   serializeSchema,
 } from './operations/read-operations';
+import { RecordNameIndex } from './operations/record-name-index';
 import type { RegistryCall } from './operations/registry-call';
 import type { RegistryContext } from './operations/registry-context';
 import type { RegistryCaller, RegistryOperations } from './operations/registry-operations';
@@ -45,15 +47,18 @@ export class SchemaRegistryServer {
   /** Serves Confluent's REST API for an authenticated caller. */
   readonly handleRest: RestHandler;
   readonly #context: RegistryContext;
+  readonly #recordNames: RecordNameIndex;
 
   constructor(private readonly options: SchemaRegistryServerOptions) {
     const { platform, engine, defaultLevel, isStrict = false, clusterId } = options;
     const store = new RegistryStore(options);
     this.#context = { platform, engine, defaultLevel, isStrict, store, storedKeys: new WeakMap() };
+    this.#recordNames = new RecordNameIndex(platform);
     this.operations = {
       listSubjects: this.#operation('ListSubjects', listSubjects),
       listVersions: this.#operation('ListVersions', listVersions),
       getVersion: this.#operation('GetVersion', getVersion),
+      getLatestWithMetadata: this.#operation('GetLatestWithMetadata', getLatestWithMetadata),
       getSchema: this.#operation('GetSchema', getSchema),
       listVersionsOfSchema: this.#operation('ListVersionsOfSchema', listVersionsOfSchema),
       getImports: this.#operation('GetImports', getImports),
@@ -102,14 +107,21 @@ export class SchemaRegistryServer {
   }
 
   /**
-   * Returns for each subject the ids of its versions, including soft-deleted ones and all that were acknowledged before
-   * the call. It checks no ACL, because it serves the brokers.
+   * Returns for each subject the ids and GUIDs of its versions, including soft-deleted ones and all that were
+   * acknowledged before the call. A subject may end with ANY_RECORD_NAME. It checks no ACL, because it serves the brokers.
    */
-  async schemaIds(subjects: readonly string[]): Promise<Result<readonly (readonly number[])[]>> {
+  async schemaIds(subjects: readonly string[]): Promise<Result<readonly Plain<SubjectSchemaIds>[]>> {
     const caughtUp = await this.#context.store.log.catchUp();
     if (!caughtUp.ok) return caughtUp;
     const { state } = caughtUp.value;
-    return success(subjects.map((subject) => state.subjects.get(subject)?.map(({ schema }) => schema.id) ?? []));
+    const isPattern = (subject: string) => subject.endsWith(ANY_RECORD_NAME);
+    const byPrefix = subjects.some(isPattern) ? await this.#recordNames.of(caughtUp.value) : undefined;
+    const lists = subjects.map((subject) =>
+      isPattern(subject)
+        ? [...(byPrefix?.get(subject.slice(0, -ANY_RECORD_NAME.length)) ?? [])]
+        : (state.subjects.get(subject)?.map(({ schema }) => schema) ?? []),
+    );
+    return success(lists.map((list) => ({ ids: list.map(({ id }) => id), guids: list.map(({ guid }) => guid) })));
   }
 
   /** Wraps a handler with the lookup of its caller's ACLs, its deadline and its metrics. */

@@ -12,10 +12,12 @@ const unescaped = (text: string): string => text.replaceAll("'", '\\"');
 
 /**
  * Plays the lines `> METHOD PATH [BODY]` and `> record KEY VALUE`, and writes the responses below them, indented. Two
- * instances take turns, so each request goes to one that has not seen the last change.
+ * instances take turns, so each request goes to one that has not seen the last change. Only a transcript that looks up
+ * a GUID shows the GUIDs.
  */
 async function play(transcript: string): Promise<string> {
   const fixture = new RegistryFixture();
+  fixture.showsGuids = transcript.includes('/guids/');
   const instances = [fixture.start(), fixture.start()];
   const played: string[] = [];
   for (const line of transcript.split('\n').filter((each) => !each.startsWith('  '))) {

@@ -23,7 +23,7 @@ export type RegistryMode = (typeof REGISTRY_MODES)[number];
 /** The highest schema id and version. Records carry the id as a signed 32-bit integer. */
 export const ID_MAX = 2 ** 31 - 1;
 
-/** The fields of a record's value that Milena does not interpret, such as `metadata`. A rewritten record keeps them. */
+/** The other fields of a record's value, such as `metadata` and `ruleSet`. A rewritten record keeps them as they are. */
 export type ExtraFields = Readonly<Record<string, unknown>>;
 
 /** What a schema id stands for. */

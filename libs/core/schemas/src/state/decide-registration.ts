@@ -1,6 +1,9 @@
 import { ID_MAX, type ExtraFields, type SchemaContent } from '../records/registry-record';
 import { registryFailure, registrySuccess, type RegistryResult } from '../registry-error';
 import type { Decision } from './decision';
+import { findVersionsWith } from './find-versions';
+import { schemaGuid, withGuid } from './schema-guid';
+import { metadataKey, metadataOfVersion, type SchemaMetadata } from './schema-metadata';
 import type { SchemaState, StoredSchema } from './schema-state';
 import { subjectNameError } from './subject-name';
 import { modeOf, readOnlyError } from './subject-settings';
@@ -12,6 +15,10 @@ export interface Registration {
   readonly content: SchemaContent;
   /** The stored schemas that equal `content` apart from their layout, the best match first. */
   readonly equalSchemas: readonly StoredSchema[];
+  /** Undefined to inherit the metadata of the latest version, except in IMPORT mode. */
+  readonly metadata: SchemaMetadata | undefined;
+  /** In IMPORT mode, the GUID to keep, or the text from which the other registry has derived it. */
+  readonly origin: { readonly guid: string | undefined; readonly text: string };
   /** The id to keep, in IMPORT mode. */
   readonly id: number | undefined;
   /** The version to create. Outside IMPORT mode it must be the next one. */
@@ -23,6 +30,7 @@ export interface RegisteredVersion {
   readonly subject: string;
   readonly version: number;
   readonly id: number;
+  readonly guid: string;
   /** The schema as it is stored. */
   readonly content: SchemaContent;
   /** False if the subject had the schema already. */
@@ -37,8 +45,8 @@ const IMPORTED_ID_MAX = 2_000_000_000;
 const notPermitted = (message: string) => registryFailure('OPERATION_NOT_PERMITTED', message);
 
 /**
- * Decides the id and the version of a schema. A schema that is stored already keeps its id, in any subject. The caller
- * must check the compatibility of a new version, unless the subject is in IMPORT mode.
+ * Decides the id and the version of a schema. A schema that is stored with the same metadata keeps its id, in any subject.
+ * The caller must check the compatibility of a new version, unless the subject is in IMPORT mode.
  */
 export function decideRegistration(
   state: SchemaState,
@@ -47,41 +55,56 @@ export function decideRegistration(
   const { subject, equalSchemas } = registration;
   const versions = state.subjects.get(subject) ?? [];
   const candidates = equalSchemas.filter(({ id }) => id === (registration.id ?? id));
-  const ownVersions = candidates.flatMap((schema) => versions.filter((each) => each.schema === schema).reverse());
+  const ownVersions = findVersionsWith(state, subject, { equalSchemas: candidates, metadata: registration.metadata });
   const existing = ownVersions.find(
     ({ version, deleted }) => !deleted && version === (registration.version ?? version),
   );
   if (existing !== undefined) {
     const { version, schema: content } = existing;
-    return registrySuccess({ records: [], result: { subject, version, id: content.id, content, isNew: false } });
+    const { id, guid } = content;
+    return registrySuccess({ records: [], result: { subject, version, id, guid, content, isNew: false } });
   }
-  // In Confluent's registry, the metadata and the rules are part of what an id stands for.
-  const known =
-    ownVersions[0]?.schema ?? candidates.find((each) => registration.id !== undefined || !hasContract(each));
   const nextVersion = (versions.at(-1)?.version ?? 0) + 1;
   const version = registration.version ?? nextVersion;
+  const isImport = modeOf(state, subject) === 'IMPORT';
+  const inherited = versions.findLast(({ deleted }) => !deleted)?.schema.metadata;
+  const metadata = isImport ? registration.metadata : metadataOfVersion(registration.metadata ?? inherited, version);
+  const key = metadataKey(metadata);
+  const hasMetadata = ({ metadataKey: stored }: StoredSchema) =>
+    stored.text === key.text && stored.version === key.version;
+  // In Confluent's registry, the metadata and the rules are part of what an id stands for.
+  const known =
+    ownVersions.map(({ schema }) => schema).find(hasMetadata) ??
+    candidates.find((each) => hasMetadata(each) && (isImport || !hasAny(each.versions[0]?.extra, ['ruleSet'])));
   const id = registration.id ?? known?.id ?? state.highestId + 1;
   const error =
     (versions.length === 0 ? subjectNameError(subject) : undefined) ??
     readOnlyError(state, subject) ??
     deletedReferenceError(state, registration.content) ??
-    (modeOf(state, subject) === 'IMPORT'
-      ? importError(state, registration, known)
-      : readWriteError(state, registration, nextVersion));
+    (isImport ? importError(state, registration, known) : readWriteError(state, registration, nextVersion));
   if (error !== undefined) return error;
   if (Math.max(id, version) > ID_MAX)
     return notPermitted(`The next ${id > ID_MAX ? 'id' : 'version'} would exceed ${ID_MAX}.`);
   const { type, text, references } = known ?? registration.content;
   const content = { type, text, references };
-  const value = { id, ...content, deleted: false, extra: known?.versions[0]?.extra };
+  const extra =
+    known === undefined ? extraOfNewId(state, { ...registration, id, metadata }, isImport) : known.versions[0]?.extra;
+  const guid = known?.guid ?? schemaGuid(content, extra);
+  const value = { id, ...content, deleted: false, extra };
   return registrySuccess({
     records: [{ keytype: 'SCHEMA', subject, version, value }],
-    result: { subject, version, id, content, isNew: true },
+    result: { subject, version, id, guid, content, isNew: true },
   });
 }
 
-function hasContract({ versions }: StoredSchema): boolean {
-  return hasAny(versions[0]?.extra, ['metadata', 'ruleSet']);
+function extraOfNewId(state: SchemaState, { id, content, metadata, origin }: Registration, isImport: boolean) {
+  const extra = metadata && { metadata };
+  const guidOf = (text: string) => schemaGuid({ ...content, text }, extra);
+  // Milena may store an imported schema in another layout, which must not change the GUID in existing records.
+  if (isImport) return withGuid(content, extra, origin.guid ?? guidOf(origin.text));
+  // The hash omits the type and the boundaries between its parts, so different schemas can have the same one.
+  const isTaken = state.withGuid(guidOf(content.text)).length > 0;
+  return isTaken ? withGuid(content, extra, guidOf(`id ${id}`)) : extra;
 }
 
 function hasAny(extra: ExtraFields | undefined, names: readonly string[]): boolean {

@@ -1,5 +1,6 @@
 import { registryFailure, registrySuccess, type RegistryResult } from '../registry-error';
-import type { SchemaState, SubjectVersion } from './schema-state';
+import { metadataKey, type MetadataKey, type SchemaMetadata } from './schema-metadata';
+import type { SchemaState, StoredSchema, SubjectVersion } from './schema-state';
 
 /** A version number, or the highest version. */
 export type VersionSelector = number | 'latest';
@@ -38,6 +39,35 @@ export function findVersion(
   return found !== undefined && isVisible(found)
     ? registrySuccess(found)
     : registryFailure('VERSION_NOT_FOUND', `Version ${version} not found.`);
+}
+
+/**
+ * Returns the versions of a subject, including soft-deleted ones, that have one of the schemas and the metadata of a
+ * request, the best match first. A request without metadata also finds the metadata that a new version would inherit.
+ */
+export function findVersionsWith(
+  state: SchemaState,
+  subject: string,
+  { equalSchemas, metadata }: { equalSchemas: readonly StoredSchema[]; metadata: SchemaMetadata | undefined },
+): SubjectVersion[] {
+  const versions = state.subjects.get(subject) ?? [];
+  const ranks = new Map(equalSchemas.map((schema, rank) => [schema, rank]));
+  const equal = versions
+    .filter(({ schema }) => ranks.has(schema))
+    .reverse()
+    .sort((left, right) => (ranks.get(left.schema) ?? 0) - (ranks.get(right.schema) ?? 0));
+  const having = (wanted: MetadataKey) =>
+    equal.filter(
+      ({ version, schema: { metadataKey: stored } }) =>
+        stored.text === wanted.text &&
+        (wanted.version === undefined || wanted.version === (stored.version ?? String(version))),
+    );
+  const latest = versions.findLast(({ deleted }) => !deleted)?.schema;
+  const inherited =
+    metadata === undefined && latest?.metadata !== undefined
+      ? having({ ...latest.metadataKey, version: undefined })
+      : [];
+  return [...having(metadataKey(metadata)), ...inherited];
 }
 
 /** Returns the versions, including soft-deleted ones, whose schemas reference one of the given versions of a subject. */

@@ -31,7 +31,9 @@ class Topic {
   register(subject: string, text: string, id?: number, version?: number) {
     const content = { type: 'AVRO', text, references: [] } as const;
     const equalSchemas = this.state.similarTo(text);
-    return this.commit(decideRegistration(this.state, { subject, content, equalSchemas, id, version }));
+    const registration = { subject, content, equalSchemas, id, version };
+    const origin = { guid: undefined, text };
+    return this.commit(decideRegistration(this.state, { ...registration, metadata: undefined, origin }));
   }
 
   delete(subject: string, permanent: boolean, version?: number) {

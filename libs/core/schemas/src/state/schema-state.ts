@@ -13,10 +13,15 @@ import {
   type SubjectConfig,
 } from '../records/registry-record';
 import { exactFingerprint, fingerprint } from './fingerprint';
+import { schemaGuid } from './schema-guid';
+import { metadataKey, parseMetadata, type MetadataKey, type SchemaMetadata } from './schema-metadata';
 
 /** A schema with its id. Its content never changes. */
 export interface StoredSchema extends SchemaContent {
   readonly id: number;
+  readonly guid: string;
+  readonly metadata: SchemaMetadata | undefined;
+  readonly metadataKey: MetadataKey;
   /** The `fingerprint` of the text. */
   readonly fingerprint: number;
   /** The versions that have this schema, including soft-deleted ones. */
@@ -78,6 +83,12 @@ function positionOf(versions: readonly SubjectVersion[], version: number): numbe
   return low;
 }
 
+function addTo<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [item]);
+  else list.push(item);
+}
+
 /** Removes an item from the list under `key`, and the key with its last item. */
 function removeFrom<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
   const list = lists.get(key) ?? [];
@@ -93,6 +104,7 @@ export class SchemaState {
   readonly #subjects = new Map<string, MutableVersion[]>();
   readonly #schemas = new Map<number, MutableSchema>();
   readonly #byFingerprint = new Map<number, StoredSchema[]>();
+  readonly #byGuid = new Map<string, StoredSchema[]>();
   /** By subject, the schemas that reference one of its versions. */
   readonly #referrers = new Map<string, Set<StoredSchema>>();
   readonly #configs = new Map<string | null, SubjectConfig>();
@@ -138,6 +150,11 @@ export class SchemaState {
   /** Returns the schemas whose text may differ from `text` only in its layout. */
   similarTo(text: string): readonly StoredSchema[] {
     return this.#byFingerprint.get(fingerprint(text)) ?? [];
+  }
+
+  /** Returns the schemas with a GUID, the lowest id first. Another registry may have given one schema several ids. */
+  withGuid(guid: string): readonly StoredSchema[] {
+    return this.#byGuid.get(guid)?.toSorted((left, right) => left.id - right.id) ?? [];
   }
 
   /** Returns the schemas that reference a version of the subject. */
@@ -262,15 +279,26 @@ export class SchemaState {
     this.#staleKeys.set(key, { subject, version, conflictsWithId });
   }
 
-  #addSchema({ id, type, text, references }: SchemaValue): MutableSchema {
-    const schema = { id, type, text, references, fingerprint: fingerprint(text), versions: [] };
+  #addSchema(value: SchemaValue): MutableSchema {
+    const { id, type, text, references, extra } = value;
+    const metadata = parseMetadata(extra?.['metadata']);
+    const schema = {
+      id,
+      guid: schemaGuid(value, extra),
+      type,
+      text,
+      references,
+      metadata,
+      metadataKey: metadataKey(metadata),
+      fingerprint: fingerprint(text),
+      versions: [],
+    };
     this.#schemas.set(id, schema);
     this.#highestId = Math.max(this.#highestId, id);
     this.#reservedIds.delete(id);
     this.#unreservedIds.delete(id);
-    const similar = this.#byFingerprint.get(schema.fingerprint);
-    if (similar === undefined) this.#byFingerprint.set(schema.fingerprint, [schema]);
-    else similar.push(schema);
+    addTo(this.#byFingerprint, schema.fingerprint, schema);
+    addTo(this.#byGuid, schema.guid, schema);
     for (const { subject } of references) addToSet(this.#referrers, subject, [schema]);
     return schema;
   }
@@ -292,6 +320,7 @@ export class SchemaState {
     if (schema.versions.length > 0) return;
     this.#schemas.delete(schema.id);
     removeFrom(this.#byFingerprint, schema.fingerprint, schema);
+    removeFrom(this.#byGuid, schema.guid, schema);
     for (const { subject } of schema.references) {
       const referrers = this.#referrers.get(subject);
       referrers?.delete(schema);

@@ -1,4 +1,4 @@
-import { resourceId, type AdminCaller, type AdminHandlers } from '@milena/admin-api';
+import { invalidField, resourceId, type AdminCaller, type AdminHandlers } from '@milena/admin-api';
 import { success } from '@milena/model';
 import { CompatibilityLevel, SubjectMode, type SchemaService } from '@milena/proto/admin/schema';
 import { COMPATIBILITY_LEVELS, REGISTRY_MODES, type StoredSchema } from '@milena/schemas';
@@ -37,9 +37,12 @@ function readHandlers(
       const content = await withImports(found.value.schema, includeImports, caller);
       return content.ok ? success({ version: versionMessage(found.value), ...content.value }) : content;
     },
-    async getSchema({ schemaId: id = 0, includeImports }, caller) {
-      const schema = await operations.getSchema({ id }, caller);
+    async getSchema({ schemaId, schemaGuid, includeImports }, caller) {
+      if ((schemaId === undefined) === (schemaGuid === ''))
+        return invalidField('schema_id', 'exactly one of schema_id and schema_guid is required');
+      const schema = await operations.getSchema({ id: schemaId ?? schemaGuid }, caller);
       if (!schema.ok) return schema;
+      const { id } = schema.value;
       const content = await withImports(schema.value, includeImports, caller);
       if (!content.ok) return content;
       // Cached, so that records can be decoded while the schemas topic has no leader.

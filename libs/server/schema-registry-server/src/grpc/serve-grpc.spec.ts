@@ -47,6 +47,14 @@ it('shows and changes nothing through any method for a caller without ACLs', asy
   expect(fixture.records).toHaveLength(1);
 });
 
+it('returns a schema by its id or by its GUID, but needs one of them', async () => {
+  const { call, register } = start();
+  await register('a', {});
+  const byGuid = await call('getSchema', { schemaGuid: '99914b93-2bd3-7a50-b983-c5e7c90ae93b' });
+  expect(byGuid).toMatchObject({ schema: { text: '{}' }, versions: [{ schemaId: 1 }] });
+  expect((await call('getSchema'))['error']).toContain('exactly one of');
+});
+
 it('pages through versions from the newest, in numeric order', async () => {
   const { call, register } = start();
   for (let version = 1; version <= 11; version++) await register('a/b', { [`field${version}`]: 0 });

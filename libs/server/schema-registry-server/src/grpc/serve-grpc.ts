@@ -49,7 +49,7 @@ export function serveGrpc({ host, server, status }: ServeGrpcOptions): void {
   );
   host.unary(listSchemaIds.method, async (bytes) => {
     const lists = await server.schemaIds(listSchemaIds.decodeRequest(bytes).subjects);
-    return lists.ok ? success(listSchemaIds.encodeResponse({ subjects: lists.value.map((ids) => ({ ids })) })) : lists;
+    return lists.ok ? success(listSchemaIds.encodeResponse({ subjects: lists.value })) : lists;
   });
   host.unary(forward.method, async (bytes, { trace }) => {
     const { principal, remoteAddress, method: name, request } = forward.decodeRequest(bytes);

@@ -4,6 +4,7 @@ import { ROUTES } from '../rest/routes';
 import { RegistryFixture } from '../testing/registry-fixture';
 
 const SCHEMA = '{"schema":"{}"}';
+const SCHEMA_GUID = '99914b93-2bd3-7a50-b983-c5e7c90ae93b';
 const OPERATIONS = ['READ', 'WRITE', 'DELETE', 'DESCRIBE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'] as const;
 
 /** Subject `a` has schema 1, and `secret` has schemas 1 and 2. A grant without a subject is on the cluster. */
@@ -43,6 +44,7 @@ describe('authorization', () => {
     ['GET /subjects/a/versions/1', '', 'READ'],
     ['GET /schemas/ids/1', '', 'READ'],
     ['GET /schemas/ids/1/versions', '', 'READ'],
+    [`GET /schemas/guids/${SCHEMA_GUID}`, '', 'READ'],
     ['POST /subjects/a', SCHEMA, 'READ'],
     ['POST /compatibility/subjects/a/versions', SCHEMA, 'READ'],
     ['POST /subjects/a/versions', SCHEMA, 'WRITE'],
@@ -71,7 +73,13 @@ describe('authorization', () => {
     const body = '{"schema":"{}","compatibility":"NONE","mode":"READONLY"}';
     const others: Record<string, string> = {};
     for (const route of Object.keys(ROUTES)) {
-      const response = await call(route.replace('{subject}', 'a').replace(/\{\w+\}/g, '1'), body);
+      const response = await call(
+        route
+          .replace('{subject}', 'a')
+          .replace('{guid}', SCHEMA_GUID)
+          .replace(/\{\w+\}/g, '1'),
+        body,
+      );
       if (!/^403 |^404 .* has READ on none of its subjects/.test(response)) others[route] = response;
     }
     const open = expect.stringMatching(/^200/);

@@ -1,8 +1,10 @@
+import type { SchemaIdOrGuid } from '@milena/model';
 import {
   filterVersions,
   findReferrers,
   findVersion,
   findVersions,
+  findVersionsWith,
   registryFailure,
   registrySuccess,
   resolveImports,
@@ -35,6 +37,19 @@ export const listVersions: Handler<'listVersions'> = ({ store }, { subject, dele
 export const getVersion: Handler<'getVersion'> = ({ store }, request, call) =>
   denial(call, 'READ', request.subject) ??
   store[request.version === 'latest' ? 'read' : 'readCached'](call, (state) => findVersion(state, request));
+
+export const getLatestWithMetadata: Handler<'getLatestWithMetadata'> = ({ store }, request, call) =>
+  denial(call, 'READ', request.subject) ??
+  store.read(call, (state) => {
+    const versions = findVersions(state, request.subject, request.deleted);
+    if (!versions.ok) return versions;
+    const wanted = [...request.properties];
+    const found = versions.value.findLast(
+      ({ schema: { metadata } }) =>
+        metadata !== undefined && wanted.every(([name, value]) => metadata.properties?.[name] === value),
+    );
+    return found === undefined ? registryFailure('SCHEMA_NOT_FOUND', 'Schema not found') : registrySuccess(found);
+  });
 
 export const getSchema: Handler<'getSchema'> = (context, { id }, call) =>
   readSchema(context, { id, cached: true }, call);
@@ -79,9 +94,8 @@ export const findSchema: Handler<'findSchema'> = (context, request, call) => {
       if (!versions.ok) return versions;
       const matches = candidate.matches(state, undefined);
       if (!matches.ok) return matches;
-      const newestFirst = versions.value.toReversed();
-      const found = matches.value.equalSchemas.flatMap((equal) => newestFirst.filter(({ schema }) => schema === equal));
-      const best = found.find(({ deleted }) => !deleted) ?? found[0];
+      const found = findVersionsWith(state, request.subject, { ...matches.value, metadata: request.schema.metadata });
+      const best = found.find(({ deleted }) => !deleted) ?? (request.includeDeleted ? found[0] : undefined);
       return best === undefined ? registryFailure('SCHEMA_NOT_FOUND', 'Schema not found') : registrySuccess(best);
     })
   );
@@ -116,23 +130,23 @@ export const getSettings: Handler<'getSettings'> = ({ store, defaultLevel }, { s
   );
 };
 
-/** An id that the caller may not read gets the same response, after the same steps, as one that does not exist. */
+/** An id or GUID that the caller may not read gets the same response, after the same steps, as one that does not exist. */
 async function readSchema(
   { store }: RegistryContext,
-  { id, cached }: { id: number; cached: boolean },
+  { id, cached }: { id: SchemaIdOrGuid; cached: boolean },
   call: RegistryCall,
 ): Promise<RegistryResult<StoredSchema>> {
   const { access, principal } = call;
-  const readable = (state: SchemaState | undefined) => {
-    const schema = state?.schemas.get(id);
-    return schema?.versions.some(({ subject }) => access.may('READ', 'SUBJECT', subject)) ? schema : undefined;
-  };
+  const named = (state: SchemaState) => (typeof id === 'string' ? state.withGuid(id) : [state.schemas.get(id)]);
+  const readable = (state: SchemaState | undefined) =>
+    state &&
+    named(state).find((schema) => schema?.versions.some(({ subject }) => access.may('READ', 'SUBJECT', subject)));
   const hit = cached ? readable(store.log.view?.state) : undefined;
   if (hit !== undefined) return registrySuccess(hit);
   return store.read(call, (state) => {
     const schema = readable(state);
     if (schema !== undefined) return registrySuccess(schema);
-    const denied = state.schemas.get(id)?.versions[0];
+    const denied = named(state)[0]?.versions[0];
     // For the audit log only.
     if (denied !== undefined) access.denial('READ', 'SUBJECT', denied.subject);
     const hint = access.restriction === undefined ? '' : `, or ${principal} has READ on none of its subjects`;

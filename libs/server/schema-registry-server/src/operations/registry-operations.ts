@@ -1,4 +1,4 @@
-import type { SchemaImport, SchemaType } from '@milena/model';
+import type { SchemaIdOrGuid, SchemaImport, SchemaType } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
 import type {
   CompatibilityLevel,
@@ -9,6 +9,7 @@ import type {
   RegisteredVersion,
   RegistryMode,
   RegistryResult,
+  SchemaMetadata,
   StoredSchema,
   SubjectSettings,
   SubjectVersion,
@@ -32,6 +33,10 @@ export interface SchemaRequest {
     readonly type: SchemaType;
     readonly text: string;
     readonly references: readonly ReferenceInput[];
+    /** Absent to inherit the metadata of the subject's latest version. */
+    readonly metadata?: SchemaMetadata | undefined;
+    /** The GUID that an imported schema has in another registry. */
+    readonly guid?: string | undefined;
   };
   /** Whether to normalize the schema, also if the subject's config does not require it. */
   readonly normalize: boolean;
@@ -99,11 +104,16 @@ export interface RegistryOperations {
     { readonly subject: string; readonly version: VersionSelector; readonly includeDeleted: boolean },
     SubjectVersion
   >;
+  /** Returns the latest version whose metadata has all these properties. Needs READ. */
+  readonly getLatestWithMetadata: Operation<
+    { readonly subject: string; readonly properties: ReadonlyMap<string, string>; readonly deleted: DeletedFilter },
+    SubjectVersion
+  >;
   /**
-   * Returns the schema with an id. Needs READ on one of its subjects, and otherwise fails as for an unknown id. Cached.
-   * The schema's `versions` are not filtered by ACLs; use `listVersionsOfSchema`.
+   * Returns the schema with an id or a GUID. Needs READ on one of its subjects, and otherwise fails as for an unknown id.
+   * Cached. The schema's `versions` are not filtered by ACLs; use `listVersionsOfSchema`.
    */
-  readonly getSchema: Operation<{ readonly id: number }, StoredSchema>;
+  readonly getSchema: Operation<{ readonly id: SchemaIdOrGuid }, StoredSchema>;
   /**
    * Lists the versions that have a schema, in subjects on which the caller has DESCRIBE, sorted by subject and version.
    * Fails as `getSchema` does. Cached if `cached` is set.

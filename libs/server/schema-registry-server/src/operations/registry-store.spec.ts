@@ -141,7 +141,18 @@ describe('lookups', () => {
     await first.call('POST /subjects/b/versions', { y: 0 });
     await first.call('DELETE /subjects/a');
     const ids = await fixture.time.resolve(second.server.schemaIds(['a', 'b', 'c']));
-    expect(ids).toEqual({ ok: true, value: [[1], [2], []] });
+    expect(ids).toMatchObject({ ok: true, value: [{ ids: [1] }, { ids: [2] }, { ids: [] }] });
+  });
+
+  it('list the schemas whose subjects are named after their records', async () => {
+    const { fixture, first, second } = setUp();
+    const idsOf = (...subjects: string[]) => fixture.time.resolve(second.server.schemaIds(subjects));
+    await first.call('POST /subjects/A/versions', { name: 'A' });
+    await first.call('POST /subjects/t-value/versions', { name: 'B' });
+    await first.call('POST /subjects/t-eu-C/versions', { name: 'C' });
+    expect(await idsOf('<record name>', 't-<record name>')).toMatchObject({ value: [{ ids: [1] }, { ids: [] }] });
+    await first.call('POST /subjects/t-B/versions', { name: 'B' });
+    expect(await idsOf('t-<record name>')).toMatchObject({ value: [{ ids: [2], guids: [expect.any(String)] }] });
   });
 
   it('skip a malformed record with a warning', async () => {

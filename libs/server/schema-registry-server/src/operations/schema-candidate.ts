@@ -7,6 +7,7 @@ import {
   type SchemaKeys,
 } from '@milena/model';
 import {
+  findVersionsWith,
   fingerprint,
   hasSameReferences,
   pinReferences,
@@ -80,7 +81,9 @@ export class SchemaCandidate {
     const versions = (state.subjects.get(this.request.subject) ?? []).filter(({ schema }) => isComparable(schema));
     // A live version with the very text needs no parser, which is the usual case of a serializer that starts.
     const sameText = (text: string) => {
-      const live = versions.findLast(({ schema, deleted }) => !deleted && schema.text === text)?.schema;
+      const equalSchemas = versions.flatMap(({ schema }) => (schema.text === text ? [schema] : [])).reverse();
+      const wanted = { equalSchemas, metadata: this.request.schema.metadata };
+      const live = findVersionsWith(state, this.request.subject, wanted).find(({ deleted }) => !deleted)?.schema;
       return id === undefined && live ? registrySuccess({ content: live, equalSchemas: [live] }) : undefined;
     };
     // Normalization may change the indexes of Protobuf messages.

@@ -32,6 +32,8 @@ export const registerSchema: Handler<'registerSchema'> = (context, request, call
         const decided = decideRegistration(state, {
           ...matches.value,
           subject,
+          metadata: request.schema.metadata,
+          origin: { guid: request.schema.guid, text: request.schema.text },
           id: request.id,
           version: request.version,
         });

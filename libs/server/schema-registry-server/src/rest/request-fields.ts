@@ -5,6 +5,7 @@ import {
   isJsonObject,
   oneOf,
   parseJson,
+  parseMetadata,
   REGISTRY_MODES,
   registryFailure,
   registrySuccess,
@@ -14,12 +15,13 @@ import {
   type ReferenceInput,
   type RegistryMode,
   type RegistryResult,
+  type SchemaMetadata,
   type VersionSelector,
 } from '@milena/schemas';
 import type { SchemaRequest } from '../operations/registry-operations';
 
 /** The fields of Confluent's data contracts. Ignoring one could, for example, leave a field unencrypted. */
-const UNSUPPORTED_SCHEMA_FIELDS = ['metadata', 'ruleSet', 'schemaTagsToAdd', 'schemaTagsToRemove'];
+const UNSUPPORTED_SCHEMA_FIELDS = ['ruleSet', 'schemaTagsToAdd', 'schemaTagsToRemove'];
 const UNSUPPORTED_CONFIG_FIELDS = [
   'alias',
   'compatibilityGroup',
@@ -31,6 +33,10 @@ const UNSUPPORTED_CONFIG_FIELDS = [
   'validateFields',
   'validateRules',
 ];
+
+/** The most characters of a schema's metadata, as JSON. Later versions inherit it, so a small request can copy it. */
+const METADATA_CHARACTERS_MAX = 64 * 1024;
+const GUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 const isInt32 = (value: unknown): value is number =>
   typeof value === 'number' && Number.isInteger(value) && Math.abs(value) <= ID_MAX;
@@ -73,6 +79,12 @@ export function parseId(text: string): RegistryResult<number> {
     : registryFailure('UNKNOWN_PATH', 'HTTP 404 Not Found');
 }
 
+export function parseGuid(text: string): RegistryResult<string> {
+  return GUID.test(text)
+    ? registrySuccess(text.toLowerCase())
+    : registryFailure('SCHEMA_NOT_FOUND', 'Schema not found');
+}
+
 function parseBody(body: string, unsupported: readonly string[]): RegistryResult<JsonObject> {
   const fields = parseJson(body);
   if (!isJsonObject(fields)) return registryFailure('MALFORMED_REQUEST', 'The request body is not a JSON object.');
@@ -103,12 +115,26 @@ export function parseSchemaBody(
   const id = fields.value['id'] ?? 0;
   const version = fields.value['version'] ?? 0;
   if (!isInt32(id) || !isInt32(version)) return invalidSchema("the fields 'id' and 'version' must be 32-bit integers.");
+  const metadata = parseMetadataField(fields.value['metadata'] ?? null);
+  if (!metadata.ok) return metadata;
+  const guid = fields.value['guid'] ?? '';
+  if (typeof guid !== 'string' || (guid !== '' && !GUID.test(guid)))
+    return invalidSchema("the field 'guid' must be a UUID.");
   // Clients send 0 or -1 for a number that they leave to the registry.
   return registrySuccess({
-    schema: { type, text, references },
+    schema: { type, text, references, metadata: metadata.value, guid: guid === '' ? undefined : guid.toLowerCase() },
     id: id > 0 ? id : undefined,
     version: version > 0 ? version : undefined,
   });
+}
+
+function parseMetadataField(fields: unknown): RegistryResult<SchemaMetadata | undefined> {
+  if (fields === null) return registrySuccess(undefined);
+  const metadata = parseMetadata(fields);
+  if (metadata === undefined)
+    return invalidSchema("in the field 'metadata', each property must be a string, and each tag a list of strings.");
+  if (JSON.stringify(metadata).length <= METADATA_CHARACTERS_MAX) return registrySuccess(metadata);
+  return invalidSchema(`the field 'metadata' has more than ${METADATA_CHARACTERS_MAX} characters.`);
 }
 
 function parseReferences(list: unknown): ReferenceInput[] | undefined {

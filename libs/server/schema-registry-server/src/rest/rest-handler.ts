@@ -94,7 +94,7 @@ function route({ method, url, headers, body }: RestRequest) {
 
 /** Serializers take a 404 for `/associations` as the signal to name subjects after their topics. */
 function unsupportedFeature([first, second, third]: readonly string[]): string {
-  const features = ['associations', 'contexts', 'exporters', 'dek-registry', 'guids', 'metadata'];
+  const features = ['associations', 'contexts', 'exporters', 'dek-registry'];
   const feature = [first, second, third].find((segment) => segment !== undefined && features.includes(segment));
   return feature === undefined ? '' : `: Milena's schema registry does not support ${feature}`;
 }

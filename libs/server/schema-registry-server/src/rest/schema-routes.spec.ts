@@ -9,3 +9,9 @@ it('counts references against the size of a list of schemas', async () => {
   expect((await call('GET /schemas')).slice(0, 200)).toMatch(/^422 .*List them with offset and limit/);
   expect((await call('GET /schemas?limit=2')).slice(0, 3)).toBe('200');
 });
+
+it('rejects metadata of more than 64 KiB', async () => {
+  const metadata = { properties: { note: 'n'.repeat(64 * 1024) } };
+  const { call } = new RegistryFixture().start();
+  expect(await call('POST /subjects/a/versions', JSON.stringify({ schema: '{}', metadata }))).toMatch(/^422 .*65536/);
+});

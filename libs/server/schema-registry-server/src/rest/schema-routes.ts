@@ -5,15 +5,25 @@ import {
   type StoredSchema,
   type SubjectVersion,
 } from '@milena/schemas';
-import { deletedFilter, isSet, pageOf, parseId, parseSchemaBody, parseVersion, subjectPrefix } from './request-fields';
+import {
+  deletedFilter,
+  isSet,
+  pageOf,
+  parseGuid,
+  parseId,
+  parseSchemaBody,
+  parseVersion,
+  subjectPrefix,
+} from './request-fields';
 import { json, type RestBackend, type Route, type RouteRequest } from './route';
 
-/** The most characters of schemas, subjects and references in one response, which is built in one piece. */
+/** The most characters of schemas, subjects, references and metadata in one response, which is built in one piece. */
 const LISTED_CHARACTERS_MAX = 32 * 1024 * 1024;
 
 /** Serializers need the `metadata` and `ruleSet` that Confluent's registry stored, for example to decrypt fields. */
-function schemaFields({ type, references }: StoredSchema, { extra }: Partial<SubjectVersion>, text: string) {
+function schemaFields({ guid, type, references }: StoredSchema, { extra }: Partial<SubjectVersion>, text: string) {
   return {
+    guid,
     schemaType: type === 'AVRO' ? undefined : type,
     references: references.length === 0 ? undefined : references,
     metadata: extra?.['metadata'],
@@ -46,15 +56,21 @@ function optionalVersion({ parameters: [, text] }: RouteRequest) {
 }
 
 export const getSchema =
-  (shape: 'fields' | 'text'): Route =>
+  (key: 'id' | 'guid', shape: 'fields' | 'text'): Route =>
   async (backend, request) => {
-    const id = parseId(request.parameters[0] ?? '');
+    const id = (key === 'id' ? parseId : parseGuid)(request.parameters[0] ?? '');
     const found = id.ok ? await backend.operations.getSchema({ id: id.value }, request.caller) : id;
     if (!found.ok) return found;
     const schema = found.value;
     const text = await formatted(backend, request, schema);
     return text.ok && shape === 'fields' ? json(schemaFields(schema, schema.versions[0] ?? {}, text.value)) : text;
   };
+
+export const listIdsOfGuid: Route = async ({ operations }, { parameters: [text = ''], caller }) => {
+  const guid = parseGuid(text);
+  const found = guid.ok ? await operations.getSchema({ id: guid.value }, caller) : guid;
+  return found.ok ? json([{ context: '.', id: found.value.id }]) : found;
+};
 
 export const listUsesOfSchema =
   (shape: 'subjects' | 'versions'): Route =>
@@ -70,8 +86,8 @@ export const listUsesOfSchema =
 
 function fitsOneResponse(versions: readonly SubjectVersion[]): boolean {
   let characters = 0;
-  return versions.every(({ subject, schema: { text, references } }) => {
-    characters += subject.length + text.length + JSON.stringify(references).length;
+  return versions.every(({ subject, schema: { text, references, metadataKey } }) => {
+    characters += subject.length + text.length + metadataKey.text.length + JSON.stringify(references).length;
     return characters <= LISTED_CHARACTERS_MAX;
   });
 }
@@ -115,6 +131,21 @@ export const getVersion =
     return text.ok && shape === 'fields' ? json(versionFields(found.value, text.value)) : text;
   };
 
+export const getLatestWithMetadata: Route = async (backend, request) => {
+  const {
+    parameters: [subject = ''],
+    query,
+    caller,
+  } = request;
+  const values = query.getAll('value');
+  const properties = new Map(query.getAll('key').map((key, index) => [key, values[index] ?? '']));
+  const deleted = isSet(query, 'deleted') ? 'include' : 'exclude';
+  const found = await backend.operations.getLatestWithMetadata({ subject, properties, deleted }, caller);
+  if (!found.ok) return found;
+  const text = await formatted(backend, request, found.value.schema);
+  return text.ok ? json(versionFields(found.value, text.value)) : text;
+};
+
 export const listReferrers: Route = async ({ operations }, { parameters, query, caller }) => {
   const [subject = '', selector = ''] = parameters;
   const version = parseVersion(selector);
@@ -138,7 +169,7 @@ export const registerSchema: Route = async ({ operations }, request) => {
   const parsed = schemaRequest(request);
   if (!parsed.ok) return parsed;
   const registered = await operations.registerSchema({ ...parsed.value, validateOnly: false }, request.caller);
-  return registered.ok ? json({ id: registered.value.id }) : registered;
+  return registered.ok ? json({ id: registered.value.id, guid: registered.value.guid }) : registered;
 };
 
 export const checkCompatibility: Route = async ({ operations }, request) => {

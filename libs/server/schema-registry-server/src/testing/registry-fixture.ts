@@ -25,6 +25,8 @@ export class RegistryFixture {
   readonly audited: AuditEvent[] = [];
   engineCalls = 0;
   isBrokerDown = false;
+  /** Whether the responses of `send` keep the field `guid`, which is noise in most specs. */
+  showsGuids = false;
 
   /** Starts an instance, and returns a function that sends it a request such as `GET /subjects`. */
   start(options: Partial<SchemaRegistryServerOptions> = {}) {
@@ -46,7 +48,8 @@ export class RegistryFixture {
       const text = typeof body === 'string' ? body : JSON.stringify({ schema: JSON.stringify(body) });
       const caller = { principal: 'User:alice', remoteAddress: '10.0.0.1:1' };
       const response = await server.handleRest({ method, url, headers, body: text }, caller);
-      return `${response.status} ${response.body}`;
+      const shown = this.showsGuids ? response.body : response.body.replace(/,"guid":"[^"]+"|"guid":"[^"]+",/g, '');
+      return `${response.status} ${shown}`;
     };
     return { server, send, call: (...request: Parameters<typeof send>) => this.time.resolve(send(...request)) };
   }

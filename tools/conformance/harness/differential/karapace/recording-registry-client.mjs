@@ -45,7 +45,8 @@ export class RecordingRegistryClient {
     const normalized = (key, value) => {
       if (key === 'id') return named(value);
       if (key === '' && path === '/schemas/types') return value.toSorted();
-      if (key === 'messages') return undefined;
+      // Karapace has no GUIDs.
+      if (key === 'messages' || key === 'guid') return undefined;
       if (key === '' && path.endsWith('/referencedby')) return value.map(named).sort();
       return typeof value === 'string' && (key === 'schema' || key === '') ? withoutLayout(value) : value;
     };

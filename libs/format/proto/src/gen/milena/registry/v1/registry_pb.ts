@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/registry/v1/registry.proto.
  */
 export const file_milena_registry_v1_registry: GenFile = /*@__PURE__*/
-  fileDesc("CiFtaWxlbmEvcmVnaXN0cnkvdjEvcmVnaXN0cnkucHJvdG8SEm1pbGVuYS5yZWdpc3RyeS52MSISChBHZXRTdGF0dXNSZXF1ZXN0IsEBChFHZXRTdGF0dXNSZXNwb25zZRIYChBub3RfcmVhZHlfcmVhc29uGAEgASgJEg0KBXRvcGljGAIgASgJEhoKEnJlcGxpY2F0aW9uX2ZhY3RvchgDIAEoBRIUCgxyZWFkX3Byb2JsZW0YBCABKAkSFQoNdW5zYWZlX3JlYXNvbhgFIAEoCRI6Cg9za2lwcGVkX3JlY29yZHMYBiADKAsyIS5taWxlbmEucmVnaXN0cnkudjEuU2tpcHBlZFJlY29yZCIvCg1Ta2lwcGVkUmVjb3JkEg4KBm9mZnNldBgBIAEoAxIOCgZkZXRhaWwYAiABKAkiXAoORm9yd2FyZFJlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEhYKDnJlbW90ZV9hZGRyZXNzGAIgASgJEg4KBm1ldGhvZBgDIAEoCRIPCgdyZXF1ZXN0GAQgASgMIiMKD0ZvcndhcmRSZXNwb25zZRIQCghyZXNwb25zZRgBIAEoDCIoChRMaXN0U2NoZW1hSWRzUmVxdWVzdBIQCghzdWJqZWN0cxgBIAMoCSJPChVMaXN0U2NoZW1hSWRzUmVzcG9uc2USNgoIc3ViamVjdHMYASADKAsyJC5taWxlbmEucmVnaXN0cnkudjEuU3ViamVjdFNjaGVtYUlkcyIfChBTdWJqZWN0U2NoZW1hSWRzEgsKA2lkcxgBIAMoBTKlAgoPUmVnaXN0cnlTZXJ2aWNlElgKCUdldFN0YXR1cxIkLm1pbGVuYS5yZWdpc3RyeS52MS5HZXRTdGF0dXNSZXF1ZXN0GiUubWlsZW5hLnJlZ2lzdHJ5LnYxLkdldFN0YXR1c1Jlc3BvbnNlElIKB0ZvcndhcmQSIi5taWxlbmEucmVnaXN0cnkudjEuRm9yd2FyZFJlcXVlc3QaIy5taWxlbmEucmVnaXN0cnkudjEuRm9yd2FyZFJlc3BvbnNlEmQKDUxpc3RTY2hlbWFJZHMSKC5taWxlbmEucmVnaXN0cnkudjEuTGlzdFNjaGVtYUlkc1JlcXVlc3QaKS5taWxlbmEucmVnaXN0cnkudjEuTGlzdFNjaGVtYUlkc1Jlc3BvbnNlYgZwcm90bzM");
+  fileDesc("CiFtaWxlbmEvcmVnaXN0cnkvdjEvcmVnaXN0cnkucHJvdG8SEm1pbGVuYS5yZWdpc3RyeS52MSISChBHZXRTdGF0dXNSZXF1ZXN0IsEBChFHZXRTdGF0dXNSZXNwb25zZRIYChBub3RfcmVhZHlfcmVhc29uGAEgASgJEg0KBXRvcGljGAIgASgJEhoKEnJlcGxpY2F0aW9uX2ZhY3RvchgDIAEoBRIUCgxyZWFkX3Byb2JsZW0YBCABKAkSFQoNdW5zYWZlX3JlYXNvbhgFIAEoCRI6Cg9za2lwcGVkX3JlY29yZHMYBiADKAsyIS5taWxlbmEucmVnaXN0cnkudjEuU2tpcHBlZFJlY29yZCIvCg1Ta2lwcGVkUmVjb3JkEg4KBm9mZnNldBgBIAEoAxIOCgZkZXRhaWwYAiABKAkiXAoORm9yd2FyZFJlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEhYKDnJlbW90ZV9hZGRyZXNzGAIgASgJEg4KBm1ldGhvZBgDIAEoCRIPCgdyZXF1ZXN0GAQgASgMIiMKD0ZvcndhcmRSZXNwb25zZRIQCghyZXNwb25zZRgBIAEoDCIoChRMaXN0U2NoZW1hSWRzUmVxdWVzdBIQCghzdWJqZWN0cxgBIAMoCSJPChVMaXN0U2NoZW1hSWRzUmVzcG9uc2USNgoIc3ViamVjdHMYASADKAsyJC5taWxlbmEucmVnaXN0cnkudjEuU3ViamVjdFNjaGVtYUlkcyIuChBTdWJqZWN0U2NoZW1hSWRzEgsKA2lkcxgBIAMoBRINCgVndWlkcxgCIAMoCTKlAgoPUmVnaXN0cnlTZXJ2aWNlElgKCUdldFN0YXR1cxIkLm1pbGVuYS5yZWdpc3RyeS52MS5HZXRTdGF0dXNSZXF1ZXN0GiUubWlsZW5hLnJlZ2lzdHJ5LnYxLkdldFN0YXR1c1Jlc3BvbnNlElIKB0ZvcndhcmQSIi5taWxlbmEucmVnaXN0cnkudjEuRm9yd2FyZFJlcXVlc3QaIy5taWxlbmEucmVnaXN0cnkudjEuRm9yd2FyZFJlc3BvbnNlEmQKDUxpc3RTY2hlbWFJZHMSKC5taWxlbmEucmVnaXN0cnkudjEuTGlzdFNjaGVtYUlkc1JlcXVlc3QaKS5taWxlbmEucmVnaXN0cnkudjEuTGlzdFNjaGVtYUlkc1Jlc3BvbnNlYgZwcm90bzM");
 
 /**
  * Request for the status of a schema registry instance.
@@ -183,7 +183,8 @@ export const ForwardResponseSchema: GenMessage<ForwardResponse> = /*@__PURE__*/
  */
 export type ListSchemaIdsRequest = Message<"milena.registry.v1.ListSchemaIdsRequest"> & {
   /**
-   * Names of the subjects.
+   * Names of the subjects. A name that ends with `<record name>` stands for the versions whose subject is the text
+   * before it, followed by the record name of the version's schema.
    *
    * @generated from field: repeated string subjects = 1;
    */
@@ -230,6 +231,13 @@ export type SubjectSchemaIds = Message<"milena.registry.v1.SubjectSchemaIds"> & 
    * @generated from field: repeated int32 ids = 1;
    */
   ids: number[];
+
+  /**
+   * The GUIDs of the same schemas, in lower case.
+   *
+   * @generated from field: repeated string guids = 2;
+   */
+  guids: string[];
 };
 
 /**
