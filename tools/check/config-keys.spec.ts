@@ -16,6 +16,7 @@ const COMPUTED: readonly (readonly [keys: RegExp, code: string])[] = [
   [/^(leader|follower)\.replication\.throttled\.rate$/, '`${side}.replication.throttled.rate`'],
   [/^(leader|follower)\.replication\.throttled\.replicas$/, '`${side}.replication.throttled.replicas`'],
   [/^confluent\.(key|value)\.schema\.validation$/, 'config.boolean(`confluent.${part}.schema.validation`)'],
+  [/^confluent\.(key|value)\.subject\.name\.strategy$/, '`confluent.${part}.subject.name.strategy`'],
   [/^reassignment\.throttled\.rate$/, 'REASSIGNMENT_THROTTLE_KEY'],
   [/^(zookeeper\.)?ssl\.(key|trust)store\.location$/, '`${store}.location`'],
   [/^(zookeeper\.)?ssl\.(key|trust)store\.type$/, '`${store}.type`'],

@@ -98,9 +98,9 @@ export async function run(note, { startCluster }) {
     return body.id;
   }
   try {
-    const strategy = 'confluent.value.subject.name.strategy=io.confluent.kafka.serializers.subject.RecordNameStrategy';
+    const strategy = 'confluent.value.subject.name.strategy=io.confluent.kafka.serializers.subject.OtherStrategy';
     const rejection = await create(strategy).then(() => 'none', String);
-    expect(rejection.includes('TopicNameStrategy'), `the error for RecordNameStrategy: ${rejection}`);
+    expect(rejection.includes('TopicNameStrategy'), `the error for an unknown strategy: ${rejection}`);
     await create('confluent.value.schema.validation=true');
     const known = await register(`${TOPIC}-value`);
     const call = adminCallers['JSON over HTTP']({

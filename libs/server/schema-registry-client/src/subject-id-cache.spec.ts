@@ -13,7 +13,7 @@ function setUp() {
     registry.calls.push(subjects);
     const response = registry.isDown
       ? failure('BROKER_NOT_AVAILABLE', 'down')
-      : success({ subjects: subjects.map(() => ({ ids: registry.ids })) });
+      : success({ subjects: subjects.map(() => ({ ids: registry.ids, guids: [] })) });
     return new Promise((resolve) => time.timers.after(registry.latencyMs, () => resolve(response)));
   }
   const cache = new SubjectIdCache({

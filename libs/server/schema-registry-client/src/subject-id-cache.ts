@@ -1,13 +1,13 @@
 import { registryRpcs } from '@milena/cluster-protocol';
-import { failure, success, type Result } from '@milena/model';
+import { failure, success, type Result, type SchemaIdOrGuid } from '@milena/model';
 import { RateLimitedWarning, type Counter, type Platform, type Timer } from '@milena/platform';
 import type { RegistryChannel } from './registry-channel';
 
-/** The most ids in the cache, in which a subject counts as one more. They take about 10 MiB. */
+/** The most ids and GUIDs in the cache, in which a subject counts as one more. They take about 15 MiB. */
 const CACHED_IDS_MAX = 200_000;
 const SUBJECTS_PER_CALL_MAX = 1_000;
 
-type Waiter = (ids: Result<ReadonlySet<number>>) => void;
+type Waiter = (ids: Result<ReadonlySet<SchemaIdOrGuid>>) => void;
 
 export interface SubjectIdCacheOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger' | 'meter'>;
@@ -21,12 +21,13 @@ export interface SubjectIdCacheOptions {
 }
 
 /**
- * A broker's cache of the schema ids that are registered under each subject. It has at most one call to the registry in
- * flight, for all subjects that wait, so producers cannot overload the registry. It does nothing until it is used.
+ * A broker's cache of the schema ids and GUIDs that are registered under each subject. It has at most one call to the
+ * registry in flight, for all subjects that wait, so producers cannot overload the registry. It does nothing until it
+ * is used.
  */
 export class SubjectIdCache {
   /** In the order of their last lookup. */
-  readonly #entries = new Map<string, { readonly ids: ReadonlySet<number>; refreshAtMs: number }>();
+  readonly #entries = new Map<string, { readonly ids: ReadonlySet<SchemaIdOrGuid>; refreshAtMs: number }>();
   /** The subjects of the next call. A call in flight may have been served before a waiter's id was registered. */
   readonly #queued = new Map<string, Set<Waiter>>();
   readonly #calls: Readonly<Record<'success' | 'failure', Counter>>;
@@ -51,7 +52,7 @@ export class SubjectIdCache {
   }
 
   /** Returns the ids that the last successful lookup found, however old. Refreshes old ones in the background. */
-  cached(subject: string): ReadonlySet<number> | undefined {
+  cached(subject: string): ReadonlySet<SchemaIdOrGuid> | undefined {
     const entry = this.#entries.get(subject);
     const nowMs = this.options.platform.clock.monotonicMs();
     if (entry !== undefined && nowMs >= entry.refreshAtMs) {
@@ -62,7 +63,7 @@ export class SubjectIdCache {
   }
 
   /** Resolves to a set that has every id that was registered before this call, or to why the registry is unavailable. */
-  lookUp(subject: string): Promise<Result<ReadonlySet<number>>> {
+  lookUp(subject: string): Promise<Result<ReadonlySet<SchemaIdOrGuid>>> {
     const { platform, timeoutMs } = this.options;
     if (this.#state === 'closed') return Promise.resolve(stopping());
     return new Promise((resolve) => {
@@ -107,7 +108,8 @@ export class SubjectIdCache {
     for (const [index, [subject, waiters]] of taken.entries()) {
       const found = response.ok ? response.value.subjects[index] : undefined;
       const failed = response.ok ? failure('UNKNOWN_SERVER_ERROR', 'the schema registry omitted a subject') : response;
-      const result = found === undefined ? failed : success(this.#store(subject, new Set(found.ids)));
+      const result =
+        found === undefined ? failed : success(this.#store(subject, new Set([...found.ids, ...found.guids])));
       for (const waiter of waiters) waiter(result);
     }
     if (this.#state !== 'busy') return;
@@ -117,7 +119,7 @@ export class SubjectIdCache {
     });
   }
 
-  #store(subject: string, ids: ReadonlySet<number>): ReadonlySet<number> {
+  #store(subject: string, ids: ReadonlySet<SchemaIdOrGuid>): ReadonlySet<SchemaIdOrGuid> {
     this.#evict(subject);
     for (const oldest of this.#entries.keys()) {
       if (this.#size + ids.size < CACHED_IDS_MAX) break;

@@ -1,4 +1,3 @@
-import { idleKeys } from '../idle-keys';
 import type { KeyTable } from '../key-definition';
 
 const SWITCH = {
@@ -9,24 +8,31 @@ const SWITCH = {
   differs: 'A config of Confluent Server, not of Kafka. It is described only for a topic that sets it.',
 } as const;
 
-const TOPIC_NAME_STRATEGY = 'io.confluent.kafka.serializers.subject.TopicNameStrategy';
-const STRATEGY = { type: 'enum', default: TOPIC_NAME_STRATEGY, values: [TOPIC_NAME_STRATEGY] } as const;
+const STRATEGIES = [
+  'io.confluent.kafka.serializers.subject.TopicNameStrategy',
+  'io.confluent.kafka.serializers.subject.RecordNameStrategy',
+  'io.confluent.kafka.serializers.subject.TopicRecordNameStrategy',
+] as const;
+const STRATEGY = { ...SWITCH, type: 'enum', default: STRATEGIES[0], values: STRATEGIES } as const;
 
 /** Topic configs with which the leader validates the schema ids of produced records. */
 export const TOPIC_SCHEMA_VALIDATION_KEYS = {
   'confluent.key.schema.validation': {
     ...SWITCH,
-    doc: 'Whether the leader rejects a record whose key is not null and does not begin with a schema id that is registered under the subject `<topic>-key`.',
+    doc: 'Whether the leader rejects a record whose key is not null and has no schema id or GUID that is registered under its subject, by default `<topic>-key`.',
   },
   'confluent.value.schema.validation': {
     ...SWITCH,
-    doc: 'Whether the leader rejects a record whose value is not null and does not begin with a schema id that is registered under the subject `<topic>-value`.',
+    doc: 'Whether the leader rejects a record whose value is not null and has no schema id or GUID that is registered under its subject, by default `<topic>-value`.',
   },
-  ...idleKeys(
-    'Milena validates schema ids only with TopicNameStrategy, and rejects other strategies.',
-    { 'confluent.key.subject.name.strategy': STRATEGY, 'confluent.value.subject.name.strategy': STRATEGY },
-    'topic',
-  ),
+  'confluent.key.subject.name.strategy': {
+    ...STRATEGY,
+    doc: 'The subject under which `confluent.key.schema.validation` requires a schema: `<topic>-key`, the record name of the schema, or `<topic>-<record name>`.',
+  },
+  'confluent.value.subject.name.strategy': {
+    ...STRATEGY,
+    doc: 'The subject under which `confluent.value.schema.validation` requires a schema: `<topic>-value`, the record name of the schema, or `<topic>-<record name>`.',
+  },
 } as const satisfies KeyTable;
 
 const DURATION = {

@@ -31,8 +31,8 @@ export interface TopicSettings {
   readonly decompressedRecordBytesMax: number;
   /** Whether `cleanup.policy` includes `compact`, so that every record must have a key. */
   readonly isCompacted: boolean;
-  /** The parts of a produced record that must begin with a registered schema id. */
-  readonly validatedParts: readonly RecordPart[];
+  /** The parts of a produced record that must have a registered schema id. */
+  readonly validatedParts: readonly ValidatedPart[];
   readonly compaction: CompactionSettings;
   /** `compression.type`: the codec with which batches are stored. `producer` retains the producer's codec. */
   readonly compression: TopicCompression;
@@ -93,7 +93,9 @@ export function topicSettings(
     recordsBytesMax: recordsBytesMax(config),
     decompressedRecordBytesMax: config.number('max.decompressed.message.bytes'),
     isCompacted: config.list('cleanup.policy').includes('compact'),
-    validatedParts: (['key', 'value'] as const).filter((part) => config.boolean(`confluent.${part}.schema.validation`)),
+    validatedParts: (['key', 'value'] as const)
+      .filter((part) => config.boolean(`confluent.${part}.schema.validation`))
+      .map((part) => ({ part, strategy: config.string(`confluent.${part}.subject.name.strategy`) })),
     compaction: {
       isSuspended: isReadOnly && link?.settings.compactsMirrors !== true,
       minDirtyRatio: config.number('min.cleanable.dirty.ratio'),
@@ -160,4 +162,11 @@ function logConfig(config: TopicConfig, server: EffectiveServerConfig, isMirror:
 
 function unlessUnlimited(value: number): number | undefined {
   return value < 0 ? undefined : value;
+}
+
+/** The keys or the values of a topic that validates their schema ids. */
+export interface ValidatedPart {
+  readonly part: RecordPart;
+  /** The class name of the subject name strategy. */
+  readonly strategy: string;
 }

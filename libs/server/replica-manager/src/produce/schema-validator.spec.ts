@@ -7,6 +7,7 @@ import type { AppendOutcome } from './append-request';
 
 const VALUES = { 'confluent.value.schema.validation': 'true' };
 const CACHED_ID = 1;
+const CACHED_GUID = '11111111-1111-1111-1111-111111111111';
 const DOWN = failure('BROKER_NOT_AVAILABLE', 'the registry is down');
 
 function framed(id: number, bytes = 5): Buffer {
@@ -19,7 +20,7 @@ const values = (...ids: number[]) => ({ records: ids.map((id) => ({ value: frame
 async function setUp(config: Record<string, string>) {
   const lookups: { subject: string; resolve: (ids: Result<ReadonlySet<number>>) => void }[] = [];
   const subjectIds = {
-    cached: () => new Set([CACHED_ID]),
+    cached: () => new Set([CACHED_ID, CACHED_GUID]),
     lookUp: (subject: string) =>
       new Promise<Result<ReadonlySet<number>>>((resolve) => lookups.push({ subject, resolve })),
   };
@@ -94,6 +95,37 @@ describe('the validation of schema ids', () => {
     expect(outcomes).toMatchObject([
       { error: 'INVALID_RECORD', rejectedRecords: [0, 2].map((index) => ({ index, message })) },
     ]);
+  });
+
+  it('takes an id or a GUID from the last header, before the first bytes', async () => {
+    const { produce, respond, outcomes, summary } = await setUp(VALUES);
+    const guid = (byte: number) => Buffer.concat([Buffer.of(1), Buffer.alloc(16, byte)]);
+    const record = (value: Buffer, ...ids: (Buffer | null)[]) => ({
+      value,
+      headers: [
+        ...ids.map((id) => ({ key: '__value_schema_id', value: id })),
+        { key: '__key_schema_id', value: guid(0) },
+      ],
+    });
+    const cached = framed(CACHED_ID);
+    await produce({
+      records: [record(Buffer.alloc(0), guid(0), guid(0x11)), record(framed(9), cached), record(cached, null)],
+    });
+    await produce({ records: [record(cached, guid(0x11).subarray(0, 16))] });
+    await produce({ records: [record(cached, guid(0x22))] });
+    await respond([CACHED_ID]);
+    expect(summary()).toEqual([0, 'INVALID_RECORD', 'INVALID_RECORD']);
+    expect(outcomes[2]?.message).toContain('schema GUID 22222222-2222-2222-2222-222222222222 of the value');
+  });
+
+  it.each([
+    ['RecordNameStrategy', '<record name>'],
+    ['TopicRecordNameStrategy', 'events-<record name>'],
+  ])('looks up the subjects of %s', async (name, subject) => {
+    const strategy = `io.confluent.kafka.serializers.subject.${name}`;
+    const { produce, respond } = await setUp({ ...VALUES, 'confluent.value.subject.name.strategy': strategy });
+    await produce(values(2));
+    expect(await respond([2])).toEqual([subject]);
   });
 
   it('lets other producers append while a batch waits for its lookup', async () => {
