@@ -164,6 +164,7 @@ const LOG: readonly MetadataRecord[] = [
     id,
     version: 2,
     sourceClusterId: 'source',
+    retiredSourceTopicIds: ['AAAAAAAAAAAAAAAAAAAACA'],
     state: 'promoting',
     promotion,
     settings: {

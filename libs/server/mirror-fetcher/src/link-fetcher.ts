@@ -185,8 +185,10 @@ export class LinkFetcher implements LinkContext {
     this.#partitions.get(mirrored)?.remove(mirrored);
     this.#partitions.set(mirrored, fetcher);
     mirrored.setSource(source);
-    // New records may have old schemas, so the registry's topic is always mirrored from its start.
-    const skipsOld = this.link.settings.startTimestampMs > 0 && mirrored.topic !== this.context.settings.schemasTopic;
+    // New records may have old schemas, and the old records of a compacted topic hold live keys.
+    const needsAll =
+      mirrored.topic === this.context.settings.schemasTopic || mirrored.leader.partition.settings.isCompacted;
+    const skipsOld = this.link.settings.startTimestampMs > 0 && !needsAll;
     if (skipsOld && !mirrored.hasStart && mirrored.leader.logEndOffset === 0) mirrored.lookup = 'start-timestamp';
     fetcher.add(mirrored);
   }

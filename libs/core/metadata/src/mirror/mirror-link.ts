@@ -74,4 +74,9 @@ export interface MirrorLink {
   readonly settings: MirrorLinkSettings;
   /** The promotion of the whole link, which all its read-only topics get. Set in `promoting` and `promoted`. */
   readonly promotion?: MirrorPromotion;
+  /**
+   * The source topics whose mirrors were deleted after they had become writable, oldest first. The link does not mirror
+   * them again. Absent until the first one. The deletion of a topic adds to it, and does not change `version`.
+   */
+  readonly retiredSourceTopicIds?: readonly Uuid[];
 }

@@ -9,7 +9,7 @@ import {
 import { recordMessage } from '../codec/record-message';
 import { longFromWire, offsetFromWire, wireNames } from '../codec/wire-values';
 import type { MirrorLink } from '../mirror/mirror-link';
-import type { MirrorPartition, MirrorTopic } from '../mirror/mirror-topic';
+import { isReadOnlyMirror, type MirrorPartition, type MirrorTopic } from '../mirror/mirror-topic';
 import {
   mirrorCheckpointOnWire,
   mirrorCutoverOnWire,
@@ -59,6 +59,9 @@ export interface MirrorDraft extends MirrorParts, MirroredClientParts {
   readonly changedMirrorTopics: Set<Uuid>;
 }
 
+/** Bounds the record of a link, at twice the topics that a link is tested with. */
+const RETIRED_TOPICS_MAX = 20_000;
+
 const SHARED_STATES = { paused: 1, promoting: 2, promoted: 3, 'failed-over': 4 };
 const linkStateOnWire = wireNames('state of a link', { active: 0, ...SHARED_STATES });
 const topicStateOnWire = wireNames('state of a mirror topic', { mirroring: 0, ...SHARED_STATES, failed: 5 });
@@ -68,7 +71,16 @@ export const MIRROR_RECORD_TYPES: RecordTypes<AnyMirrorRecord, MirrorDraft> = {
     id: 112,
     message: recordMessage(
       MirrorLinkRecordSchema,
-      ({ name, id, version, sourceClusterId, state, settings, promotion }: MirrorLinkRecord) => ({
+      ({
+        name,
+        id,
+        version,
+        sourceClusterId,
+        state,
+        settings,
+        promotion,
+        retiredSourceTopicIds = [],
+      }: MirrorLinkRecord) => ({
         name,
         id,
         version: BigInt(version),
@@ -76,8 +88,9 @@ export const MIRROR_RECORD_TYPES: RecordTypes<AnyMirrorRecord, MirrorDraft> = {
         state: linkStateOnWire.toWire(state),
         settings: mirrorLinkSettingsOnWire.toWire(settings),
         ...(promotion && { promotion: mirrorPromotionOnWire.toWire(promotion) }),
+        retiredSourceTopicIds: [...retiredSourceTopicIds],
       }),
-      ({ name, id, version, sourceClusterId, state, settings, promotion }) => ({
+      ({ name, id, version, sourceClusterId, state, settings, promotion, retiredSourceTopicIds }) => ({
         type: 'MirrorLinkRecord',
         name,
         id,
@@ -86,6 +99,7 @@ export const MIRROR_RECORD_TYPES: RecordTypes<AnyMirrorRecord, MirrorDraft> = {
         state: linkStateOnWire.fromWire(state),
         settings: mirrorLinkSettingsOnWire.fromWire(settings),
         ...(promotion && { promotion: mirrorPromotionOnWire.fromWire(promotion) }),
+        ...(retiredSourceTopicIds.length > 0 && { retiredSourceTopicIds }),
       }),
     ),
     replay: (draft, { type: _type, ...link }) => {
@@ -207,8 +221,15 @@ export const MIRROR_PARTS: PartTable<MirrorParts, AnyMirrorRecord> = {
   },
 };
 
-/** Removes the mirror state of a deleted topic, if it has any. */
+/** Removes the mirror state of a deleted topic, if it has any. The link remembers one that had become writable. */
 export function removeMirrorTopic(draft: MirrorDraft, topicId: Uuid): void {
+  const topic = draft.mirrorTopics.get(topicId);
+  const link = topic && draft.mirrorLinks.get(topic.linkId);
+  if (topic !== undefined && link !== undefined && !isReadOnlyMirror(topic)) {
+    const retiredSourceTopicIds = link.retiredSourceTopicIds?.slice(1 - RETIRED_TOPICS_MAX) ?? [];
+    retiredSourceTopicIds.push(topic.sourceTopicId);
+    draft.mirrorLinks = draft.mirrorLinks.set(link.id, { ...link, retiredSourceTopicIds });
+  }
   draft.mirrorTopics = draft.mirrorTopics.delete(topicId);
   draft.mirrorPartitions = draft.mirrorPartitions.delete(topicId);
   draft.changedMirrorTopics.delete(topicId);

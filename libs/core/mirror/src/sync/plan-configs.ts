@@ -1,4 +1,4 @@
-import { CONFIG_SOURCES, topicKey, validateTopicConfig } from '@milena/config-schema';
+import { CONFIG_SOURCES, listItems, topicKey, validateTopicConfig } from '@milena/config-schema';
 import { LONG_MAX_TEXT } from '@milena/model';
 
 /** The keys that decide which records a topic retains or accepts. The source's defaults of these are mirrored too. */
@@ -24,7 +24,7 @@ const TIMESTAMP_DIFFERENCE_KEY = 'message.timestamp.difference.max.ms';
 const TIMESTAMP_KEYS = ['message.timestamp.after.max.ms', 'message.timestamp.before.max.ms'];
 
 /** The configs of a new mirror topic. Until it has those of its source, not even a failover may delete a record. */
-export const INITIAL_MIRROR_CONFIGS: ReadonlyMap<string, string> = new Map([
+const INITIAL_MIRROR_CONFIGS: ReadonlyMap<string, string> = new Map([
   ['cleanup.policy', 'delete'],
   ['retention.bytes', '-1'],
   ['retention.ms', '-1'],
@@ -43,6 +43,26 @@ interface ConfigPlan {
   readonly changes: ReadonlyMap<string, string | undefined>;
   /** Why each of some configs of the source is not mirrored, such as `unknown topic config a.b`. */
   readonly skipped: readonly string[];
+}
+
+/** The keys of the source topic that `initialConfigs` reads. */
+export const INITIAL_CONFIG_KEYS = [
+  'cleanup.policy',
+  'delete.retention.ms',
+  'max.compaction.lag.ms',
+  'min.compaction.lag.ms',
+] as const;
+
+/**
+ * Returns the configs with which a mirror topic is created. A start time must not apply to a compacted topic, whose old
+ * records hold live keys, so its leaders must know the policy before their first fetch.
+ */
+export function initialConfigs(source: readonly SourceConfig[], hasStartTime: boolean): ReadonlyMap<string, string> {
+  const configs = new Map(INITIAL_MIRROR_CONFIGS);
+  const policy = source.find(({ name }) => name === 'cleanup.policy')?.value ?? '';
+  if (hasStartTime && listItems(policy).includes('compact'))
+    for (const [key, value] of planConfigs(source, new Map()).changes) if (value !== undefined) configs.set(key, value);
+  return configs;
 }
 
 /** Compares the configs that are set on a mirror topic with those of its source. */

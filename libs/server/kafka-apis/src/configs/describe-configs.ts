@@ -11,6 +11,7 @@ import {
 } from '@milena/config-schema';
 import { topicNameError } from '@milena/controller';
 import { describeConfigs, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import { ORIGIN_CONFIG, originOf } from '@milena/mirror';
 import { errorCode, failure, success, unreachable, type Result } from '@milena/model';
 import type { NodeContext } from '../broker-context';
 import type { NodeApiHandler, NodeRequestContext } from '../api-handler';
@@ -71,7 +72,17 @@ function resourceResponse(
   }
   const wanted = configurationKeys === null || configurationKeys.length === 0 ? undefined : new Set(configurationKeys);
   const shown = described.value.filter(({ name }) => wanted === undefined || wanted.has(name));
-  return { resourceType, resourceName, errorCode: 0, configs: shown.map((line) => lineResponse(line, request)) };
+  const configs = shown.map((line) => lineResponse(line, request));
+  if (wanted?.has(ORIGIN_CONFIG) === true) configs.push(...originLines(resource, context.broker));
+  return { resourceType, resourceName, errorCode: 0, configs };
+}
+
+function originLines({ resourceType, resourceName }: RequestedResource, broker: NodeContext): LineResponse[] {
+  const type = configurableType(resourceType);
+  const value = type.ok && type.value === 'TOPIC' ? originOf(broker.image(), resourceName) : undefined;
+  if (value === undefined) return [];
+  const fixed = { readOnly: true, configSource: CONFIG_SOURCES.default, isSensitive: false, documentation: null };
+  return [{ name: ORIGIN_CONFIG, value, ...fixed, synonyms: [], configType: TYPE_NUMBERS.string }];
 }
 
 function linesOf(

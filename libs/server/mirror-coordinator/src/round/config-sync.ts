@@ -1,16 +1,13 @@
 import type { SyncedMirrorTopic } from '@milena/controller';
-import { responseResult } from '@milena/kafka-client';
-import { describeConfigs } from '@milena/kafka-protocol';
 import { planConfigs, type LinkTopic } from '@milena/mirror';
-import { failure, inBatches, success, type Result, type Uuid } from '@milena/model';
+import { inBatches, success, type Result, type Uuid } from '@milena/model';
 import { describeSource, sourceTopicOf, type SourceCluster } from '../source/describe-source';
+import { readSourceConfigs, TOPICS_PER_REQUEST } from '../source/read-source-configs';
 import { writeTopics } from './change-mirrors';
 import type { Round, Warning } from './round';
 
-const TOPICS_PER_REQUEST = 200;
 /** A topic has about 35 configs, which rarely change. So the topics of a large link take turns. */
 const TOPICS_PER_ROUND = 1_000;
-const TOPIC_RESOURCE_TYPE = 2;
 
 /** Makes the configs of the mirror topics of one link follow the source. */
 export class ConfigSync {
@@ -60,29 +57,21 @@ async function syncBatch(
   topics: readonly LinkTopic[],
   skip: (topic: string, reason: string, isEveryConfig: boolean) => void,
 ): Promise<Result<void>> {
-  const resources = topics.map(({ name }) => ({
-    resourceType: TOPIC_RESOURCE_TYPE,
-    resourceName: name,
-    configurationKeys: null,
-  }));
-  const response = await round.client.pool.requestAny(describeConfigs, { resources });
-  if (!response.ok)
-    return failure(response.error.code, `Cannot read the configs of the source: ${response.error.message}`);
-  const described = new Map(response.value.results.map((each) => [each.resourceName, responseResult(each)]));
+  const configsOf = await readSourceConfigs(
+    round.client,
+    topics.map(({ name }) => name),
+    null,
+  );
+  if (!configsOf.ok) return configsOf;
   const changed: (readonly [LinkTopic, SyncedMirrorTopic['configs']])[] = [];
   for (const topic of topics) {
     const { name } = topic;
-    const result = described.get(name) ?? failure('UNKNOWN_TOPIC_OR_PARTITION', 'the response lacks the topic');
+    const result = configsOf.value(name);
     if (!result.ok) {
-      const isDenied = result.error.code === 'TOPIC_AUTHORIZATION_FAILED';
-      skip(
-        name,
-        isDenied ? "the link's user needs DESCRIBE_CONFIGS on it in the source cluster" : result.error.message,
-        true,
-      );
+      skip(name, result.error.message, true);
       continue;
     }
-    const { changes, skipped } = planConfigs(result.value.configs, round.image().config({ type: 'TOPIC', name }));
+    const { changes, skipped } = planConfigs(result.value, round.image().config({ type: 'TOPIC', name }));
     for (const reason of skipped) skip(name, reason, false);
     if (changes.size > 0) changed.push([topic, [...changes].map(([key, value]) => ({ name: key, value }))]);
   }

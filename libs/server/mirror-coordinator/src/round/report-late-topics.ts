@@ -9,10 +9,11 @@ export async function reportLateTopics(round: Round, source: SourceCluster): Pro
   const { link, config, platform } = round;
   const image = round.image();
   const isSelected = compileTopicSelector(link.settings, config.server.string('schema.registry.topic'));
+  const retired = new Set(image.mirrorLink(link.id)?.retiredSourceTopicIds);
   const slicer = new TimeSlicer(platform);
   for (const [name, found] of source.topics) {
     if (slicer.isDue()) await slicer.pause();
-    if (!found.ok || found.value.isInternal) continue;
+    if (!found.ok || found.value.isInternal || retired.has(found.value.id)) continue;
     const mirror = image.mirrorTopic(image.topicByName(name)?.id ?? '');
     if (mirror?.sourceTopicId === found.value.id || !isSelected(name)) continue;
     const message = `Topic '${name}' of the source is not mirrored, because the link is ${link.state}. Move the clients that still use it there.`;
