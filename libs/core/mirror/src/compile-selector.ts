@@ -8,6 +8,11 @@ export function compileSelector({ include, exclude }: NameSelector): (name: stri
   return (name) => isIncluded(name) && !isExcluded(name);
 }
 
+/** Returns a function that tests whether an entry of `exclude` matches a name. */
+export function compileExclusion({ exclude }: NameSelector): (name: string) => boolean {
+  return matcher(exclude);
+}
+
 function matcher(entries: readonly string[]): (name: string) => boolean {
   // `.*` must select every group, and a group id may contain a line break.
   const patterns = entries.map((entry) => compilePattern(`(?s)${entry}`));

@@ -1,4 +1,4 @@
-export { compileSelector } from './compile-selector';
+export { compileExclusion, compileSelector } from './compile-selector';
 export { selectorProblem } from './selector-problem';
 export { planAcls } from './sync/plan-acls';
 export { pairBatches, type BatchPair, type FetchedRange } from './verify/pair-batches';
@@ -13,7 +13,7 @@ export { lacksOffsets } from './fetch/lacks-offsets';
 export { isCheckpointDue, mayHaveExpired, type TombstoneKnowledge } from './fetch/tombstone-safety';
 export { MirrorLag } from './fetch/mirror-lag';
 export { positionBeforeDivergence, type FetchPosition } from './fetch/position-before-divergence';
-export { compileTopicSelector } from './sync/compile-topic-selector';
+export { compileLeftOut, compileTopicSelector } from './sync/compile-topic-selector';
 export { offsetToCommit } from './sync/offset-to-commit';
 export { isMirrorOf, ORIGIN_CONFIG, originOf } from './sync/origin-config';
 export { INITIAL_CONFIG_KEYS, initialConfigs, planConfigs, type SourceConfig } from './sync/plan-configs';

@@ -60,7 +60,8 @@ function linkScope(image: MetadataImage, link: MirrorLink, change: MirrorChange)
   const state = nextLinkState(link.state, change.action);
   if (state === undefined)
     return failure('POLICY_VIOLATION', `mirror link '${link.name}' is ${link.state}, which is final`);
-  const all = image.mirrorTopicsOf(link.id);
+  // No coordinator would complete the promotion of the topics that a promoted link has left out.
+  const all = link.state === 'promoted' ? [] : image.mirrorTopicsOf(link.id);
   // A failed topic would fail again at once, so it is resumed only by name.
   const topics = change.action === 'resume' ? all.filter((topic) => topic.state !== 'failed') : all;
   const promotion = change.action === 'promote' && state === 'promoting' ? change.promotion : undefined;

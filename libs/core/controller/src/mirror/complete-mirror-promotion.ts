@@ -5,17 +5,19 @@ import {
   type MirrorLink,
   type MirrorTopic,
 } from '@milena/metadata';
+import { compileExclusion } from '@milena/mirror';
 import { failure, success, type Result, type Uuid } from '@milena/model';
 import type { DecisionPart } from '../partitions/decision-part';
 import { findLink, singleDecision, topicLabel } from './mirror-decision';
-import { batchOfTopics, writableRecords } from './mirror-records';
+import { batchOfTopics, topicRecord, writableRecords } from './mirror-records';
 import type { CompleteMirrorPromotionRequest, MirrorResponse } from './mirror-requests';
 
 type Cutovers = ReadonlyMap<Uuid, readonly MirrorCutover[]>;
 
 /**
  * Makes the topics of a promotion writable, once the link coordinator has found that they are complete copies. If the
- * promotion is the link's, the last part makes the link `promoted`. Fails with POLICY_VIOLATION if a partition is
+ * promotion is the link's, the last part makes the link `promoted`, and an excluded topic without cutovers is paused.
+ * Fails with POLICY_VIOLATION if a partition is
  * stopped or a topic has failed, and with INVALID_UPDATE_VERSION if the promotion was cancelled, or has topics or
  * partitions that the sender has not seen.
  */
@@ -30,6 +32,8 @@ export function completeMirrorPromotion(
   const topics = remainingTopics(image, link.value, request.promotionId, cutovers);
   if (!topics.ok) return { ...singleDecision(topics, false), next: undefined };
   const { records, isComplete } = batchOfTopics(topics.value, (topic) => {
+    if (!cutovers.has(topic.topicId))
+      return topic.state === 'promoting' ? [topicRecord(topic, { state: 'paused', changedAtMs: wallMs })] : [];
     const change = { state: 'promoted', changedAtMs: wallMs, promotion: topic.promotion } as const;
     return writableRecords(image, topic, change, cutovers.get(topic.topicId) ?? []);
   });
@@ -41,7 +45,7 @@ export function completeMirrorPromotion(
   };
 }
 
-/** The topics of the promotion that are still read-only, if all of them may become writable. */
+/** The topics of the promotion that are still read-only, if all of them may become writable or be left out. */
 function remainingTopics(
   image: MetadataImage,
   link: MirrorLink,
@@ -56,8 +60,10 @@ function remainingTopics(
     (topic) =>
       isReadOnlyMirror(topic) && (isOfLink || topic.promotion?.id === promotionId || cutovers.has(topic.topicId)),
   );
+  const isExcluded = compileExclusion(link.settings.topics);
   for (const topic of topics) {
     const { topicId, state, promotion } = topic;
+    if (isOfLink && !cutovers.has(topicId) && isExcluded(image.topicById(topicId)?.name ?? '')) continue;
     const label = () => topicLabel(image, topicId);
     if (state === 'failed') return failure('POLICY_VIOLATION', `${label()} has failed; fail it over or delete it`);
     if (promotion?.id !== promotionId || cutovers.get(topicId)?.length !== image.topicById(topicId)?.partitionCount)

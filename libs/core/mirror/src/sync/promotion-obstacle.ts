@@ -46,7 +46,7 @@ export function promotionObstacle(
   const busy = partitions.filter(({ source }) => readAtMs - source.unchangedSinceMs < idleMs);
   if (busy.length > 0) {
     const { name } = busy.reduce((a, b) => (b.source.unchangedSinceMs > a.source.unchangedSinceMs ? b : a));
-    const message = `Partition ${name} of the source has not been idle for ${idleMs} ms yet. Its producers must be stopped.`;
+    const message = `Partition ${name} of the source has not been idle for ${idleMs} ms yet. Its producers must be stopped, or its topic excluded from the link.`;
     return { waitingFor: 'source-idle', message };
   }
   const open = partitions.find(({ source }) => source.lastStableOffset !== source.endOffset);

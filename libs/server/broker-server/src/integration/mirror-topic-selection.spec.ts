@@ -66,4 +66,28 @@ describe('the topics of a link', () => {
       cutover: { mirrorEndOffset: 3 },
     });
   });
+
+  it('are promoted without a busy one that is excluded meanwhile', async () => {
+    const fixture = await CoordinatedLink.start();
+    fixture.createSourceTopic('quiet', testUuid(51));
+    await fixture.link();
+    fixture.promote();
+    const write = async () => {
+      for (let second = 0; second < 6; second += 1) {
+        await fixture.source.produced(1, ['canary']);
+        await fixture.rounds();
+      }
+    };
+    await write();
+    expect(fixture.mirror('quiet')?.state).toBe('promoting');
+    fixture.createLink({ topics: { include: ['.*'], exclude: [TOPIC.name] } });
+    await write();
+    expect(fixture.mirror('quiet')?.state).toBe('promoted');
+    fixture.change({
+      action: 'promote',
+      promotion: { id: testUuid(72), requestedAtMs: 0, idleMs: 0, traceparent: '' },
+    });
+    expect(fixture.mirror()).toMatchObject({ state: 'paused', firstWritableEpoch: undefined });
+    expect(fixture.log.image.mirrorLink(LINK.id)?.state).toBe('promoted');
+  });
 });

@@ -1,6 +1,6 @@
 import { completeMirrorPromotionRpc } from '@milena/cluster-protocol';
-import { isReadOnlyMirror, type MetadataImage, type MirrorLink, type MirrorPromotion } from '@milena/metadata';
-import { linkTopics, type LinkTopic, type PromotionObstacle } from '@milena/mirror';
+import { isReadOnlyMirror, type MirrorLink, type MirrorPromotion } from '@milena/metadata';
+import { compileLeftOut, linkTopics, type LinkTopic, type PromotionObstacle } from '@milena/mirror';
 import type { Result } from '@milena/model';
 import type { CoordinatorContext } from '../coordinator-context';
 import type { OffsetSync } from '../groups/offset-sync';
@@ -74,8 +74,16 @@ export class Promotion {
     logger.info('mirror topics promoted', fields);
   }
 
-  #topics(image: MetadataImage): readonly LinkTopic[] {
-    return linkTopics(image, this.link.id).filter(
+  /** The topics of the link. Its promotion as a whole does not wait for those that have been excluded. */
+  #linkTopics(round: Round): readonly LinkTopic[] {
+    const topics = linkTopics(round.image(), this.link.id);
+    if (!this.#isOfLink(round)) return topics;
+    const isLeftOut = compileLeftOut(round.link.settings, round.config.server.string('schema.registry.topic'));
+    return topics.filter(({ name }) => !isLeftOut(name));
+  }
+
+  #topics(round: Round): readonly LinkTopic[] {
+    return this.#linkTopics(round).filter(
       ({ mirror }) => mirror.state === 'promoting' && mirror.promotion?.id === this.requested.id,
     );
   }
@@ -85,13 +93,12 @@ export class Promotion {
   }
 
   async #check(round: Round): Promise<Readiness | PromotionObstacle> {
-    const image = round.image();
-    const others = this.#isOfLink(round) ? linkTopics(image, this.link.id) : [];
+    const others = this.#isOfLink(round) ? this.#linkTopics(round) : [];
     const other = others.find(
       ({ mirror }) =>
         isReadOnlyMirror(mirror) && (mirror.state === 'failed' || mirror.promotion?.id !== this.requested.id),
     );
-    if (other === undefined) return this.#watch.check(round, this.#topics(image));
+    if (other === undefined) return this.#watch.check(round, this.#topics(round));
     const { name, mirror } = other;
     if (mirror.state !== 'failed')
       return { waitingFor: 'controller', message: `Topic '${name}' has not joined the promotion yet.` };
@@ -106,7 +113,7 @@ export class Promotion {
     const { configs, offsets } = this.syncs;
     const source = await describeSource(round.client);
     if (!source.ok) return { waitingFor: 'sync', message: `Cannot reach the source: ${source.error.message}` };
-    const topics = this.#topics(round.image());
+    const topics = this.#topics(round);
     // The steps leave out a topic that the source does not show, and a broker with old metadata may have responded.
     const hidden = topics.map((topic) => sourceTopicOf(source.value, topic)).find(({ ok }) => !ok);
     if (hidden?.ok === false) return { waitingFor: 'sync', message: hidden.error.message };
