@@ -29,8 +29,9 @@ export async function run(_note, { startCluster }) {
 }
 
 async function operate({ page, visit, check, openDialog, submitDialog }) {
-  const act = async (label, name) => {
+  const act = async (label, name, finding) => {
     const dialog = await openDialog(label);
+    if (finding !== undefined) await dialog.getByLabel(`Accept ${finding}`).check();
     if (name !== undefined) await dialog.getByLabel(`Type “${name}” to confirm`).fill(name);
     await submitDialog();
   };
@@ -50,7 +51,7 @@ async function operate({ page, visit, check, openDialog, submitDialog }) {
   await check();
   await act('Truncate and resume', 'orders');
   await tableRow(page, ['0', '1', '7', '7', '7', '0']).getByText('The mirror deleted 3 offsets').waitFor();
-  await act('Promote', 'orders');
+  await act('Promote', 'orders', 'DURABILITY_REDUCED');
   await page.getByText('promoted', { exact: true }).waitFor();
 
   await visit('/mirrors/prod?order=lag+desc');

@@ -32,7 +32,8 @@ async function check(clusters) {
   for (const value of ['x', 'y']) await clusters.produce('orders', value);
   await clusters.untilLink(({ errorMessage = '' }) => errorMessage.includes(OTHER_CLUSTER_ID));
   await clusters.untilTopic('orders', ({ errorMessage = '' }) => errorMessage.includes(OTHER_CLUSTER_ID));
-  await clusters.mirror('promote --idle 1s --timeout 5s', 124);
+  await clusters.mirror('promote --idle 1s', 1);
+  await clusters.mirror('promote --idle 1s --timeout 5s --accept SOURCE_UNAVAILABLE', 124);
   await clusters.mirror('resume');
   await clusters.mirror('verify', 5);
   const states = Object.entries(await clusters.topics()).map(([name, { state }]) => `${name} ${state}`);

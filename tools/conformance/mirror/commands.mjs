@@ -62,9 +62,9 @@ async function createAndVerify({ admin, there, here, described }, source) {
   await here('topic create taken');
   const create = `mirror create prod --source ${source.bootstrap} --topics`;
   await admin(`${create} *`, { code: 1, prints: /not a valid regular expression.*write '\.\*'/ });
-  await admin(`${create} .* --dry-run`, { prints: /selects 3 topics[^]*their names: taken/ });
+  await admin(`${create} .* --dry-run`, { code: 1, prints: /selects 3 topics[^]*their names: taken/ });
   await admin('mirror describe prod', { code: 3 });
-  await admin(`${create} .*`);
+  await admin(`${create} .* --accept TOPIC_NAME_TAKEN`);
   await described(({ mirrorLink }) => mirrorLink.topicCount === 2 && mirrorLink.lag === '0');
   await admin('mirror describe prod --partitions', { prints: /problem .*taken[^]*^orders +mirroring +1 +0 /m });
   await admin('mirror update prod --rate-limit 10MB', { prints: /rate limit +10(\.0)? MB/ });
@@ -111,7 +111,10 @@ async function failover({ admin, there, here, described }, source) {
   await admin('mirror verify prod --topic orders', { code: 4, prints: /offsets 3 to 3: only the source has/ });
   await source.stop();
   await admin('mirror failover prod --dry-run', { prints: /^payments +paused +2$/m });
-  const overtaken = admin('mirror promote prod --topic payments', { code: 1, prints: /failed over meanwhile/ });
+  const overtaken = admin('mirror promote prod --topic payments --accept SOURCE_UNAVAILABLE', {
+    code: 1,
+    prints: /failed over meanwhile/,
+  });
   await described(({ mirrorTopics }) => mirrorTopics[1].state === 'STATE_PROMOTING');
   await admin('mirror failover prod', { prints: /^payments +failed-over +2$/m });
   await overtaken;

@@ -100,9 +100,11 @@ export async function startMirrorLinks({ cluster, history, logs }) {
   const topics = TIERED_TOPICS.flatMap((topic) => ['--topics', topic]);
   // The state of a share group is not mirrored, so `verify` could not compare it.
   const groups = ['--exclude-groups', SHARE_GROUP];
+  // The distant cluster is smaller, and its defaults are weaker.
+  const accept = ['--accept', 'DURABILITY_REDUCED'];
   const outbound = {
     name: 'outbound',
-    options: ['--source', operator.bootstrap, '--source-config', configFile, ...topics, ...groups],
+    options: ['--source', operator.bootstrap, '--source-config', configFile, ...topics, ...groups, ...accept],
     milena: (args) => distant.operated.milena(args),
     list: (request) => distant.operated.call(method, request),
   };

@@ -5,6 +5,9 @@ import { linkSettings, TESTED_CALL } from '../commands/mirror/link-settings';
 import { printWarnings } from '../commands/print-warnings';
 import { DEV_LINK, type DevOptions } from './dev-options';
 
+/** Whether a finding of the preflight check says that the copy is incomplete. */
+const isAboutCopy = ({ code }: { readonly code: string }): boolean => /^(TOPIC|SCHEMAS)_/.test(code);
+
 /** Creates the link in a ready cluster, and returns a description for the banner. */
 type StartMirror = (gateway: Pick<GatewayOptions, 'adminServer' | 'commandConfig'>) => Promise<string>;
 
@@ -27,10 +30,14 @@ export function prepareMirror(options: DevOptions): StartMirror {
         return `link ${DEV_LINK} has ended, and its topics are writable; to mirror them again, use another --data`;
       const exists = state !== undefined;
       try {
-        const { warnings } = await (exists
-          ? client.updateMirrorLink(request, TESTED_CALL)
-          : client.createMirrorLink(request, TESTED_CALL));
-        printWarnings(warnings);
+        if (exists) printWarnings((await client.updateMirrorLink(request, TESTED_CALL)).warnings);
+        else {
+          // A development cluster never replaces its source, so no finding blocks it.
+          const { findings } = await client.createMirrorLink({ ...request, validateOnly: true }, TESTED_CALL);
+          const accept = findings.map(({ code }) => code);
+          const { warnings } = await client.createMirrorLink({ ...request, accept }, TESTED_CALL);
+          printWarnings([...warnings, ...findings.filter(isAboutCopy).map(({ message }) => message)]);
+        }
       } catch (error) {
         // The copy from an earlier run is useful without its source, for example on a laptop that is offline.
         if (!exists || kafkaErrorOf(error) !== 'INVALID_REQUEST') throw error;

@@ -69,7 +69,7 @@ const rows = [
     code: 'MIRROR_SOURCE_WRITTEN',
     async produce(operated) {
       await mirror();
-      await operated.milena(['mirror', 'promote', 'prod', '--idle', '1s']);
+      await operated.milena(['mirror', 'promote', 'prod', '--idle', '1s', '--accept', 'DURABILITY_REDUCED']);
       await link.source.produce(TOPIC, 1);
     },
     remedy: (operated, finding) => operated.follow(finding, /^mirror delete/),
@@ -105,7 +105,7 @@ const rows = [
     async produce(operated) {
       await operated.milena(['topic', 'create', TOPIC]);
       await link.source.createTopic(TOPIC, [[1]]);
-      await link.createLink();
+      await link.createLink('--accept', 'TOPIC_NAME_TAKEN');
     },
     remedy: (operated, finding) =>
       operated.follow(finding, /^mirror update/, { edit: (args) => [...args, '--exclude-topics', TOPIC] }),

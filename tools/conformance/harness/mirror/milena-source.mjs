@@ -6,6 +6,9 @@ import { until } from '../process.mjs';
 /** The number of records with which `createMirroredTopic` begins. */
 export const MIRRORED_RECORDS = 5;
 
+/** The source may have more brokers than the target. */
+const ACCEPT = ['--accept', 'DURABILITY_REDUCED'];
+
 /** @param {OperatedCluster} target The cluster that gets the link. */
 export async function startMilenaSource(target, { brokers = 1 } = {}) {
   const set = ['offsets.topic.replication.factor=1', 'offsets.topic.num.partitions=1'];
@@ -24,7 +27,17 @@ export async function startMilenaSource(target, { brokers = 1 } = {}) {
     source,
     untilMirrored,
     createLink: (...options) =>
-      target.milena(['mirror', 'create', 'prod', '--source', cluster.bootstrap, '--topics', '.*', ...options]),
+      target.milena([
+        'mirror',
+        'create',
+        'prod',
+        '--source',
+        cluster.bootstrap,
+        '--topics',
+        '.*',
+        ...ACCEPT,
+        ...options,
+      ]),
     /** Creates a source topic with a replica on every broker, and waits until the link has mirrored its records. */
     async createMirroredTopic(topic, partitions = 1) {
       const configs = { 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' };

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import { useLocation } from 'wouter';
 import { useMay } from '../../caller/caller';
 import { ActionButton, ActionForm } from '../../ui/action';
+import { PromoteForm } from './promote-form';
 
 const { deleteMirrorLink, failoverMirror, pauseMirror, promoteMirror, resumeMirror } = MirrorService.method;
 
@@ -80,19 +81,25 @@ export function MirrorActions({
         isAllowed={isAllowed}
         {...((action === 'failover' || action === 'truncate') && { variant: 'danger' })}
       >
-        <ActionForm
-          // All four methods take a link and its topics.
-          method={method as typeof resumeMirror}
-          request={() => ({
-            ...requestOf(target),
-            ...(action === 'truncate' && { truncate: true }),
-            ...(action === 'accept' && { acceptMissedTombstones: true }),
-          })}
-          submitLabel={label}
-          {...(isDestructive && { confirmName: topic ?? link })}
-        >
-          <p>{effect}</p>
-        </ActionForm>
+        {action === 'promote' ? (
+          <PromoteForm request={requestOf(target)} confirmName={topic ?? link}>
+            <p>{effect}</p>
+          </PromoteForm>
+        ) : (
+          <ActionForm
+            // All these methods take a link and its topics.
+            method={method as typeof resumeMirror}
+            request={() => ({
+              ...requestOf(target),
+              ...(action === 'truncate' && { truncate: true }),
+              ...(action === 'accept' && { acceptMissedTombstones: true }),
+            })}
+            submitLabel={label}
+            {...(isDestructive && { confirmName: topic ?? link })}
+          >
+            <p>{effect}</p>
+          </ActionForm>
+        )}
       </ActionButton>
     );
   });

@@ -13,6 +13,7 @@ import type { LinkOptions } from './link-options';
 import { linkSettings, TESTED_CALL } from './link-settings';
 import { withScope } from './mirror-scope';
 import { counted, linesText, linkText } from './mirror-text';
+import { reportFindings } from './report-findings';
 
 /** The number of selected topics that `create` names. Its dry run names all that the gateway returns. */
 const NAMED_MAX = 10;
@@ -21,12 +22,16 @@ interface ChangeOptions extends GatewayOptions {
   readonly dryRun: boolean;
 }
 
+interface CreateOptions extends ChangeOptions, LinkOptions {
+  readonly accept: string[];
+}
+
 /** `milena mirror create`. */
-export async function createLink(link: string, options: ChangeOptions & LinkOptions): Promise<void> {
-  const { output, dryRun } = options;
+export async function createLink(link: string, options: CreateOptions): Promise<void> {
+  const { output, dryRun, accept } = options;
   const settings = linkSettings(options, undefined);
   const response = await withScope(link, options, ({ client, name }) =>
-    client.createMirrorLink({ name, settings, validateOnly: dryRun }, TESTED_CALL),
+    client.createMirrorLink({ name, settings, accept, validateOnly: dryRun }, TESTED_CALL),
   );
   process.stdout.write(
     output === 'table'
@@ -34,6 +39,7 @@ export async function createLink(link: string, options: ChangeOptions & LinkOpti
       : await dataText(output, messageJson(CreateMirrorLinkResponseSchema, response)),
   );
   printWarnings(response.warnings);
+  reportFindings(response.findings);
 }
 
 function createdText(link: string, response: CreateMirrorLinkResponse, dryRun: boolean): string {

@@ -69,7 +69,8 @@ export function topicsOption(): Option {
 }
 
 export function sinceOption(): Option {
-  const description = 'Skip records older than a duration such as 1h, or than a time such as 2026-01-31T12:00:00Z';
+  const description =
+    'Skip records older than a duration such as 1h, or than a time such as 2026-01-31T12:00:00Z, except in compacted topics';
   return new Option('--since <duration or time>', description).argParser(
     (text) => isoTime(text) ?? Math.max(0, Date.now() - durationMs(text)),
   );

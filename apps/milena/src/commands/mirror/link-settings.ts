@@ -7,7 +7,7 @@ import { MirrorSettingsSchema, type MirrorSettings, type NameSelector } from '@m
 import { printWarnings } from '../print-warnings';
 import type { LinkOptions } from './link-options';
 
-/** The options of a call that sends settings. Its deadline allows for the gateway's test of the connection. */
+/** The options of a call that sends settings or starts a promotion. Its deadline allows for the gateway's test of the connection. */
 export const TESTED_CALL = { timeoutMs: 60_000 };
 
 /** A request to the gateway may have 128 KiB. */

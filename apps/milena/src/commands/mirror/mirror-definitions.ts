@@ -7,6 +7,7 @@ import {
   type GatewayOptions,
   type MilenaCommand,
 } from '@milena/cli-runtime';
+import { Option } from 'commander';
 import { addLinkOptions } from './link-options';
 
 const links = () => import('./link-commands.js');
@@ -30,6 +31,12 @@ function topicsCommand(mirror: MilenaCommand, name: string, description: string)
   return linkCommand(mirror, name, description).option('--topic <topic>', topic, resourceIds('topics'), []);
 }
 
+function acceptOption(): Option {
+  return new Option('--accept <code>', 'Continue despite this finding of the preflight check; repeatable')
+    .argParser((code, before: readonly string[]) => [...before, code])
+    .default([]);
+}
+
 function addLinkChanges(mirror: MilenaCommand): void {
   const create = linkCommand(mirror, 'create', 'Create a link to a source cluster, and start to mirror its topics')
     .example('Mirror all topics and groups', "milena mirror create prod --source kafka-1:9092 --topics '.*'")
@@ -38,7 +45,8 @@ function addLinkChanges(mirror: MilenaCommand): void {
       "milena mirror create prod --source kafka-1:9093 --source-config client.properties --topics 'orders.*'",
     );
   addLinkOptions(create, 'create')
-    .option('--dry-run', 'Test the connection and list the selected topics without creating anything', false)
+    .addOption(acceptOption())
+    .option('--dry-run', 'Run the preflight check and list the selected topics without creating anything', false)
     .action(async (link: string, options) => (await links()).createLink(link, options));
   const update = linkCommand(
     mirror,
@@ -95,12 +103,14 @@ function addStateChanges(mirror: MilenaCommand): void {
 
 function addCutover(mirror: MilenaCommand): void {
   topicsCommand(mirror, 'promote', 'Make mirror topics writable once the source is idle and everything is mirrored')
+    .example('Check a link while the applications still run', 'milena mirror promote prod --dry-run')
     .example('Promote a link, after stopping the producers of the source', 'milena mirror promote prod')
     .example('Start the promotion of one topic', 'milena mirror promote prod --topic orders --no-wait')
     .option('--idle <duration>', 'Time without writes after which the source counts as idle (default: 5s)', durationMs)
     .addOption(timeoutOption('Stop waiting after this time; the promotion continues', 600_000))
     .option('--no-wait', 'Return as soon as the promotion has started')
-    .option('--dry-run', 'Validate the promotion without starting it', false)
+    .addOption(acceptOption())
+    .option('--dry-run', 'Run the preflight check without starting the promotion', false)
     .action(async (link: string, options) => (await import('./promote.js')).promote(link, options));
   topicsCommand(mirror, 'failover', 'Make mirror topics writable now, without the source; this cannot be undone')
     .example('See what would be lost', 'milena mirror failover prod --dry-run')

@@ -3,6 +3,7 @@ import { CommandFailure, idIn, printable } from '@milena/cli-runtime';
 import { MirrorLink_State, MirrorTopic_State } from '@milena/proto/admin/mirror';
 import { followProgress } from '../balancing/follow-progress';
 import { printWarnings } from '../print-warnings';
+import { TESTED_CALL } from './link-settings';
 import {
   partitionsOf,
   topicsAfterCutover,
@@ -12,6 +13,7 @@ import {
   type ScopeOptions,
 } from './mirror-scope';
 import { counted, cutoverWarnings, isWritable, printTopics } from './mirror-text';
+import { reportFindings } from './report-findings';
 
 interface PromoteOptions extends ScopeOptions {
   /** Milliseconds. */
@@ -19,12 +21,13 @@ interface PromoteOptions extends ScopeOptions {
   /** Milliseconds. */
   readonly timeout: number;
   readonly wait: boolean;
+  readonly accept: string[];
   readonly dryRun: boolean;
 }
 
 /** `milena mirror promote`. The cluster completes the promotion, so this command only starts it and watches it. */
 export async function promote(link: string, options: PromoteOptions): Promise<void> {
-  const { idle, dryRun } = options;
+  const { idle, accept, dryRun } = options;
   const target = [link, ...(options.topic ?? []).map((topic) => `--topic ${topic}`)].join(' ');
   const cancel = `to cancel it, run: milena mirror resume ${target}`;
   await withScope(link, options, async (scope) => {
@@ -34,14 +37,19 @@ export async function promote(link: string, options: PromoteOptions): Promise<vo
     const { mirrorLink } = await client.getMirrorLink({ name });
     printWarnings(mirrorLink?.problems ?? []);
     const failedOverBefore = new Set((await topicsOf(scope, 'state = STATE_FAILED_OVER')).map((topic) => topic.name));
-    const { topicCount } = await client.promoteMirror({ name, topics, idleDuration, validateOnly: dryRun });
+    const request = { name, topics, idleDuration, accept, validateOnly: dryRun };
+    const { topicCount, findings } = await client.promoteMirror(request, TESTED_CALL);
+    reportFindings(findings);
     const started = `Started to promote ${counted(topicCount, 'topic')}. The promotion continues without this command; ${cancel}`;
     if (dryRun) process.stderr.write(`Would promote ${counted(topicCount, 'topic')}.\n`);
     else if (topicCount > 0) process.stderr.write(`${started}\n`);
     const waits = options.wait && !dryRun;
     const obstacle = waits ? await follow(scope, options.timeout) : undefined;
-    const mirrorTopics = await topicsAfterCutover(scope);
-    await printTopics(options.output, mirrorTopics);
+    // The state is read first: once the link is promoted, only the topics that it has left out are read-only.
+    const leavesOut = topics.length === 0 && (await isPromoted(scope));
+    const listed = await topicsAfterCutover(scope);
+    await printTopics(options.output, listed);
+    const mirrorTopics = leavesOut ? listed.filter(isWritable) : listed;
     // A promotion that is still waiting aborts nothing.
     const isOver = mirrorTopics.every(isWritable);
     printWarnings(cutoverWarnings(mirrorTopics, isOver ? await partitionsOf(scope) : []));
@@ -64,6 +72,10 @@ export async function promote(link: string, options: PromoteOptions): Promise<vo
     const reason = printable(readOnly.errorMessage) || 'the promotion was cancelled';
     throw new CommandFailure(1, `topic ${idIn('topics', readOnly.name)} is still read-only: ${reason}`);
   });
+}
+
+async function isPromoted({ client, name }: MirrorScope): Promise<boolean> {
+  return (await client.getMirrorLink({ name })).mirrorLink?.state === MirrorLink_State.PROMOTED;
 }
 
 /** Shows what the promotion waits for until it has ended. At the timeout, returns what it still waits for. */

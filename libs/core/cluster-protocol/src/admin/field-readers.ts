@@ -84,4 +84,4 @@ export const FIELD_READERS = {
 };
 
 /** The names of the message-typed fields that may be unset. */
-export const OPTIONAL_FIELDS = ['after', 'failure', 'node', 'sasl', 'tls', 'viewer'] as const;
+export const OPTIONAL_FIELDS = ['after', 'failure', 'node', 'preflight', 'sasl', 'tls', 'viewer'] as const;

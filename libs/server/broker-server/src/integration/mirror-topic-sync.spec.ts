@@ -139,6 +139,7 @@ describe('the coordinator of a link', () => {
       rejection: '',
       clusterId: LINK.sourceClusterId,
       topics: [{ name: 'events', partitionCount: 1 }],
+      findings: [],
     });
     const { clusterId } = fixture.broker(1).server.context;
     fixture.rewrite(metadata, (response) => ({ ...response, clusterId }));

@@ -1,29 +1,22 @@
 // The handlers that create, update and delete links.
 import { resourceId, topicName, type AdminCall, type AdminRequest, type AdminResponse } from '@milena/admin-api';
-import {
-  createMirrorLinkRpc,
-  deleteMirrorLinkRpc,
-  mirrorCoordinatorRpcs,
-  updateMirrorLinkRpc,
-  type Plain,
-} from '@milena/cluster-protocol';
-import { isActiveBroker, type MetadataImage, type MirrorConnection, type MirrorLinkSettings } from '@milena/metadata';
-import { failure, isLoopbackHost, success, ZERO_UUID, type Result } from '@milena/model';
+import { createMirrorLinkRpc, deleteMirrorLinkRpc, updateMirrorLinkRpc } from '@milena/cluster-protocol';
+import type { MirrorConnection } from '@milena/metadata';
+import { failure, isLoopbackHost, success, ZERO_UUID } from '@milena/model';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { MirrorService } from '@milena/proto/admin/mirror';
-import type { TestMirrorSourceResponse } from '@milena/proto/broker/broker_mirror_coordinator';
 import type { GatewayContext } from '../gateway-context';
 import { changeMirrors } from './change-mirrors';
 import { readScope } from './link-scope';
 import { applySettings, DEFAULT_SETTINGS } from './link-settings';
 import { storedLinkMessage } from './mirror-messages';
+import { acceptFindings, testSource } from './test-source';
 
 type Service = typeof MirrorService;
 
-const TEST_TIMEOUT_MS = 30_000;
 const SELECTED_TOPICS_MAX = 1_000;
-/** The number of conflicting topics that a warning names. */
-const NAMED_MAX = 10;
+const NO_TOPICS_WARNING =
+  "The link selects no topic yet. A pattern must match the whole name, as in 'orders.*', and the link's user needs DESCRIBE on the topic.";
 
 export async function createMirrorLink(
   context: GatewayContext,
@@ -42,8 +35,10 @@ export async function createMirrorLink(
   const untested = { name, sourceClusterId: 'untested', settings, validateOnly: true };
   const checked = await changeMirrors(context, createMirrorLinkRpc, untested, call);
   if (!checked.ok) return checked;
-  const source = await testSource(context, image, settings, call);
+  const source = await testSource(context, { image, settings, subject: { linkId: '', names: [] } }, call);
   if (!source.ok) return source;
+  const findings = acceptFindings(source.value.findings, request);
+  if (!findings.ok) return findings;
   const { clusterId: sourceClusterId, topics } = source.value;
   const written = await changeMirrors(
     context,
@@ -58,7 +53,8 @@ export async function createMirrorLink(
   return success({
     mirrorLink: { ...storedLinkMessage(created ?? planned), uid: created?.id ?? '' },
     ...written.value,
-    warnings: [...connectionWarnings(settings.connection), ...selectionWarnings(image, topics)],
+    warnings: [...connectionWarnings(settings.connection), ...(topics.length === 0 ? [NO_TOPICS_WARNING] : [])],
+    findings: findings.value,
     selectedTopics: topics.slice(0, SELECTED_TOPICS_MAX).map((topic) => topicName(topic.name)),
     selectedTopicCount: topics.length,
   });
@@ -84,7 +80,7 @@ export async function updateMirrorLink(
   // Other settings can be changed while the source is down.
   const hasConnection = request.settings?.connection !== undefined;
   const source = hasConnection
-    ? await testSource(context, image, settings, call)
+    ? await testSource(context, { image, settings, subject: undefined }, call)
     : success({ clusterId: link.sourceClusterId });
   if (!source.ok) return source;
   if (source.value.clusterId !== link.sourceClusterId) {
@@ -112,46 +108,10 @@ export async function deleteMirrorLink(
   return changeMirrors(context, deleteMirrorLinkRpc, { linkId: scope.value.link.id, validateOnly }, call);
 }
 
-/** Makes the first broker that is available connect to the source. Fails with INVALID_REQUEST if it cannot mirror it. */
-async function testSource(
-  context: GatewayContext,
-  image: MetadataImage,
-  { connection, topics }: MirrorLinkSettings,
-  call: AdminCall,
-): Promise<Result<Plain<TestMirrorSourceResponse>>> {
-  for (const { id } of image.brokers().filter(isActiveBroker)) {
-    const request = { connection, topics };
-    const response = await context.callBroker(
-      id,
-      mirrorCoordinatorRpcs.testMirrorSource,
-      request,
-      call,
-      TEST_TIMEOUT_MS,
-    );
-    if (!response.ok && response.error.code === 'BROKER_NOT_AVAILABLE') continue;
-    if (!response.ok || response.value.rejection === '') return response;
-    return failure('INVALID_REQUEST', `broker ${id} cannot mirror this source: ${response.value.rejection}`);
-  }
-  return failure('BROKER_NOT_AVAILABLE', 'no broker is available to connect to the source cluster');
-}
-
 function connectionWarnings({ bootstrapServers, tls, sasl }: MirrorConnection): string[] {
   if (tls?.verifiesHostname === false)
     return ['Host names are not verified, so any holder of a certificate from a trusted CA can pose as the source.'];
   const isExposed =
     tls === undefined && sasl?.mechanism === 'PLAIN' && !bootstrapServers.every(({ host }) => isLoopbackHost(host));
   return isExposed ? ['Brokers send the PLAIN password to the source unencrypted. Use TLS, or a SCRAM mechanism.'] : [];
-}
-
-function selectionWarnings(image: MetadataImage, topics: Plain<TestMirrorSourceResponse>['topics']): string[] {
-  if (topics.length === 0)
-    return [
-      "The link selects no topic yet. A pattern must match the whole name, as in 'orders.*', and the link's user needs DESCRIBE on the topic.",
-    ];
-  const taken = topics.map(({ name }) => name).filter((name) => image.topicByName(name) !== undefined);
-  if (taken.length === 0) return [];
-  const more = taken.length > NAMED_MAX ? ` and ${taken.length - NAMED_MAX} more` : '';
-  return [
-    `These topics are not mirrored, because this cluster has topics with their names: ${taken.slice(0, NAMED_MAX).join(', ')}${more}.`,
-  ];
 }

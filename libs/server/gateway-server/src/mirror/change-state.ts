@@ -1,16 +1,18 @@
 import type { Duration } from '@bufbuild/protobuf/wkt';
-import type { AdminCall } from '@milena/admin-api';
+import type { AdminCall, AdminRequest } from '@milena/admin-api';
 import { changeMirrorStateRpc } from '@milena/cluster-protocol';
 import type { MirrorChange } from '@milena/controller';
 import { isReadOnlyMirror, type MetadataImage, type MirrorTopic } from '@milena/metadata';
 import { nextTopicState } from '@milena/mirror';
 import { NO_OFFSET, offset, randomUuid, success } from '@milena/model';
+import type { MirrorService } from '@milena/proto/admin/mirror';
 import type { GatewayContext } from '../gateway-context';
 import { requestedMs } from '../requests/timestamp-field';
 import { changeMirrors } from './change-mirrors';
 import { indexesOf, readScope, type LinkScope } from './link-scope';
 import { partitionProgress } from './mirror-progress';
 import { queryScopeStatus } from './mirror-status';
+import { acceptFindings, promotionFindings } from './test-source';
 
 const DEFAULT_IDLE_MS = 5_000;
 
@@ -20,7 +22,22 @@ interface StateRequest {
   readonly validateOnly: boolean;
 }
 
-/** The handler of PauseMirror, ResumeMirror, PromoteMirror and FailoverMirror. */
+/** The handler of PromoteMirror. */
+export async function promoteMirror(
+  context: GatewayContext,
+  request: AdminRequest<typeof MirrorService, 'promoteMirror'>,
+  call: AdminCall,
+) {
+  const scope = await readScope(context, request, call);
+  if (!scope.ok) return scope;
+  const found = await promotionFindings(context, { ...scope.value, isNamed: request.topics.length > 0 }, call);
+  const findings = acceptFindings(found, request);
+  if (!findings.ok) return findings;
+  const changed = await changeState(context, request, call, () => promoteChange(context, request.idleDuration, call));
+  return changed.ok ? success({ ...changed.value, findings: findings.value }) : changed;
+}
+
+/** The handler of PauseMirror, ResumeMirror and FailoverMirror, and the last step of PromoteMirror. */
 export async function changeState(
   context: GatewayContext,
   request: StateRequest,
@@ -43,6 +60,8 @@ export async function changeState(
   if (!written.ok) return written;
   // The controller resumes a failed topic only if the request names it.
   const reached = topics.filter(({ mirror }) => isNamed || change.action !== 'resume' || mirror.state !== 'failed');
+  // A repeated promotion of a link does not reach the topics that it has left out.
+  if (link.state === 'promoted' && change.action === 'promote') return success({ topicCount: 0, ...written.value });
   const topicCount = reached.filter(({ mirror }) => isAffected(image, mirror, change)).length;
   return success({ topicCount, ...written.value });
 }
@@ -61,7 +80,7 @@ function isAffected(image: MetadataImage, { topicId, state }: MirrorTopic, chang
 }
 
 /** A new promotion. The link coordinator continues the trace of the call. */
-export function promoteChange({ platform }: GatewayContext, idle: Duration | undefined, call: AdminCall): MirrorChange {
+function promoteChange({ platform }: GatewayContext, idle: Duration | undefined, call: AdminCall): MirrorChange {
   const promotion = {
     id: randomUuid((count) => platform.random.bytes(count)),
     requestedAtMs: Math.floor(platform.clock.wallMs()),

@@ -82,7 +82,17 @@ const leads = (...partitions: Plain<MirrorPartitionStatus>[]) =>
   served(mirrorFetcherRpcs.describeMirrorPartitions, () => success({ partitions }));
 const reaches = (clusterId: string, ...names: string[]) =>
   served(mirrorCoordinatorRpcs.testMirrorSource, () =>
-    success({ rejection: '', clusterId, topics: names.map((each) => ({ name: each, partitionCount: 1 })) }),
+    success({
+      rejection: '',
+      clusterId,
+      topics: names.map((each) => ({ name: each, partitionCount: 1 })),
+      findings: [],
+    }),
+  );
+const TAKEN = { code: 'TOPIC_NAME_TAKEN', isBlocking: true, message: 'Delete it.' };
+const finds = (clusterId: string) =>
+  served(mirrorCoordinatorRpcs.testMirrorSource, () =>
+    success({ rejection: '', clusterId, topics: [], findings: [TAKEN] }),
   );
 
 /** Broker 1 leads both partitions of `clicks` and one of `orders`. Broker 2, which leads the other, is down. */
@@ -127,15 +137,37 @@ describe('links', () => {
         settings: { groups: { include: ['.*'] }, connection: { sasl: connection.sasl } },
       },
     ]);
-    expect(response['warnings']).toEqual([
-      expect.stringContaining('unencrypted'),
-      expect.stringMatching(/their names: local\.$/),
-    ]);
+    expect(response['warnings']).toEqual([expect.stringContaining('unencrypted')]);
     expect(JSON.stringify(response)).not.toContain('secret');
   });
 
+  it('are created despite a blocking finding only if the request accepts it', async () => {
+    const fixture = await cluster(finds('theirs'));
+    const requests = accepted(fixture, createMirrorLinkRpc);
+    expect((await fixture.call('MirrorService/CreateMirrorLink', request)).failure?.code).toBe('POLICY_VIOLATION');
+    expect(requests.filter(({ validateOnly }) => !validateOnly)).toEqual([]);
+    const response = await fixture.call('MirrorService/CreateMirrorLink', { ...request, accept: [TAKEN.code] });
+    expect(response['findings']).toEqual([{ code: TAKEN.code, message: TAKEN.message }]);
+  });
+
+  it('are promoted despite a blocking finding only if the request accepts it, and a dry run returns it', async () => {
+    const fixture = await cluster(finds('source'));
+    const requests = accepted(fixture, changeMirrorStateRpc);
+    const promote = (more: object) => fixture.call('MirrorService/PromoteMirror', { name, ...more });
+    expect((await promote({ accept: ['OTHER'] })).failure?.message).toContain('--accept TOPIC_NAME_TAKEN');
+    expect(await promote({ validateOnly: true })).toMatchObject({ findings: [{ code: TAKEN.code, blocking: true }] });
+    expect(await promote({ accept: [TAKEN.code] })).toMatchObject({ topicCount: 2 });
+    expect(requests.map(({ validateOnly }) => validateOnly)).toEqual([true, false]);
+  });
+
+  it('are not promoted if their address belongs to another cluster', async () => {
+    const fixture = await cluster(reaches('theirs'));
+    const { failure } = await fixture.call('MirrorService/PromoteMirror', { name });
+    expect(failure?.message).toMatch(/SOURCE_UNAVAILABLE.*cluster theirs/);
+  });
+
   it('are not created if the broker cannot use the source', async () => {
-    const rejection = { rejection: 'wrong password', clusterId: '', topics: [] };
+    const rejection = { rejection: 'wrong password', clusterId: '', topics: [], findings: [] };
     const fixture = await cluster(served(mirrorCoordinatorRpcs.testMirrorSource, () => success(rejection)));
     const requests = accepted(fixture, createMirrorLinkRpc);
     expect((await fixture.call('MirrorService/CreateMirrorLink', request)).failure?.message).toContain(
@@ -183,7 +215,7 @@ describe('links', () => {
     const fixture = await cluster(
       served(mirrorCoordinatorRpcs.testMirrorSource, (sent) => {
         tested.push(sent.connection);
-        return success({ rejection: '', clusterId: 'theirs', topics: [] });
+        return success({ rejection: '', clusterId: 'theirs', topics: [], findings: [] });
       }),
     );
     const moved = { name, settings: { connection: { bootstrapServers: ['other:9092'] } } };

@@ -2,7 +2,7 @@ import { adminMethods, type AdminMethod } from '@milena/admin-api';
 import { MirrorService } from '@milena/proto/admin/mirror';
 import type { GatewayContext } from '../gateway-context';
 import { createMirrorLink, deleteMirrorLink, updateMirrorLink } from './change-links';
-import { changeState, failoverChange, promoteChange } from './change-state';
+import { changeState, failoverChange, promoteMirror } from './change-state';
 import { getMirrorLink, listMirrorLinks, listMirrorPartitions, listMirrorTopics } from './list-mirrors';
 import { verifyMirror } from './verify-mirror';
 
@@ -23,8 +23,7 @@ export function mirrorService(context: GatewayContext): readonly AdminMethod[] {
         truncates: request.truncate,
         acceptsMissedTombstones: request.acceptMissedTombstones,
       })),
-    promoteMirror: (request, call) =>
-      changeState(context, request, call, () => promoteChange(context, request.idleDuration, call)),
+    promoteMirror: (request, call) => promoteMirror(context, request, call),
     failoverMirror: (request, call) =>
       changeState(context, request, call, (scope) => failoverChange(context, scope, call)),
     verifyMirror: (request, call) => verifyMirror(context, request, call),

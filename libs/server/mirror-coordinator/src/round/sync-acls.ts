@@ -33,7 +33,8 @@ export async function syncAcls(round: Round): Promise<Result<void>> {
   return revocation.ok ? writeAcls(round, only(revoked, 'DENY'), true) : revocation;
 }
 
-async function readAcls(round: Round): Promise<Result<readonly Acl[]>> {
+/** Returns all ACLs of the source. */
+export async function readAcls(round: Pick<Round, 'client' | 'platform' | 'warn'>): Promise<Result<readonly Acl[]>> {
   const sent = await round.client.pool.requestAny(describeAcls, ALL_ACLS);
   const response = sent.ok ? responseResult(sent.value) : sent;
   if (!response.ok) return readFailure('ACLs', 'DESCRIBE', response.error);

@@ -37,7 +37,9 @@ export async function syncQuotas(round: Round): Promise<Result<void>> {
 }
 
 /** Returns all quotas of the source by `quotaKey`. */
-async function readQuotas(round: Round): Promise<Result<ReadonlyMap<string, ClientQuotaRecord>>> {
+export async function readQuotas(
+  round: Pick<Round, 'client' | 'warn'>,
+): Promise<Result<ReadonlyMap<string, ClientQuotaRecord>>> {
   const sent = await round.client.pool.requestAny(describeClientQuotas, { components: [], strict: false });
   const response = sent.ok ? responseResult(sent.value) : sent;
   if (!response.ok) return readFailure('quotas', 'DESCRIBE_CONFIGS', response.error);

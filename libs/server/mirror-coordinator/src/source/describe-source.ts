@@ -1,6 +1,9 @@
 import { responseResult, type KafkaClient } from '@milena/kafka-client';
-import { metadata, type ResponseOf } from '@milena/kafka-protocol';
+import { metadata, NO_AUTHORIZED_OPERATIONS, type ResponseOf } from '@milena/kafka-protocol';
 import { failure, success, type Endpoint, type Result, type Uuid } from '@milena/model';
+
+/** The bit of READ, whose code is 3, among the authorized operations (KIP-430). */
+const READ_BIT = 1 << 3;
 
 /** A topic of a source cluster. */
 export interface SourceTopic {
@@ -38,6 +41,17 @@ export async function describeSourceAt(
 ): Promise<Result<SourceCluster>> {
   const response = await client.pool.connection(broker, 'offsets').request(metadata, metadataRequest(names));
   return response.ok ? sourceOf(response.value) : response;
+}
+
+/** Returns the names of the source topics that the link's user may describe, but not read. */
+export async function deniedTopics(client: KafkaClient): Promise<Result<ReadonlySet<string>>> {
+  const request = { ...metadataRequest(undefined), includeTopicAuthorizedOperations: true };
+  const response = await client.pool.requestAny(metadata, request);
+  if (!response.ok) return response;
+  const denied = response.value.topics.filter(
+    ({ topicAuthorizedOperations: bits }) => bits !== NO_AUTHORIZED_OPERATIONS && (bits & READ_BIT) === 0,
+  );
+  return success(new Set(denied.map(({ name }) => name ?? '')));
 }
 
 /** Returns the source topic of a mirror topic. Fails if the source does not show it, or has another one of that name. */

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/broker/v1/broker_mirror_coordinator.proto.
  */
 export const file_milena_broker_v1_broker_mirror_coordinator: GenFile = /*@__PURE__*/
-  fileDesc("CjBtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9taXJyb3JfY29vcmRpbmF0b3IucHJvdG8SEG1pbGVuYS5icm9rZXIudjEilAEKF1Rlc3RNaXJyb3JTb3VyY2VSZXF1ZXN0EjgKCmNvbm5lY3Rpb24YASABKAsyJC5taWxlbmEubWV0YWRhdGEudjEuTWlycm9yQ29ubmVjdGlvbhI/CgZ0b3BpY3MYAiABKAsyLy5taWxlbmEubWV0YWRhdGEudjEuTWlycm9yTGlua1NldHRpbmdzLlNlbGVjdG9yIngKGFRlc3RNaXJyb3JTb3VyY2VSZXNwb25zZRIRCglyZWplY3Rpb24YASABKAkSEgoKY2x1c3Rlcl9pZBgCIAEoCRI1CgZ0b3BpY3MYAyADKAsyJS5taWxlbmEuYnJva2VyLnYxLlNlbGVjdGVkU291cmNlVG9waWMiPAoTU2VsZWN0ZWRTb3VyY2VUb3BpYxIMCgRuYW1lGAEgASgJEhcKD3BhcnRpdGlvbl9jb3VudBgCIAEoBSJKChpEZXNjcmliZU1pcnJvckxpbmtzUmVxdWVzdBIPCgdsaW5rX2lkGAEgASgJEhsKE2luY2x1ZGVfc291cmNlX2VuZHMYAiABKAgiUAobRGVzY3JpYmVNaXJyb3JMaW5rc1Jlc3BvbnNlEjEKBWxpbmtzGAEgAygLMiIubWlsZW5hLmJyb2tlci52MS5NaXJyb3JMaW5rU3RhdHVzIssCChBNaXJyb3JMaW5rU3RhdHVzEg8KB2xpbmtfaWQYASABKAkSFwoPbGFzdF9zdWNjZXNzX21zGAIgASgSEjEKBmVycm9ycxgDIAMoCzIhLm1pbGVuYS5icm9rZXIudjEuTWlycm9yU3RlcEVycm9yEjEKCHdhcm5pbmdzGAQgAygLMh8ubWlsZW5hLmJyb2tlci52MS5NaXJyb3JXYXJuaW5nEh0KFW9taXR0ZWRfd2FybmluZ19jb3VudBgFIAEoBRI7Cgpwcm9tb3Rpb25zGAYgAygLMicubWlsZW5hLmJyb2tlci52MS5NaXJyb3JQcm9tb3Rpb25TdGF0dXMSNgoLc291cmNlX2VuZHMYByADKAsyIS5taWxlbmEuYnJva2VyLnYxLlNvdXJjZVRvcGljRW5kcxITCgtncm91cF9jb3VudBgIIAEoBSJRCg9NaXJyb3JTdGVwRXJyb3ISDAoEc3RlcBgBIAEoCRIPCgdtZXNzYWdlGAIgASgJEhAKCHNpbmNlX21zGAMgASgDEg0KBWNhdXNlGAQgASgJImUKDU1pcnJvcldhcm5pbmcSDAoEa2luZBgBIAEoCRINCgV0b3BpYxgCIAEoCRIQCghncm91cF9pZBgDIAEoCRIPCgdtZXNzYWdlGAQgASgJEhQKDG9mZnNldF9jb3VudBgFIAEoAyJxChVNaXJyb3JQcm9tb3Rpb25TdGF0dXMSFAoMcHJvbW90aW9uX2lkGAEgASgJEhMKC3dhaXRpbmdfZm9yGAIgASgJEg8KB21lc3NhZ2UYAyABKAkSHAoUYWN0aXZlX3NvdXJjZV9ncm91cHMYBCADKAkiOAoPU291cmNlVG9waWNFbmRzEhAKCHRvcGljX2lkGAEgASgJEhMKC2VuZF9vZmZzZXRzGAIgAygSIlkKG0NvbXBhcmVNaXJyb3JPZmZzZXRzUmVxdWVzdBIPCgdsaW5rX2lkGAEgASgJEhEKCXRvcGljX2lkcxgCIAMoCRIWCg5hZnRlcl9ncm91cF9pZBgDIAEoCSKGAgocQ29tcGFyZU1pcnJvck9mZnNldHNSZXNwb25zZRITCgtncm91cF9jb3VudBgBIAEoBRIUCgxvZmZzZXRfY291bnQYAiABKAUSFQoNcGVuZGluZ19jb3VudBgDIAEoBRI9CgtkaWZmZXJlbmNlcxgEIAMoCzIoLm1pbGVuYS5icm9rZXIudjEuTWlycm9yT2Zmc2V0RGlmZmVyZW5jZRIYChBkaWZmZXJlbmNlX2NvdW50GAUgASgFEjcKDnNraXBwZWRfZ3JvdXBzGAYgAygLMh8ubWlsZW5hLmJyb2tlci52MS5NaXJyb3JXYXJuaW5nEhIKCm5leHRfYWZ0ZXIYByABKAkiegoWTWlycm9yT2Zmc2V0RGlmZmVyZW5jZRIQCghncm91cF9pZBgBIAEoCRINCgV0b3BpYxgCIAEoCRIRCglwYXJ0aXRpb24YAyABKAUSFQoNc291cmNlX29mZnNldBgEIAEoAxIVCg1taXJyb3Jfb2Zmc2V0GAUgASgSIr4BChpDb21taXRNaXJyb3JPZmZzZXRzUmVxdWVzdBI0CgZncm91cHMYASADKAsyJC5taWxlbmEuYnJva2VyLnYxLk1pcnJvckdyb3VwT2Zmc2V0cxIVCg12YWxpZGF0ZV9vbmx5GAIgASgIEg8KB2xpbmtfaWQYAyABKAkSFwoPbWV0YWRhdGFfb2Zmc2V0GAQgASgDEhAKCHNlcXVlbmNlGAUgASgDEhcKD2VuZHNfcmVhZF9hdF9tcxgGIAEoAyKwAgoSTWlycm9yR3JvdXBPZmZzZXRzEhAKCGdyb3VwX2lkGAEgASgJEjwKB29mZnNldHMYAiADKAsyKy5taWxlbmEuYnJva2VyLnYxLk1pcnJvckdyb3VwT2Zmc2V0cy5PZmZzZXQayQEKBk9mZnNldBIQCgh0b3BpY19pZBgBIAEoCRIVCg10b3BpY192ZXJzaW9uGAIgASgDEhEKCXBhcnRpdGlvbhgDIAEoBRIVCg1zb3VyY2Vfb2Zmc2V0GAQgASgDEhAKCG1ldGFkYXRhGAUgASgJEhYKDmhpZ2hfd2F0ZXJtYXJrGAYgASgDEhMKC2hhc19jaGFuZ2VkGAcgASgIEhYKDmxvZ19lbmRfb2Zmc2V0GAggASgDEhUKDWlzX2ZpcnN0X3N5bmMYCSABKAgikgIKG0NvbW1pdE1pcnJvck9mZnNldHNSZXNwb25zZRJDCgZncm91cHMYASADKAsyMy5taWxlbmEuYnJva2VyLnYxLkNvbW1pdE1pcnJvck9mZnNldHNSZXNwb25zZS5Hcm91cBp6CgVHcm91cBINCgVlcnJvchgBIAEoCRITCgthaGVhZF9jb3VudBgCIAEoBRJNCgtkaWZmZXJlbmNlcxgDIAMoCzI4Lm1pbGVuYS5icm9rZXIudjEuQ29tbWl0TWlycm9yT2Zmc2V0c1Jlc3BvbnNlLkRpZmZlcmVuY2UaMgoKRGlmZmVyZW5jZRINCgVpbmRleBgBIAEoBRIVCg1taXJyb3Jfb2Zmc2V0GAIgASgSMuQDChhNaXJyb3JDb29yZGluYXRvclNlcnZpY2USaQoQVGVzdE1pcnJvclNvdXJjZRIpLm1pbGVuYS5icm9rZXIudjEuVGVzdE1pcnJvclNvdXJjZVJlcXVlc3QaKi5taWxlbmEuYnJva2VyLnYxLlRlc3RNaXJyb3JTb3VyY2VSZXNwb25zZRJyChNEZXNjcmliZU1pcnJvckxpbmtzEiwubWlsZW5hLmJyb2tlci52MS5EZXNjcmliZU1pcnJvckxpbmtzUmVxdWVzdBotLm1pbGVuYS5icm9rZXIudjEuRGVzY3JpYmVNaXJyb3JMaW5rc1Jlc3BvbnNlEnUKFENvbXBhcmVNaXJyb3JPZmZzZXRzEi0ubWlsZW5hLmJyb2tlci52MS5Db21wYXJlTWlycm9yT2Zmc2V0c1JlcXVlc3QaLi5taWxlbmEuYnJva2VyLnYxLkNvbXBhcmVNaXJyb3JPZmZzZXRzUmVzcG9uc2UScgoTQ29tbWl0TWlycm9yT2Zmc2V0cxIsLm1pbGVuYS5icm9rZXIudjEuQ29tbWl0TWlycm9yT2Zmc2V0c1JlcXVlc3QaLS5taWxlbmEuYnJva2VyLnYxLkNvbW1pdE1pcnJvck9mZnNldHNSZXNwb25zZWIGcHJvdG8z", [file_milena_metadata_v1_mirror_records]);
+  fileDesc("CjBtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9taXJyb3JfY29vcmRpbmF0b3IucHJvdG8SEG1pbGVuYS5icm9rZXIudjEiygEKF1Rlc3RNaXJyb3JTb3VyY2VSZXF1ZXN0EjgKCmNvbm5lY3Rpb24YASABKAsyJC5taWxlbmEubWV0YWRhdGEudjEuTWlycm9yQ29ubmVjdGlvbhI/CgZ0b3BpY3MYAiABKAsyLy5taWxlbmEubWV0YWRhdGEudjEuTWlycm9yTGlua1NldHRpbmdzLlNlbGVjdG9yEjQKCXByZWZsaWdodBgDIAEoCzIhLm1pbGVuYS5icm9rZXIudjEuTWlycm9yUHJlZmxpZ2h0IpQBCg9NaXJyb3JQcmVmbGlnaHQSDwoHbGlua19pZBgBIAEoCRINCgVuYW1lcxgCIAMoCRIUCgxtaXJyb3JzX2FjbHMYAyABKAgSFgoObWlycm9yc19xdW90YXMYBCABKAgSFwoPbWlycm9yc19zY2hlbWFzGAUgASgIEhoKEnJlcGxpY2F0aW9uX2ZhY3RvchgGIAEoBSJGChBQcmVmbGlnaHRGaW5kaW5nEgwKBGNvZGUYASABKAkSEwoLaXNfYmxvY2tpbmcYAiABKAgSDwoHbWVzc2FnZRgDIAEoCSKuAQoYVGVzdE1pcnJvclNvdXJjZVJlc3BvbnNlEhEKCXJlamVjdGlvbhgBIAEoCRISCgpjbHVzdGVyX2lkGAIgASgJEjUKBnRvcGljcxgDIAMoCzIlLm1pbGVuYS5icm9rZXIudjEuU2VsZWN0ZWRTb3VyY2VUb3BpYxI0CghmaW5kaW5ncxgEIAMoCzIiLm1pbGVuYS5icm9rZXIudjEuUHJlZmxpZ2h0RmluZGluZyI8ChNTZWxlY3RlZFNvdXJjZVRvcGljEgwKBG5hbWUYASABKAkSFwoPcGFydGl0aW9uX2NvdW50GAIgASgFIkoKGkRlc2NyaWJlTWlycm9yTGlua3NSZXF1ZXN0Eg8KB2xpbmtfaWQYASABKAkSGwoTaW5jbHVkZV9zb3VyY2VfZW5kcxgCIAEoCCJQChtEZXNjcmliZU1pcnJvckxpbmtzUmVzcG9uc2USMQoFbGlua3MYASADKAsyIi5taWxlbmEuYnJva2VyLnYxLk1pcnJvckxpbmtTdGF0dXMiywIKEE1pcnJvckxpbmtTdGF0dXMSDwoHbGlua19pZBgBIAEoCRIXCg9sYXN0X3N1Y2Nlc3NfbXMYAiABKBISMQoGZXJyb3JzGAMgAygLMiEubWlsZW5hLmJyb2tlci52MS5NaXJyb3JTdGVwRXJyb3ISMQoId2FybmluZ3MYBCADKAsyHy5taWxlbmEuYnJva2VyLnYxLk1pcnJvcldhcm5pbmcSHQoVb21pdHRlZF93YXJuaW5nX2NvdW50GAUgASgFEjsKCnByb21vdGlvbnMYBiADKAsyJy5taWxlbmEuYnJva2VyLnYxLk1pcnJvclByb21vdGlvblN0YXR1cxI2Cgtzb3VyY2VfZW5kcxgHIAMoCzIhLm1pbGVuYS5icm9rZXIudjEuU291cmNlVG9waWNFbmRzEhMKC2dyb3VwX2NvdW50GAggASgFIlEKD01pcnJvclN0ZXBFcnJvchIMCgRzdGVwGAEgASgJEg8KB21lc3NhZ2UYAiABKAkSEAoIc2luY2VfbXMYAyABKAMSDQoFY2F1c2UYBCABKAkiZQoNTWlycm9yV2FybmluZxIMCgRraW5kGAEgASgJEg0KBXRvcGljGAIgASgJEhAKCGdyb3VwX2lkGAMgASgJEg8KB21lc3NhZ2UYBCABKAkSFAoMb2Zmc2V0X2NvdW50GAUgASgDInEKFU1pcnJvclByb21vdGlvblN0YXR1cxIUCgxwcm9tb3Rpb25faWQYASABKAkSEwoLd2FpdGluZ19mb3IYAiABKAkSDwoHbWVzc2FnZRgDIAEoCRIcChRhY3RpdmVfc291cmNlX2dyb3VwcxgEIAMoCSI4Cg9Tb3VyY2VUb3BpY0VuZHMSEAoIdG9waWNfaWQYASABKAkSEwoLZW5kX29mZnNldHMYAiADKBIiWQobQ29tcGFyZU1pcnJvck9mZnNldHNSZXF1ZXN0Eg8KB2xpbmtfaWQYASABKAkSEQoJdG9waWNfaWRzGAIgAygJEhYKDmFmdGVyX2dyb3VwX2lkGAMgASgJIoYCChxDb21wYXJlTWlycm9yT2Zmc2V0c1Jlc3BvbnNlEhMKC2dyb3VwX2NvdW50GAEgASgFEhQKDG9mZnNldF9jb3VudBgCIAEoBRIVCg1wZW5kaW5nX2NvdW50GAMgASgFEj0KC2RpZmZlcmVuY2VzGAQgAygLMigubWlsZW5hLmJyb2tlci52MS5NaXJyb3JPZmZzZXREaWZmZXJlbmNlEhgKEGRpZmZlcmVuY2VfY291bnQYBSABKAUSNwoOc2tpcHBlZF9ncm91cHMYBiADKAsyHy5taWxlbmEuYnJva2VyLnYxLk1pcnJvcldhcm5pbmcSEgoKbmV4dF9hZnRlchgHIAEoCSJ6ChZNaXJyb3JPZmZzZXREaWZmZXJlbmNlEhAKCGdyb3VwX2lkGAEgASgJEg0KBXRvcGljGAIgASgJEhEKCXBhcnRpdGlvbhgDIAEoBRIVCg1zb3VyY2Vfb2Zmc2V0GAQgASgDEhUKDW1pcnJvcl9vZmZzZXQYBSABKBIivgEKGkNvbW1pdE1pcnJvck9mZnNldHNSZXF1ZXN0EjQKBmdyb3VwcxgBIAMoCzIkLm1pbGVuYS5icm9rZXIudjEuTWlycm9yR3JvdXBPZmZzZXRzEhUKDXZhbGlkYXRlX29ubHkYAiABKAgSDwoHbGlua19pZBgDIAEoCRIXCg9tZXRhZGF0YV9vZmZzZXQYBCABKAMSEAoIc2VxdWVuY2UYBSABKAMSFwoPZW5kc19yZWFkX2F0X21zGAYgASgDIrACChJNaXJyb3JHcm91cE9mZnNldHMSEAoIZ3JvdXBfaWQYASABKAkSPAoHb2Zmc2V0cxgCIAMoCzIrLm1pbGVuYS5icm9rZXIudjEuTWlycm9yR3JvdXBPZmZzZXRzLk9mZnNldBrJAQoGT2Zmc2V0EhAKCHRvcGljX2lkGAEgASgJEhUKDXRvcGljX3ZlcnNpb24YAiABKAMSEQoJcGFydGl0aW9uGAMgASgFEhUKDXNvdXJjZV9vZmZzZXQYBCABKAMSEAoIbWV0YWRhdGEYBSABKAkSFgoOaGlnaF93YXRlcm1hcmsYBiABKAMSEwoLaGFzX2NoYW5nZWQYByABKAgSFgoObG9nX2VuZF9vZmZzZXQYCCABKAMSFQoNaXNfZmlyc3Rfc3luYxgJIAEoCCKSAgobQ29tbWl0TWlycm9yT2Zmc2V0c1Jlc3BvbnNlEkMKBmdyb3VwcxgBIAMoCzIzLm1pbGVuYS5icm9rZXIudjEuQ29tbWl0TWlycm9yT2Zmc2V0c1Jlc3BvbnNlLkdyb3VwGnoKBUdyb3VwEg0KBWVycm9yGAEgASgJEhMKC2FoZWFkX2NvdW50GAIgASgFEk0KC2RpZmZlcmVuY2VzGAMgAygLMjgubWlsZW5hLmJyb2tlci52MS5Db21taXRNaXJyb3JPZmZzZXRzUmVzcG9uc2UuRGlmZmVyZW5jZRoyCgpEaWZmZXJlbmNlEg0KBWluZGV4GAEgASgFEhUKDW1pcnJvcl9vZmZzZXQYAiABKBIy5AMKGE1pcnJvckNvb3JkaW5hdG9yU2VydmljZRJpChBUZXN0TWlycm9yU291cmNlEikubWlsZW5hLmJyb2tlci52MS5UZXN0TWlycm9yU291cmNlUmVxdWVzdBoqLm1pbGVuYS5icm9rZXIudjEuVGVzdE1pcnJvclNvdXJjZVJlc3BvbnNlEnIKE0Rlc2NyaWJlTWlycm9yTGlua3MSLC5taWxlbmEuYnJva2VyLnYxLkRlc2NyaWJlTWlycm9yTGlua3NSZXF1ZXN0Gi0ubWlsZW5hLmJyb2tlci52MS5EZXNjcmliZU1pcnJvckxpbmtzUmVzcG9uc2USdQoUQ29tcGFyZU1pcnJvck9mZnNldHMSLS5taWxlbmEuYnJva2VyLnYxLkNvbXBhcmVNaXJyb3JPZmZzZXRzUmVxdWVzdBouLm1pbGVuYS5icm9rZXIudjEuQ29tcGFyZU1pcnJvck9mZnNldHNSZXNwb25zZRJyChNDb21taXRNaXJyb3JPZmZzZXRzEiwubWlsZW5hLmJyb2tlci52MS5Db21taXRNaXJyb3JPZmZzZXRzUmVxdWVzdBotLm1pbGVuYS5icm9rZXIudjEuQ29tbWl0TWlycm9yT2Zmc2V0c1Jlc3BvbnNlYgZwcm90bzM", [file_milena_metadata_v1_mirror_records]);
 
 /**
  * Request to test the settings of a link.
@@ -33,6 +33,13 @@ export type TestMirrorSourceRequest = Message<"milena.broker.v1.TestMirrorSource
    * @generated from field: milena.metadata.v1.MirrorLinkSettings.Selector topics = 2;
    */
   topics?: MirrorLinkSettings_Selector | undefined;
+
+  /**
+   * What the preflight check is about; unset to only test the connection.
+   *
+   * @generated from field: milena.broker.v1.MirrorPreflight preflight = 3;
+   */
+  preflight?: MirrorPreflight | undefined;
 };
 
 /**
@@ -41,6 +48,97 @@ export type TestMirrorSourceRequest = Message<"milena.broker.v1.TestMirrorSource
  */
 export const TestMirrorSourceRequestSchema: GenMessage<TestMirrorSourceRequest> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 0);
+
+/**
+ * The subject of a preflight check.
+ *
+ * @generated from message milena.broker.v1.MirrorPreflight
+ */
+export type MirrorPreflight = Message<"milena.broker.v1.MirrorPreflight"> & {
+  /**
+   * Id (UUID) of the link; empty for one that is to be created.
+   *
+   * @generated from field: string link_id = 1;
+   */
+  linkId: string;
+
+  /**
+   * Names of the mirror topics that are to be promoted; empty for the whole link.
+   *
+   * @generated from field: repeated string names = 2;
+   */
+  names: string[];
+
+  /**
+   * Whether the link mirrors ACLs.
+   *
+   * @generated from field: bool mirrors_acls = 3;
+   */
+  mirrorsAcls: boolean;
+
+  /**
+   * Whether the link mirrors client quotas.
+   *
+   * @generated from field: bool mirrors_quotas = 4;
+   */
+  mirrorsQuotas: boolean;
+
+  /**
+   * Whether the link mirrors the topic of the schema registry.
+   *
+   * @generated from field: bool mirrors_schemas = 5;
+   */
+  mirrorsSchemas: boolean;
+
+  /**
+   * Replication factor of new mirror topics; 0 for that of the source topic.
+   *
+   * @generated from field: int32 replication_factor = 6;
+   */
+  replicationFactor: number;
+};
+
+/**
+ * Describes the message milena.broker.v1.MirrorPreflight.
+ * Use `create(MirrorPreflightSchema)` to create a new message.
+ */
+export const MirrorPreflightSchema: GenMessage<MirrorPreflight> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 1);
+
+/**
+ * Something that would stall, weaken or spoil the cutover of a link.
+ *
+ * @generated from message milena.broker.v1.PreflightFinding
+ */
+export type PreflightFinding = Message<"milena.broker.v1.PreflightFinding"> & {
+  /**
+   * The kind of finding, such as `TOPIC_NAME_TAKEN`.
+   *
+   * @generated from field: string code = 1;
+   */
+  code: string;
+
+  /**
+   * Whether a request fails unless it accepts the code.
+   *
+   * @generated from field: bool is_blocking = 2;
+   */
+  isBlocking: boolean;
+
+  /**
+   * What is wrong, and the remedy.
+   *
+   * @generated from field: string message = 3;
+   */
+  message: string;
+};
+
+/**
+ * Describes the message milena.broker.v1.PreflightFinding.
+ * Use `create(PreflightFindingSchema)` to create a new message.
+ */
+export const PreflightFindingSchema: GenMessage<PreflightFinding> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 2);
 
 /**
  * The outcome of TestMirrorSource.
@@ -69,6 +167,13 @@ export type TestMirrorSourceResponse = Message<"milena.broker.v1.TestMirrorSourc
    * @generated from field: repeated milena.broker.v1.SelectedSourceTopic topics = 3;
    */
   topics: SelectedSourceTopic[];
+
+  /**
+   * The findings of the preflight check, at most one of each code.
+   *
+   * @generated from field: repeated milena.broker.v1.PreflightFinding findings = 4;
+   */
+  findings: PreflightFinding[];
 };
 
 /**
@@ -76,7 +181,7 @@ export type TestMirrorSourceResponse = Message<"milena.broker.v1.TestMirrorSourc
  * Use `create(TestMirrorSourceResponseSchema)` to create a new message.
  */
 export const TestMirrorSourceResponseSchema: GenMessage<TestMirrorSourceResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 1);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 3);
 
 /**
  * A topic of a source cluster that a link selects.
@@ -104,7 +209,7 @@ export type SelectedSourceTopic = Message<"milena.broker.v1.SelectedSourceTopic"
  * Use `create(SelectedSourceTopicSchema)` to create a new message.
  */
 export const SelectedSourceTopicSchema: GenMessage<SelectedSourceTopic> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 2);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 4);
 
 /**
  * Request for the state of the links that a broker coordinates.
@@ -132,7 +237,7 @@ export type DescribeMirrorLinksRequest = Message<"milena.broker.v1.DescribeMirro
  * Use `create(DescribeMirrorLinksRequestSchema)` to create a new message.
  */
 export const DescribeMirrorLinksRequestSchema: GenMessage<DescribeMirrorLinksRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 3);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 5);
 
 /**
  * The state of the links that a broker coordinates.
@@ -153,7 +258,7 @@ export type DescribeMirrorLinksResponse = Message<"milena.broker.v1.DescribeMirr
  * Use `create(DescribeMirrorLinksResponseSchema)` to create a new message.
  */
 export const DescribeMirrorLinksResponseSchema: GenMessage<DescribeMirrorLinksResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 4);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 6);
 
 /**
  * The state of a link on its coordinator. It begins empty when another broker becomes the coordinator.
@@ -223,7 +328,7 @@ export type MirrorLinkStatus = Message<"milena.broker.v1.MirrorLinkStatus"> & {
  * Use `create(MirrorLinkStatusSchema)` to create a new message.
  */
 export const MirrorLinkStatusSchema: GenMessage<MirrorLinkStatus> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 5);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 7);
 
 /**
  * The failure of a step of a link's round.
@@ -266,7 +371,7 @@ export type MirrorStepError = Message<"milena.broker.v1.MirrorStepError"> & {
  * Use `create(MirrorStepErrorSchema)` to create a new message.
  */
 export const MirrorStepErrorSchema: GenMessage<MirrorStepError> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 6);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 8);
 
 /**
  * Something that a link does not mirror, or that puts data at risk.
@@ -322,7 +427,7 @@ export type MirrorWarning = Message<"milena.broker.v1.MirrorWarning"> & {
  * Use `create(MirrorWarningSchema)` to create a new message.
  */
 export const MirrorWarningSchema: GenMessage<MirrorWarning> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 7);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 9);
 
 /**
  * What a promotion waits for.
@@ -366,7 +471,7 @@ export type MirrorPromotionStatus = Message<"milena.broker.v1.MirrorPromotionSta
  * Use `create(MirrorPromotionStatusSchema)` to create a new message.
  */
 export const MirrorPromotionStatusSchema: GenMessage<MirrorPromotionStatus> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 8);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 10);
 
 /**
  * The last known end offsets of a source topic.
@@ -394,7 +499,7 @@ export type SourceTopicEnds = Message<"milena.broker.v1.SourceTopicEnds"> & {
  * Use `create(SourceTopicEndsSchema)` to create a new message.
  */
 export const SourceTopicEndsSchema: GenMessage<SourceTopicEnds> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 9);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 11);
 
 /**
  * Request to compare the offsets of at most 1,000 groups.
@@ -429,7 +534,7 @@ export type CompareMirrorOffsetsRequest = Message<"milena.broker.v1.CompareMirro
  * Use `create(CompareMirrorOffsetsRequestSchema)` to create a new message.
  */
 export const CompareMirrorOffsetsRequestSchema: GenMessage<CompareMirrorOffsetsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 10);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 12);
 
 /**
  * The outcome of CompareMirrorOffsets. The call fails if the source or a coordinator does not respond.
@@ -493,7 +598,7 @@ export type CompareMirrorOffsetsResponse = Message<"milena.broker.v1.CompareMirr
  * Use `create(CompareMirrorOffsetsResponseSchema)` to create a new message.
  */
 export const CompareMirrorOffsetsResponseSchema: GenMessage<CompareMirrorOffsetsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 11);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 13);
 
 /**
  * A committed offset, or its metadata string, that differs between the source and this cluster.
@@ -542,7 +647,7 @@ export type MirrorOffsetDifference = Message<"milena.broker.v1.MirrorOffsetDiffe
  * Use `create(MirrorOffsetDifferenceSchema)` to create a new message.
  */
 export const MirrorOffsetDifferenceSchema: GenMessage<MirrorOffsetDifference> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 12);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 14);
 
 /**
  * Request to commit offsets from a source cluster.
@@ -599,7 +704,7 @@ export type CommitMirrorOffsetsRequest = Message<"milena.broker.v1.CommitMirrorO
  * Use `create(CommitMirrorOffsetsRequestSchema)` to create a new message.
  */
 export const CommitMirrorOffsetsRequestSchema: GenMessage<CommitMirrorOffsetsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 13);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 15);
 
 /**
  * The offsets of one group in the source cluster.
@@ -627,7 +732,7 @@ export type MirrorGroupOffsets = Message<"milena.broker.v1.MirrorGroupOffsets"> 
  * Use `create(MirrorGroupOffsetsSchema)` to create a new message.
  */
 export const MirrorGroupOffsetsSchema: GenMessage<MirrorGroupOffsets> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 14);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 16);
 
 /**
  * The offset of one partition.
@@ -704,7 +809,7 @@ export type MirrorGroupOffsets_Offset = Message<"milena.broker.v1.MirrorGroupOff
  * Use `create(MirrorGroupOffsets_OffsetSchema)` to create a new message.
  */
 export const MirrorGroupOffsets_OffsetSchema: GenMessage<MirrorGroupOffsets_Offset> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 14, 0);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 16, 0);
 
 /**
  * The outcome of CommitMirrorOffsets.
@@ -725,7 +830,7 @@ export type CommitMirrorOffsetsResponse = Message<"milena.broker.v1.CommitMirror
  * Use `create(CommitMirrorOffsetsResponseSchema)` to create a new message.
  */
 export const CommitMirrorOffsetsResponseSchema: GenMessage<CommitMirrorOffsetsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 15);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 17);
 
 /**
  * The outcome for one group.
@@ -760,7 +865,7 @@ export type CommitMirrorOffsetsResponse_Group = Message<"milena.broker.v1.Commit
  * Use `create(CommitMirrorOffsetsResponse_GroupSchema)` to create a new message.
  */
 export const CommitMirrorOffsetsResponse_GroupSchema: GenMessage<CommitMirrorOffsetsResponse_Group> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 15, 0);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 17, 0);
 
 /**
  * An offset of this cluster that differs from the source's.
@@ -788,7 +893,7 @@ export type CommitMirrorOffsetsResponse_Difference = Message<"milena.broker.v1.C
  * Use `create(CommitMirrorOffsetsResponse_DifferenceSchema)` to create a new message.
  */
 export const CommitMirrorOffsetsResponse_DifferenceSchema: GenMessage<CommitMirrorOffsetsResponse_Difference> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 15, 1);
+  messageDesc(file_milena_broker_v1_broker_mirror_coordinator, 17, 1);
 
 /**
  * The link coordinator: the broker that makes the topics, configs and group offsets of a link follow its source, and
@@ -798,7 +903,8 @@ export const CommitMirrorOffsetsResponse_DifferenceSchema: GenMessage<CommitMirr
  */
 export const MirrorCoordinatorService: GenService<{
   /**
-   * Connects to a source cluster, and returns its id and the topics that a link would mirror. Any broker serves it.
+   * Connects to a source cluster, and returns its id, the topics that a link would mirror, and on request the findings
+   * of the preflight check. Any broker serves it.
    *
    * @generated from rpc milena.broker.v1.MirrorCoordinatorService.TestMirrorSource
    */

@@ -1,0 +1,39 @@
+import type { TopicConfig } from '@milena/config-schema';
+import type { MetadataImage, MirrorLinkSettings } from '@milena/metadata';
+import type { Failure, Result, Uuid } from '@milena/model';
+import type { SourceConfig } from '../sync/plan-configs';
+
+/** A topic of the source cluster, as the preflight check needs it. */
+export interface PreflightTopic {
+  readonly id: Uuid;
+  readonly replicationFactor: number;
+  /** The values of `PREFLIGHT_CONFIG_KEYS`. */
+  readonly configs: readonly SourceConfig[];
+}
+
+/** What a broker has read from the source cluster. */
+export interface PreflightSource {
+  /** By name: the topics that the link selects or mirrors, and that of the schema registry. An error if one is unreadable. */
+  readonly topics: ReadonlyMap<string, Result<PreflightTopic>>;
+  /** Whether the source has a topic of the schema registry that is not known to be empty. */
+  readonly hasSchemas: boolean;
+  /** Why the ACLs cannot be read; undefined if they can, or if the link does not mirror them. */
+  readonly aclsError: Failure | undefined;
+  /** Why the quotas cannot be read; undefined if they can, or if the link does not mirror them. */
+  readonly quotasError: Failure | undefined;
+}
+
+/** The inputs of the preflight check. */
+export interface PreflightInput {
+  readonly image: MetadataImage;
+  readonly clusterId: string;
+  readonly schemasTopic: string;
+  /** The configs of a topic of this cluster that sets none. */
+  readonly defaults: TopicConfig;
+  /** Empty for a link that is to be created. */
+  readonly linkId: string;
+  readonly settings: Pick<MirrorLinkSettings, 'topics' | 'mirrorsSchemas' | 'replicationFactor'>;
+  /** The mirror topics that are to be promoted; none for the whole link. */
+  readonly names: readonly string[];
+  readonly source: PreflightSource;
+}
