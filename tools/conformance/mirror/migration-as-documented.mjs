@@ -1,21 +1,12 @@
 import { deepStrictEqual, match, rejects } from 'node:assert/strict';
-import { copyFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { mainClasses } from '../harness/clients/kafka-tools.mjs';
-import {
-  startDocumentedCluster,
-  withWorkDirectory,
-  writeLinkProperties,
-} from '../harness/mirror/documented-cluster.mjs';
+import { startDocumentedCluster, withWorkDirectory } from '../harness/mirror/documented-cluster.mjs';
+import { PAGE, preparePage, writeToKafka } from '../harness/mirror/migration-page.mjs';
 import { startSourceKafka } from '../harness/mirror/source-kafka.mjs';
 import { pageRunner } from '../harness/page-commands.mjs';
-import { kafkaClassPath } from '../harness/prerequisites.mjs';
 import { expect, until } from '../harness/process.mjs';
-import { readProperties } from '../harness/properties.mjs';
-import { kafkajsClient } from '../harness/secured/kafka-clients.mjs';
 
 export const title =
-  'the commands of docs/migrate/live-from-apache-kafka.md move a group from Apache Kafka without loss or repetition, and roll back';
+  'the commands of docs/migrate/live-from-apache-kafka.md move a group from an Apache Kafka that is closed by default, without loss or repetition, and roll back';
 export const needs = ['kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 360_000;
@@ -25,22 +16,11 @@ export const covers = [
   'apps/milena/src/commands/mirror/',
 ];
 
-const PAGE = 'migrate/live-from-apache-kafka.md';
-const PASSWORD = 'the-password-of-the-link';
-
 /** The wildcard in every field of an ACL filter. */
 const ANY = 1;
 
-const kafkaScripts = () =>
-  ['kafka-acls', 'kafka-configs']
-    .map((name) => `${name}.sh() { java -XX:TieredStopAtLevel=1 -cp '${kafkaClassPath()}' ${mainClasses[name]} "$@"; }`)
-    .join('\n');
-
 /** Gives Kafka three records, of which the group `billing` has read two, and takes the link's ACLs away. */
-async function prepareKafka(source, directory) {
-  const ca = readProperties(source.configFile)['ssl.truststore.location'];
-  copyFileSync(ca, join(directory, 'kafka-ca.crt'));
-  writeFileSync(join(directory, 'admin.properties'), '');
+async function prepareKafka(source) {
   const any = { resourceType: ANY, resourcePatternType: ANY, operation: ANY, permissionType: ANY };
   await source.admin.deleteAcls({ filters: [any] });
   await source.cli(['topic', 'create', 'orders', '--partitions', '1']);
@@ -48,20 +28,6 @@ async function prepareKafka(source, directory) {
   await source.cli(['acl', 'allow', 'billing', 'READ', 'group', 'billing']);
   await source.cli(['produce', 'orders'], 'a\nb\nc\n');
   await source.cli(['consume', 'orders', '--group', 'billing', '--count', '2']);
-}
-
-/** Writes a record to Kafka as a user to whom its ACLs apply. */
-async function writeToKafka(source, directory) {
-  await source.cli(['user', 'set', 'billing', '--password-stdin'], PASSWORD);
-  const login = { address: source.secureBootstrap, ca: join(directory, 'kafka-ca.crt'), mechanism: 'scram-sha-512' };
-  const producer = kafkajsClient({ ...login, user: 'billing', password: PASSWORD }).producer();
-  await until('Kafka to know the user', 60_000, () =>
-    producer.connect().then(
-      () => true,
-      () => false,
-    ),
-  );
-  await producer.send({ topic: 'orders', messages: [{ value: 'forgotten' }] }).finally(() => producer.disconnect());
 }
 
 /** Runs the commands of the general page about mirror topics in their order, and removes the copy again. */
@@ -77,19 +43,11 @@ async function tryEveryCommand(options, target) {
 }
 
 async function migrate({ source, target, directory }) {
-  const options = {
-    values: {
-      '--bootstrap-server kafka-1:9092': `--bootstrap-server ${source.bootstrap}`,
-      'kafka-1:9092': source.secureBootstrap,
-      PASSWORD,
-    },
-    cwd: directory,
-    env: { ...target.env, MILENA_PROFILE: 'milena' },
-    functions: kafkaScripts(),
-  };
+  const options = preparePage({ source, target, directory });
   const { step, expectAllRun } = pageRunner(PAGE, options);
   await step(/kafka-configs/);
-  writeLinkProperties(PAGE, join(directory, 'source.properties'), { PASSWORD });
+  // The steps for a source that is open by default must be safe here too.
+  for (const command of [/--list/, /--topic payments/, /--group '\*'/]) await step(command);
 
   await tryEveryCommand(options, target);
 
@@ -109,10 +67,12 @@ async function migrate({ source, target, directory }) {
   await step(/mirror verify/);
   await rejects(target.asApplication(['produce', 'orders'], 'early\n'), /POLICY_VIOLATION/);
 
+  await step(/--dry-run/);
+
   // The promotion must copy what the applications did just before they stopped.
   await source.cli(['produce', 'orders'], 'd\n');
   await source.cli(['consume', 'orders', '--group', 'billing', '--count', '1']);
-  await step(/mirror promote/);
+  await step(/mirror promote prod$/);
   await step(/--add --deny-principal/);
   await rejects(writeToKafka(source, directory), /Not authorized/i);
   match(await step(/group describe/), /orders +0 +3 +4 /);
@@ -139,7 +99,7 @@ export function run() {
     atEnd(source.stop);
     const target = await startDocumentedCluster('milena', directory);
     atEnd(() => target.cluster.stop());
-    await prepareKafka(source, directory);
+    await prepareKafka(source);
     await migrate({ source, target, directory });
   });
 }

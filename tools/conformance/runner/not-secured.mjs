@@ -11,6 +11,7 @@ export const NOT_SECURED = {
     'deployment/kubernetes',
     'deployment/production-hosts',
     'mirror/migration-as-documented',
+    'mirror/migration-from-open-kafka',
     'mirror/standby-as-documented',
     'observability/dashboards-and-alerts',
     'schema-registry/access-control',

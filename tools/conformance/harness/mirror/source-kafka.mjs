@@ -21,6 +21,12 @@ const VERSIONS = {
   4.4: { classPath: kafkaClassPath, hasZookeeper: false, authorizer: STANDARD_AUTHORIZER },
 };
 
+const ACCESS = {
+  closed: {},
+  open: { 'allow.everyone.if.no.acl.found': 'true' },
+  'no authorizer': { 'authorizer.class.name': '' },
+};
+
 /** An ACL of the link's user as KafkaJS takes it, from words such as `ALLOW READ TOPIC *`. */
 export function linkAcl(words) {
   const [permission, operation, resourceType, resourceName] = words.split(' ');
@@ -42,9 +48,11 @@ const LINK_ACLS = ['ALLOW READ TOPIC *', 'ALLOW DESCRIBE_CONFIGS TOPIC *', 'ALLO
 /**
  * Starts a source, and resolves when the link's user can authenticate at every broker. The case `needs` `kafkaTools`
  * for version 4.4, `kafka3` for 3.9, and `kafka2` and `zookeeperTools` for 2.8, which runs with ZooKeeper.
- * @param {{ version?: '2.8' | '3.9' | '4.4', brokers?: number, set?: Record<string, string> }} [options]
+ * `access` is what a user without ACLs may do; only a source that is `closed` gets ACLs for the link's user.
+ * @param {{ version?: '2.8' | '3.9' | '4.4', brokers?: number, access?: keyof typeof ACCESS,
+ *   set?: Record<string, string> }} [options]
  */
-export async function startSourceKafka({ version = '4.4', brokers = 1, set = {} } = {}) {
+export async function startSourceKafka({ version = '4.4', brokers = 1, access = 'closed', set = {} } = {}) {
   const { classPath, hasZookeeper, authorizer } = VERSIONS[version];
   const security = await makeSecurityDirectory();
   /** @type {(() => unknown)[]} */
@@ -66,11 +74,11 @@ export async function startSourceKafka({ version = '4.4', brokers = 1, set = {} 
       set(properties) {
         const address = secureAddresses[Number(properties['node.id'] ?? properties['broker.id']) - 1];
         const listener = withListener(properties, { name: 'SECURE', protocol: 'SASL_SSL', address });
-        return { ...listener, ...keystore, ...brokerProperties(brokers, authorizer), ...set };
+        return { ...listener, ...keystore, ...brokerProperties(brokers, authorizer), ...ACCESS[access], ...set };
       },
     });
     cleanUps.push(kafka.stop);
-    const source = describeSource({ kafka, security, secureAddresses });
+    const source = describeSource({ kafka, security, secureAddresses, access });
     cleanUps.push(() => source.admin.disconnect());
     await source.admitLinkUser();
     return Object.assign(source, { version, stop });
@@ -116,7 +124,7 @@ const brokerProperties = (brokers, authorizer) => ({
   'log.index.size.max.bytes': '65536',
 });
 
-function describeSource({ kafka, security, secureAddresses }) {
+function describeSource({ kafka, security, secureAddresses, access }) {
   const password = randomUUID();
   const configFile = security.file('source.properties');
   writeProperties(configFile, {
@@ -160,7 +168,7 @@ function describeSource({ kafka, security, secureAddresses }) {
       await admin.connect();
       const isComplete = async () => (await admin.describeCluster()).brokers.length === secureAddresses.length;
       await until('all brokers of the source', READY_WITHIN_MS, isComplete);
-      await admin.createAcls({ acl: LINK_ACLS });
+      if (access === 'closed') await admin.createAcls({ acl: LINK_ACLS });
       // In ZooKeeper mode only the controller accepts this request.
       const { controller } = await admin.describeCluster();
       const controllerAddress = kafka.nodes.find(({ id }) => id === controller)?.address;
