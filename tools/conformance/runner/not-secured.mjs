@@ -53,6 +53,7 @@ export const NOT_SECURED = {
     'tiered-storage/dev-banner',
     'tracing/one-command',
   ],
+  'tests the source cluster; mirror/migration-as-documented runs the same check on a secured one': ['mirror/preflight'],
   'runs two Milena clusters; mirror/secrets runs the same commands on a secured one': ['mirror/commands'],
   'runs commands of the manual, which are written for plaintext': [
     'admin/manual-grpcurl-lines',
