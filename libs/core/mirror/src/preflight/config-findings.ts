@@ -41,7 +41,7 @@ export function configFindings(input: PreflightInput, topics: Topics): readonly 
   const [first = ''] = weakerTopics;
   const affected = weakerTopics.length > 1 ? `${weakerTopics.length} topics, such as ${first},` : `Topic ${first}`;
   const remedy =
-    'Set the default here with `milena config set broker default KEY=VALUE`, or set the key on the source topics.';
+    'For a config, set the default here with `milena config set broker default KEY=VALUE`, or set it on the source topics.';
   return [
     ...findingAbout(
       'DURABILITY_REDUCED',
