@@ -15,7 +15,7 @@ export interface WrittenJsonSchema {
 }
 
 /** The keywords that combine subschemas. */
-export const COMBINATIONS = ['allOf', 'anyOf', 'oneOf'] as const;
+const COMBINATIONS = ['allOf', 'anyOf', 'oneOf'] as const;
 
 /** The keywords that constrain values of one type. */
 const KEYWORDS_OF_TYPE = {
