@@ -301,6 +301,24 @@ describe('log directory', () => {
     expect(deleted()).toEqual([]);
   });
 
+  it.each([
+    { answer: 'never', isNeeded: new Promise<boolean>(() => undefined), strays: 1 },
+    { answer: 'yes', isNeeded: Promise.resolve(true), strays: 1 },
+    { answer: 'no', isNeeded: Promise.resolve(false), strays: 0 },
+  ])('erases a removed replica after a restart only if it was not needed: $answer', async ({ isNeeded, strays }) => {
+    const disk = createMemoryDisk();
+    const time = createVirtualTime();
+    const directory = await openDirectory(disk, time);
+    fill(valueOf(directory.getOrCreate(ORDERS, TOPIC_ID)), 3);
+    void directory.delete(ORDERS, undefined, isNeeded);
+    await time.advance(1_000);
+    disk.crash('keep');
+    const restarted = await openDirectory(disk, time);
+    await time.advance(120_000);
+    expect(restarted.strays()).toHaveLength(strays);
+    expect(disk.list('/data').filter((name) => name.startsWith('orders'))).toHaveLength(strays);
+  });
+
   it('yields to the event loop while it removes the directories of many deleted partitions', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();

@@ -277,19 +277,19 @@ export class LogDirectory {
 
   /**
    * Takes a partition out of use and renames its directory to `.<id>-delete`. The files are deleted after `delayMs`.
-   * If `isNeeded` resolves to true, the directory becomes a stray one instead.
+   * With `isNeeded`, the directory is a stray one until that resolves to false, so that no restart erases it meanwhile.
    */
   async delete(topicPartition: TopicPartition, delayMs?: number, isNeeded?: Promise<boolean>): Promise<void> {
-    const { disk } = this.options;
-    const dir = await this.#retire(topicPartition, 'delete');
+    const dir = await this.#retire(topicPartition, isNeeded === undefined ? 'delete' : 'stray');
     if (dir === undefined) return;
-    if (isNeeded === undefined || !(await isNeeded) || this.#isClosed) return this.#removeLater(dir, delayMs);
-    const name = this.#retiredName(topicPartition, 'stray');
-    disk.rename(dir, `${this.path}/${name}`);
+    if (isNeeded === undefined) return this.#removeLater(dir, delayMs);
+    const strayName = dir.slice(this.path.length + 1);
+    if ((await isNeeded) || this.#isClosed) return this.#strays.add(strayName);
+    const name = this.#retiredName(topicPartition, 'delete');
+    this.options.disk.rename(dir, `${this.path}/${name}`);
+    this.loaded.retired.delete(strayName);
     this.loaded.retired.add(name);
-    this.#strays.add(name);
-    this.checkpointSoon();
-    await disk.fsyncDirectory(this.path);
+    this.#removeLater(`${this.path}/${name}`, delayMs);
   }
 
   /**

@@ -54,8 +54,9 @@ export class RetiredDirectories {
     this.#remembered.add(name);
   }
 
-  /** Stops tracking a directory that was passed to `forget` and has now been removed. */
+  /** Stops tracking a directory that has been removed after `forget`, or renamed to another tracked one. */
   delete(name: string): void {
+    this.#remembered.delete(name);
     this.#forgotten.delete(name);
   }
 
