@@ -32,4 +32,4 @@ export { loadRecords } from './fetch/load-records';
 export { readCommittedBatches } from './fetch/read-committed-batches';
 export type { AbandonedReplicas } from './partition-assignment';
 export type { UploadBlocker } from './tiering/partition-tiering';
-export type { RemoteLogs, RestartPoint } from './tiering/remote-logs';
+export { LOST_DOWNLOADS, type RemoteLogs, type RestartPoint } from './tiering/remote-logs';

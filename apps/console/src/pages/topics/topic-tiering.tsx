@@ -74,7 +74,7 @@ function Reasons({ partitions }: { readonly partitions: readonly Partition[] }):
             title={titleOf((each) => each.explanation === explanation)}
           >
             <Prose text={`${explanation} ${action}`} />
-            {uploadErrorMessage !== '' && <p className="tiering-error">Last failed upload: {uploadErrorMessage}</p>}
+            {uploadErrorMessage !== '' && <p className="tiering-error">Last error: {uploadErrorMessage}</p>}
           </Notice>
         ))}
     </>

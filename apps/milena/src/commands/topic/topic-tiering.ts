@@ -123,7 +123,7 @@ function paragraph(group: readonly TieredPartition[]): string {
     `${topic}, ${group.length === 1 ? 'partition' : 'partitions'} ${shown.join(', ')}${more}: ${tiering?.explanation}`,
     ...(tiering?.action ? [`  ${tiering.action}`] : []),
     // The uploads of a group fail for the same reason, but each failed read names another object.
-    ...errors('Last failed upload', 'uploadErrorMessage', 1),
+    ...errors('Last error', 'uploadErrorMessage', 1),
     ...errors('Last failed read', 'readErrorMessage', NAMED_MAX),
   ];
   return lines.map((line) => `${printable(line)}\n`).join('');

@@ -97,7 +97,11 @@ export class DeletedTopics {
     }
     const removed = await controller.removeTombstone(topicId);
     if (!removed.ok) return removed.error.message;
-    platform.logger.info('deleted the objects of a deleted topic', { topic, topicId });
+    const isRetained = image().remoteStorage?.isRetentionPaused === true;
+    const message = isRetained
+      ? 'retained the objects of a deleted topic, because a restore is in progress'
+      : 'deleted the objects of a deleted topic';
+    platform.logger.info(message, { topic, topicId });
     return undefined;
   }
 

@@ -11,7 +11,7 @@ import {
 } from '@milena/model';
 import type { Timer } from '@milena/platform';
 import { isObjectLost, putManifest, readManifest, type Manifest } from '@milena/remote-log';
-import type { Partition } from '@milena/replica-manager';
+import { LOST_DOWNLOADS, type Partition } from '@milena/replica-manager';
 import type { ManifestRebuild, RemotePartitionStatus } from '../remote-log-status';
 import type { TaskQueue } from '../task-queue';
 import { Attempts, remoteFailure, type AttemptFailure } from './attempts';
@@ -25,9 +25,6 @@ import { ManifestCache, type SegmentTotals } from './manifest-cache';
 import { rebuildManifest } from './rebuild-manifest';
 import { RemoteLogWriter } from './remote-log-writer';
 import { retainedStart, stateWithStart, type RetentionInput } from './remote-retention';
-
-/** A leader takes its manifest for corrupt after this many corrupt downloads in a row. */
-const CORRUPT_DOWNLOADS = 5;
 
 const NO_LIMITS = { retentionMs: undefined, retentionBytes: undefined };
 
@@ -305,7 +302,7 @@ export class RemoteLogLeader {
     if (manifest === undefined) return undefined;
     let stored = await readManifest(access, manifest.name);
     // A download may be corrupted in transit, and so may the upload that would replace an intact manifest.
-    for (let reads = 1; reads < CORRUPT_DOWNLOADS && !stored.ok && stored.error.kind === 'corrupt'; reads += 1)
+    for (let reads = 1; reads < LOST_DOWNLOADS && !stored.ok && stored.error.kind === 'corrupt'; reads += 1)
       stored = await readManifest(access, manifest.name);
     if (stored.ok || manifest.name !== partition.tiering.committed?.manifest) return undefined;
     if (!isObjectLost(stored.error)) return remoteFailure(stored.error);

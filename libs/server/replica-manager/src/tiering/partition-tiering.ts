@@ -43,7 +43,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
   #reportedLocalStart: Offset | undefined;
   #isDeleting = false;
   #deletesAgain = false;
-  #hasWarned = false;
+  readonly #loggedErrors = new Set<string>();
   #isClosed = false;
 
   constructor(
@@ -197,23 +197,23 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
   }
 
   #warnIfUnreachable({ startOffset, endOffset }: RemoteLogState): void {
-    const { remoteLogs, logger, topicPartition } = this.replica.options;
-    if (remoteLogs !== undefined || startOffset === endOffset || this.#hasWarned) return;
-    this.#hasWarned = true;
-    logger.error(
+    if (this.replica.options.remoteLogs !== undefined || startOffset === endOffset) return;
+    this.#logOnce(
       'partition is tiered, but this broker lacks remote.log.storage.system.enable=true: it uploads nothing, retains its local segments, and cannot serve remote records',
-      { ...topicPartition },
     );
   }
 
   #warnOfLostCommits(): void {
-    const { log, options } = this.replica;
-    if (this.#hasWarned) return;
-    this.#hasWarned = true;
-    options.logger.error(
+    this.#logOnce(
       'the first records of the partition are in the object store, but the metadata log has no remote log; set remote.storage.enable=true, and run milena topic rebuild-manifest',
-      { ...options.topicPartition, localLogStart: log.localLogStartOffset },
     );
+  }
+
+  #logOnce(message: string): void {
+    const { log, options } = this.replica;
+    if (this.#loggedErrors.has(message)) return;
+    this.#loggedErrors.add(message);
+    options.logger.error(message, { ...options.topicPartition, localLogStart: log.localLogStartOffset });
   }
 
   /** Whether the log continues the remote log. If not, the replica must not lead. */

@@ -37,3 +37,6 @@ export interface RemoteLogs<Partition> {
    */
   onDue(partition: Partition): void;
 }
+
+/** A leader takes an object for lost after this many failed downloads in a row, because one may be corrupted in transit. */
+export const LOST_DOWNLOADS = 5;

@@ -14,13 +14,11 @@ import { DiskError, type Timer } from '@milena/platform';
 import type { EpochEntry } from '@milena/replication';
 import type { LocalReplica, ReplicaOwner } from '../partition/local-replica';
 import { encodeLostMarkers, producersWithLostMarker, type RemoteTransactions } from './lost-markers';
-import type { RemoteLogs, RestartPoint } from './remote-logs';
+import { LOST_DOWNLOADS, type RemoteLogs, type RestartPoint } from './remote-logs';
 
 const BACKOFF = { initialMs: 100, maxMs: 5_000 };
 /** How long an empty follower waits for the store before it also tries to copy the leader's entire log. */
 const FIRST_FETCH_DELAY_MS = 5_000;
-/** A leader takes an object for lost after this many downloads in a row, because one may be corrupted in transit. */
-const LOST_DOWNLOADS = 5;
 
 /** A replica's wait for the object store. */
 export interface RemoteRecoveryStatus {

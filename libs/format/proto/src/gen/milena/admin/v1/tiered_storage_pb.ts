@@ -108,7 +108,7 @@ export type PartitionTiering = Message<"milena.admin.v1.PartitionTiering"> & {
   action: string;
 
   /**
-   * Why the last attempt to upload failed; empty once an attempt has succeeded.
+   * Why the leader's last upload, commit or cleanup failed, or which objects it misses; empty once that is over.
    *
    * @generated from field: string upload_error_message = 13;
    */
