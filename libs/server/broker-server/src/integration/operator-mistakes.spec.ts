@@ -145,7 +145,7 @@ describe('turning tiering off', () => {
     cluster.controller.reassign(TOPIC.name, [2]);
     await cluster.time.advance(SETTLE_MS);
     expect(cluster.partition.replicas).toEqual([2]);
-    expect(replicaOn(cluster, 2).log.logStartOffset).toBeLessThanOrEqual(1);
+    expect(replicaOn(cluster, 2).log.logStartOffset).toBe(1);
   });
 });
 

@@ -109,8 +109,8 @@ export class TieringCheckers {
       }
       if (!isTiered && isEnabled(before, topic)) this.#turnedOff.set(remote, Infinity);
       // A replica that is removed before the leader has heard from it may have had all records.
-      const isRemoved = was?.replicas.some((id) => !state.replicas.includes(id)) === true;
-      if (!isTiered && isRemoved) this.#turnedOff.set(remote, 0);
+      const unreported = before.remoteLog(topicId, partition)?.localStarts?.unreported ?? was?.replicas ?? [];
+      if (!isTiered && unreported.some((id) => !state.replicas.includes(id))) this.#turnedOff.set(remote, 0);
     }
   }
 
