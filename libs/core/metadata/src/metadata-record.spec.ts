@@ -33,7 +33,13 @@ const acl = {
 const znode = { data: Buffer.from('x'), acl: [{ permissions: 1, scheme: 'digest', id: 'u:h' }] };
 const limits = { concurrentMovesMax: 2, throttleBytesPerSecond: 3 };
 const move = { topicId, partition: 0, from: [1, 2], to: [2, 3], bytes: 4 };
-const promotion = { id, requestedAtMs: 1_700_000_000_000, idleMs: 5_000, traceparent: '00-1-2-01' };
+const promotion = {
+  id,
+  requestedAtMs: 1_700_000_000_000,
+  idleMs: 5_000,
+  traceparent: '00-1-2-01',
+  skipsTakenNames: true,
+};
 
 /** A valid metadata log with every record type. Give each field a value other than its default. */
 const LOG: readonly MetadataRecord[] = [

@@ -22,6 +22,6 @@ export { reservedTopicError } from './reserved-topic-error';
 export { followsSource, linkTopics, type LinkTopic } from './link-topics';
 export { truncatedOffsets, type TruncatedOffsets } from './sync/truncated-offsets';
 export { PREFLIGHT_CONFIG_KEYS } from './preflight/config-findings';
-export { sourceUnavailableFinding, type PreflightFinding } from './preflight/finding';
+export { incompleteCheckFinding, sourceUnavailableFinding, type PreflightFinding } from './preflight/finding';
 export { preflightFindings } from './preflight/preflight-findings';
 export type { PreflightSource, PreflightTopic } from './preflight/preflight-input';

@@ -1,6 +1,6 @@
 import type { Plain } from '@milena/cluster-protocol';
 import { PartitionClient, recordsOf, type KafkaClient } from '@milena/kafka-client';
-import type { MirrorTopic } from '@milena/metadata';
+import { isReadOnlyMirror, type MirrorTopic } from '@milena/metadata';
 import { pairBatches, PartitionComparison, type BatchPair, type FetchedRange } from '@milena/mirror';
 import { failure, NO_EPOCH, offset, success, type Result } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
@@ -69,10 +69,14 @@ class VerificationStep {
 
   async run(client: KafkaClient): Promise<Result<VerifyResponse>> {
     const { clock } = this.#platform;
-    const { endOffset } = this.request;
+    const { fromOffset, endOffset } = this.request;
+    // Read before the source's log start, which the mirror follows.
+    const { logStartOffset } = this.#partition.log;
     const source = await this.#fetchSource(new PartitionClient(client, this.#partition.topicPartition));
     if (!source.ok) return source;
     const { startOffset, sourceStartOffset, sourceEndOffset } = source.value;
+    if (isReadOnlyMirror(this.verification.topic))
+      this.#comparison.addSkipped(Math.max(fromOffset, sourceStartOffset), logStartOffset);
     const deadlineMs = clock.monotonicMs() + STEP_MS;
     let nextOffset = startOffset;
     // One fetch from a compacted source can span many reads of the mirror.

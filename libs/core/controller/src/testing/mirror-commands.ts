@@ -80,7 +80,7 @@ export const MIRROR_COMMANDS: Readonly<Record<string, Command>> = {
   })),
   promote: changeCommand((words) => ({
     action: 'promote',
-    promotion: { id: promotionIdOf(words), requestedAtMs: WALL_MS, idleMs: 0, traceparent: '' },
+    promotion: { id: promotionIdOf(words), requestedAtMs: WALL_MS, idleMs: 0, traceparent: '', skipsTakenNames: false },
   })),
   'fail-over': changeCommand(() => ({ action: 'failover', cutovers: [] })),
   complete(scenario, link, words) {

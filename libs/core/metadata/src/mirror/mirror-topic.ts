@@ -14,6 +14,8 @@ export interface MirrorPromotion {
   readonly idleMs: number;
   /** The W3C trace context of the request; empty if it was not traced. */
   readonly traceparent: string;
+  /** Whether the promotion of a link may complete without the source topics whose names this cluster has. */
+  readonly skipsTakenNames: boolean;
 }
 
 /** A topic that is, or was, a copy of the topic with the same name in the source cluster of a link (decision 88). */

@@ -81,8 +81,14 @@ export const mirrorPromotionOnWire = {
     idleMs: BigInt(Math.ceil(promotion.idleMs)),
   }),
   fromWire(message: MessageShape<typeof MirrorPromotionSchema> | undefined): MirrorPromotion {
-    const { id, requestedAtMs, idleMs, traceparent } = required(message, 'promotion');
-    return { id, requestedAtMs: longFromWire(requestedAtMs), idleMs: longFromWire(idleMs), traceparent };
+    const { id, requestedAtMs, idleMs, traceparent, skipsTakenNames } = required(message, 'promotion');
+    return {
+      id,
+      requestedAtMs: longFromWire(requestedAtMs),
+      idleMs: longFromWire(idleMs),
+      traceparent,
+      skipsTakenNames,
+    };
   },
 };
 

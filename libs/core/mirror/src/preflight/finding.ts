@@ -4,6 +4,7 @@ const NAMED_MAX = 10;
 /** Whether each finding blocks a request that does not accept it. The manual's page on mirror topics lists them. */
 const BLOCKS = {
   SOURCE_UNAVAILABLE: true,
+  CHECK_INCOMPLETE: true,
   TOPIC_UNREADABLE: true,
   ACLS_UNREADABLE: true,
   QUOTAS_UNREADABLE: true,
@@ -12,6 +13,7 @@ const BLOCKS = {
   PARTITION_STOPPED: true,
   TOPIC_NAME_TAKEN: true,
   TOPIC_DELETED: true,
+  KEYS_SKIPPED: true,
   SCHEMAS_LEFT_BEHIND: true,
   DURABILITY_REDUCED: true,
   SCHEMAS_NOT_SELECTED: false,
@@ -48,5 +50,13 @@ export function sourceUnavailableFinding(reason: string): PreflightFinding {
   return finding(
     'SOURCE_UNAVAILABLE',
     `Nothing was checked, and a promotion would wait for the source. Repair the link, or fail over if the source is lost. The cause: ${reason}`,
+  );
+}
+
+/** The only finding of a check that reached the source, and then failed or ran out of time. */
+export function incompleteCheckFinding(reason: string): PreflightFinding {
+  return finding(
+    'CHECK_INCOMPLETE',
+    `The check did not finish. Repeat it, or check fewer topics at a time with \`milena mirror promote LINK --dry-run --topic TOPIC\`. The cause: ${reason}`,
   );
 }

@@ -35,6 +35,7 @@ export function preflightFindings(input: PreflightInput): readonly PreflightFind
     ...stallFindings(input, scope.moved),
     ...(input.names.length === 0 ? linkFindings(input) : []),
     ...leftBehindFindings(scope),
+    ...skippedKeyFindings(input, scope.moved),
     ...schemaFindings(input),
     ...configFindings(input, readable),
   ];
@@ -144,6 +145,21 @@ function leftBehindFindings({ taken, deleted, excluded }: Scope): readonly Prefl
         `These mirrors are excluded from the link, and stay read-only: ${named}. Delete them, or fail them over.`,
     ),
   ];
+}
+
+/** A topic can become compacted after its mirror has begun at a start time. */
+function skippedKeyFindings({ image, source }: PreflightInput, moved: readonly string[]): readonly PreflightFinding[] {
+  const lacksKeys = (name: string) =>
+    source.compactedStarts.get(name)?.some((start, index) => {
+      const mirrored = image.mirrorPartition(image.topicByName(name)?.id ?? '', index);
+      return start >= 0 && start < (mirrored?.missedEndOffset ?? 0);
+    }) === true;
+  return findingAbout(
+    'KEYS_SKIPPED',
+    moved.filter(lacksKeys),
+    (named) =>
+      `These topics are compacted, and their mirrors lack the keys from before \`--since\`: ${named}. Delete the mirrors; the link then copies them from their start.`,
+  );
 }
 
 function schemaFindings({ image, clusterId, settings, schemasTopic: name, source }: PreflightInput) {

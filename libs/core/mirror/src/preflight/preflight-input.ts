@@ -15,6 +15,8 @@ export interface PreflightTopic {
 export interface PreflightSource {
   /** By name: the topics that the link selects or mirrors, and that of the schema registry. An error if one is unreadable. */
   readonly topics: ReadonlyMap<string, Result<PreflightTopic>>;
+  /** The log start offsets of the source's partitions, by the name of a compacted mirror; -1 if one is unknown. */
+  readonly compactedStarts: ReadonlyMap<string, readonly number[]>;
   /** Whether the source has a topic of the schema registry that is not known to be empty. */
   readonly hasSchemas: boolean;
   /** Why the ACLs cannot be read; undefined if they can, or if the link does not mirror them. */

@@ -70,6 +70,11 @@ export class PartitionComparison {
     return this.#unresolved.size > 0 || (!isEqual(pair) && !this.#isCleanedHere(pair));
   }
 
+  /** Takes note of the source's offsets below the mirror's log start. In a compacted topic, they may hold live keys. */
+  addSkipped(startOffset: number, endOffset: number): void {
+    if (this.options.isCompacted && startOffset < endOffset) this.#report({ kind: 'missing', startOffset, endOffset });
+  }
+
   /** Compares the next pair. `records` are those of its batches if `needsRecords`, and otherwise empty. */
   add(pair: BatchPair, records: Readonly<Record<keyof BatchPair, readonly LogRecord[]>>): void {
     const { source, mirror } = pair;

@@ -58,6 +58,37 @@ describe('the preflight check', () => {
     expect(await check(fixture)).toEqual({ TOPIC_DELETED: naming(TOPIC.name) });
   });
 
+  it('finds, as a verification does, a topic that became compacted after its mirror skipped old records', async () => {
+    const fixture = await CoordinatedLink.start();
+    const verify = async () => {
+      const { topicId } = fixture.mirror()!;
+      const { mirrorFetchers } = fixture.broker(fixture.log.image.partition(topicId, 0)!.leader).server;
+      const request = { topicId, partition: 0, fromOffset: 0, endOffset: -1, unresolved: [] };
+      const step = await fixture.time.resolve(mirrorFetchers.verify(request));
+      return { differences: step.ok ? step.value.differences : step.error, findings: await check(fixture) };
+    };
+    await fixture.link({ startTimestampMs: Math.floor(fixture.time.clock.wallMs()) + 1_000 });
+    expect(await verify()).toEqual({ differences: [], findings: {} });
+    fixture.source.log.append([config('TOPIC', 'cleanup.policy', 'compact')]);
+    await fixture.rounds(2);
+    expect(await verify()).toEqual({
+      differences: [{ kind: 'missing', startOffset: 0, endOffset: 3 }],
+      findings: { KEYS_SKIPPED: naming(TOPIC.name) },
+    });
+    fixture.log.append([{ type: 'RemoveTopicRecord', topicId: fixture.mirror()!.topicId }]);
+    await fixture.rounds(4);
+    expect(await verify()).toEqual({ differences: [], findings: {} });
+  });
+
+  it('ends with a finding, which can be accepted, if the source stops responding', async () => {
+    const fixture = await CoordinatedLink.start();
+    fixture.rewrite(metadata, (response) => {
+      fixture.hung.add(1).add(2);
+      return response;
+    });
+    expect(await check(fixture)).toEqual({ CHECK_INCOMPLETE: naming(' ms') });
+  });
+
   it('finds schemas that stay behind, unless there are none or their topic is named', async () => {
     const fixture = await CoordinatedLink.start({ config: { 'schema.registry.topic': TOPIC.name } });
     expect(await check(fixture)).toEqual({ SCHEMAS_LEFT_BEHIND: naming('--schemas') });

@@ -67,6 +67,19 @@ describe('the topics of a link', () => {
     });
   });
 
+  it.each([
+    { skipsTakenNames: false, state: 'promoting' },
+    { skipsTakenNames: true, state: 'promoted' },
+  ])('are $state if a name is taken after the promotion has begun', async ({ skipsTakenNames, state }) => {
+    const fixture = await CoordinatedLink.start();
+    await fixture.link();
+    fixture.promote({ skipsTakenNames });
+    fixture.log.append(fixture.topicRecords([1]).map((each) => ({ ...each, name: 'taken' }) as MetadataRecord));
+    fixture.createSourceTopic('taken', testUuid(51));
+    await fixture.rounds(8);
+    expect(fixture.mirror()?.state).toBe(state);
+  });
+
   it('are promoted without a busy one that is excluded meanwhile', async () => {
     const fixture = await CoordinatedLink.start();
     fixture.createSourceTopic('quiet', testUuid(51));
@@ -85,7 +98,7 @@ describe('the topics of a link', () => {
     expect(fixture.mirror('quiet')?.state).toBe('promoted');
     fixture.change({
       action: 'promote',
-      promotion: { id: testUuid(72), requestedAtMs: 0, idleMs: 0, traceparent: '' },
+      promotion: { id: testUuid(72), requestedAtMs: 0, idleMs: 0, traceparent: '', skipsTakenNames: false },
     });
     expect(fixture.mirror()).toMatchObject({ state: 'paused', firstWritableEpoch: undefined });
     expect(fixture.log.image.mirrorLink(LINK.id)?.state).toBe('promoted');

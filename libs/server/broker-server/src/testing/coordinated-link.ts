@@ -71,9 +71,9 @@ export class CoordinatedLink extends MirrorFixture {
     this.log.append(changeMirrorState(this.log.image, request, Math.floor(this.time.clock.wallMs())).records);
   }
 
-  promote({ idleMs = 2_000, traceparent = '', names = [] as readonly string[] } = {}): void {
+  promote({ idleMs = 2_000, traceparent = '', skipsTakenNames = false, names = [] as readonly string[] } = {}): void {
     this.change(
-      { action: 'promote', promotion: { id: testUuid(71), requestedAtMs: 0, idleMs, traceparent } },
+      { action: 'promote', promotion: { id: testUuid(71), requestedAtMs: 0, idleMs, traceparent, skipsTakenNames } },
       ...names,
     );
   }

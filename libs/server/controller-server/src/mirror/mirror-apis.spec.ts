@@ -97,7 +97,7 @@ describe('a change of a whole link', () => {
 
   it('completes a promotion in bounded batches, of which the last makes the link final', async () => {
     const { cluster, send, count, image, linkId } = await setUp();
-    const promotion = { id: id(8), requestedAtMs: 1, idleMs: 2, traceparent: '' };
+    const promotion = { id: id(8), requestedAtMs: 1, idleMs: 2, traceparent: '', skipsTakenNames: false };
     await cluster.time.resolve(send({ action: 'promote', promotion }));
     const cutover = { mirrorEndOffset: offset(3), sourceEndOffset: offset(4), mirrorStableOffset: offset(2) };
     const partitions = Array.from({ length: PARTITIONS }, () => cutover);

@@ -239,6 +239,9 @@ function paused({ link, topics }: LinkState): readonly Finding[] {
   return about(link, names, {
     code: 'MIRROR_PAUSED',
     problem: `Link ${link.name} has paused ${named('topic', names)}.`,
-    action: 'Run `milena mirror resume LINK` before the retention of the source deletes records that are not mirrored.',
+    action:
+      link.state === 'promoted'
+        ? 'The promotion has left these mirrors out. Run `milena topic delete TOPIC`, or `milena mirror failover LINK --topic TOPIC`.'
+        : 'Run `milena mirror resume LINK` before the retention of the source deletes records that are not mirrored.',
   });
 }

@@ -1,4 +1,3 @@
-import type { Duration } from '@bufbuild/protobuf/wkt';
 import type { AdminCall, AdminRequest } from '@milena/admin-api';
 import { changeMirrorStateRpc } from '@milena/cluster-protocol';
 import type { MirrorChange } from '@milena/controller';
@@ -22,18 +21,17 @@ interface StateRequest {
   readonly validateOnly: boolean;
 }
 
+type PromoteRequest = AdminRequest<typeof MirrorService, 'promoteMirror'>;
+
 /** The handler of PromoteMirror. */
-export async function promoteMirror(
-  context: GatewayContext,
-  request: AdminRequest<typeof MirrorService, 'promoteMirror'>,
-  call: AdminCall,
-) {
+export async function promoteMirror(context: GatewayContext, request: PromoteRequest, call: AdminCall) {
   const scope = await readScope(context, request, call);
   if (!scope.ok) return scope;
   const found = await promotionFindings(context, { ...scope.value, isNamed: request.topics.length > 0 }, call);
   const findings = acceptFindings(found, request);
   if (!findings.ok) return findings;
-  const changed = await changeState(context, request, call, () => promoteChange(context, request.idleDuration, call));
+  // The check may have taken seconds, so `changeState` reads the topics again.
+  const changed = await changeState(context, request, call, () => promoteChange(context, request, call));
   return changed.ok ? success({ ...changed.value, findings: findings.value }) : changed;
 }
 
@@ -80,12 +78,17 @@ function isAffected(image: MetadataImage, { topicId, state }: MirrorTopic, chang
 }
 
 /** A new promotion. The link coordinator continues the trace of the call. */
-function promoteChange({ platform }: GatewayContext, idle: Duration | undefined, call: AdminCall): MirrorChange {
+function promoteChange(
+  { platform }: GatewayContext,
+  { idleDuration, accept }: PromoteRequest,
+  call: AdminCall,
+): MirrorChange {
   const promotion = {
     id: randomUuid((count) => platform.random.bytes(count)),
     requestedAtMs: Math.floor(platform.clock.wallMs()),
-    idleMs: idle === undefined ? DEFAULT_IDLE_MS : requestedMs(idle),
+    idleMs: idleDuration === undefined ? DEFAULT_IDLE_MS : requestedMs(idleDuration),
     traceparent: call.trace?.traceparent ?? '',
+    skipsTakenNames: accept.includes('TOPIC_NAME_TAKEN'),
   };
   return { action: 'promote', promotion };
 }

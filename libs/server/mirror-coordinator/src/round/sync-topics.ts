@@ -59,7 +59,8 @@ async function newTopics(
     if (read.ok && isMirrorOf(round.config.clusterId, read.value)) continue;
     if (image.topicByName(name) !== undefined) {
       const message = `Topic '${name}' is not mirrored, because this cluster has a topic of that name. Delete that, or exclude the topic from the link.`;
-      round.warn({ kind: 'topic-conflict', topic: name, message });
+      const blocksPromotion = round.link.promotion?.skipsTakenNames !== true;
+      round.warn({ kind: 'topic-conflict', topic: name, message, blocksPromotion });
     } else if (!found.ok) skip(name, `Cannot describe topic '${name}' of the source: ${found.error.message}`);
     else if (found.value.id === ZERO_UUID) skip(name, withoutIdMessage(name));
     // The records can be mirrored while the permission is missing, unless the policy decides where they begin.

@@ -5,7 +5,11 @@ import type { SourceCluster, SourceTopic } from './describe-source';
 
 const PARTITIONS_PER_REQUEST = 2_000;
 const CONSUMER_REPLICA_ID = -1;
-const ISOLATION_LEVELS = { 'high-watermark': 0, 'last-stable-offset': 1 } as const;
+const ENDS = {
+  'log-start': { timestamp: LOG_ENDS.start, isolationLevel: 0 },
+  'high-watermark': { timestamp: LOG_ENDS.end, isolationLevel: 0 },
+  'last-stable-offset': { timestamp: LOG_ENDS.end, isolationLevel: 1 },
+} as const;
 
 interface LedPartition {
   readonly topic: string;
@@ -25,15 +29,16 @@ interface SourceEnds {
 export async function readSourceEnds(
   { client, source }: { readonly client: KafkaClient; readonly source: SourceCluster },
   topics: ReadonlyMap<string, SourceTopic>,
-  end: keyof typeof ISOLATION_LEVELS,
+  end: keyof typeof ENDS,
 ): Promise<SourceEnds> {
+  const { timestamp, isolationLevel } = ENDS[end];
   const offsets = new Map([...topics].map(([name, { partitions }]) => [name, partitions.map(() => -1)]));
   const reasons = new Map<string, Failure>();
   const read = async (leaderId: number, partitions: readonly LedPartition[]): Promise<Result<void>> => {
     const leader = source.brokers.get(leaderId);
     if (leader === undefined) return failure('LEADER_NOT_AVAILABLE', 'it has no leader');
     for (const batch of inBatches(partitions, PARTITIONS_PER_REQUEST, () => 1)) {
-      const body = { replicaId: CONSUMER_REPLICA_ID, isolationLevel: ISOLATION_LEVELS[end], topics: requested(batch) };
+      const body = { replicaId: CONSUMER_REPLICA_ID, isolationLevel, topics: requested(batch, timestamp) };
       const response = await client.withBroker(leader, 'offsets', (each) => each.request(listOffsets, body));
       if (!response.ok) return response;
       for (const { name, partitions: listed } of response.value.topics) {
@@ -67,11 +72,11 @@ function byLeader(topics: ReadonlyMap<string, SourceTopic>): ReadonlyMap<number,
   return led;
 }
 
-function requested(partitions: readonly LedPartition[]) {
+function requested(partitions: readonly LedPartition[], timestamp: number) {
   return byTopic(partitions, ({ partition, leaderEpoch }) => ({
     partitionIndex: partition,
     currentLeaderEpoch: leaderEpoch,
-    timestamp: LOG_ENDS.end,
+    timestamp,
   }));
 }
 

@@ -1,5 +1,5 @@
 import type { Plain } from '@milena/cluster-protocol';
-import { resolveTopicConfig } from '@milena/config-schema';
+import { listItems, resolveTopicConfig } from '@milena/config-schema';
 import type { KafkaClient } from '@milena/kafka-client';
 import type { NameSelector } from '@milena/metadata';
 import {
@@ -37,11 +37,12 @@ export async function runPreflight(
   const { platform, config } = context;
   const schemasTopic = config.server.string('schema.registry.topic');
   const reader = { client, platform, warn: () => undefined };
-  const [topics, acls, quotas, hasSchemas] = await Promise.all([
+  const [topics, acls, quotas, hasSchemas, compactedStarts] = await Promise.all([
     readTopics(context, check, schemasTopic),
     check.mirrorsAcls ? readAcls(reader) : success(undefined),
     check.mirrorsQuotas ? readQuotas(reader) : success(undefined),
     mayHaveRecords(check, schemasTopic),
+    readCompactedStarts(context, check),
   ]);
   if (!topics.ok) return topics;
   const errorOf = (read: Result<unknown>) =>
@@ -55,7 +56,13 @@ export async function runPreflight(
       linkId,
       settings: { topics: selector, mirrorsSchemas, replicationFactor },
       names,
-      source: { topics: topics.value, hasSchemas, aclsError: errorOf(acls), quotasError: errorOf(quotas) },
+      source: {
+        topics: topics.value,
+        compactedStarts,
+        hasSchemas,
+        aclsError: errorOf(acls),
+        quotasError: errorOf(quotas),
+      },
     }),
   );
 }
@@ -89,6 +96,19 @@ async function readTopics(
     else topics.set(name, configs.ok ? success({ ...topic.value, configs: configs.value }) : configs);
   }
   return success(topics);
+}
+
+async function readCompactedStarts(
+  context: CoordinatorContext,
+  check: Check,
+): Promise<PreflightSource['compactedStarts']> {
+  const image = context.image();
+  const compacted = linkTopics(image, check.linkId).flatMap(({ name }) => {
+    const topic = check.source.topics.get(name);
+    const policy = image.config({ type: 'TOPIC', name }).get('cleanup.policy') ?? '';
+    return topic?.ok === true && listItems(policy).includes('compact') ? [[name, topic.value] as const] : [];
+  });
+  return (await readSourceEnds(check, new Map(compacted), 'log-start')).offsets;
 }
 
 async function mayHaveRecords(check: Check, name: string): Promise<boolean> {

@@ -1,6 +1,6 @@
 import type { Plain } from '@milena/cluster-protocol';
 import type { KafkaClient } from '@milena/kafka-client';
-import { compileTopicSelector } from '@milena/mirror';
+import { compileTopicSelector, incompleteCheckFinding } from '@milena/mirror';
 import { failure, isClusterId, success, ZERO_UUID, type Result } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
 import type * as Rpc from '@milena/proto/broker/broker_mirror_coordinator';
@@ -14,6 +14,8 @@ import { runPreflight } from './run-preflight';
 /** Each bootstrap server that hangs takes a connection timeout, and the gateway waits for 30 s. */
 const TIMEOUT_MS = 25_000;
 
+const TIMEOUT = { code: 'REQUEST_TIMED_OUT', message: `the source has not responded within ${TIMEOUT_MS} ms` } as const;
+
 type Response = Plain<Rpc.TestMirrorSourceResponse>;
 
 /** Handles TestMirrorSource. */
@@ -26,12 +28,7 @@ export async function testSource(
     const timer = context.platform.timers.after(TIMEOUT_MS, () => client.close());
     const result = await examine(context, client, request);
     timer.cancel();
-    if (!client.closed.aborted) return result;
-    const timeout = {
-      code: 'REQUEST_TIMED_OUT',
-      message: `the source has not responded within ${TIMEOUT_MS} ms`,
-    } as const;
-    return failure(timeout.code, connectionProblem(timeout, request.connection));
+    return result;
   });
   return tested.ok
     ? { ...tested.value, rejection: '' }
@@ -45,7 +42,10 @@ async function examine(
 ): Promise<Result<Omit<Response, 'rejection'>>> {
   const { platform, config } = context;
   const source = await describeSource(client);
-  if (!source.ok) return failure(source.error.code, connectionProblem(source.error, connection));
+  if (!source.ok) {
+    const error = client.closed.aborted ? TIMEOUT : source.error;
+    return failure(error.code, connectionProblem(error, connection));
+  }
   const { clusterId } = source.value;
   if (!isClusterId(clusterId)) return failure('INVALID_REQUEST', 'The source cluster has no valid cluster id.');
   if (clusterId === config.clusterId)
@@ -66,9 +66,10 @@ async function examine(
     topics.push({ name, partitionCount: topic.value.partitions.length });
   }
   topics.sort((left, right) => (left.name < right.name ? -1 : 1));
-  const findings =
-    preflight === undefined
-      ? success([])
-      : await runPreflight(context, { ...preflight, topics: selector, client, source: source.value });
-  return findings.ok ? success({ clusterId, topics, findings: findings.value }) : findings;
+  if (preflight === undefined) return success({ clusterId, topics, findings: [] });
+  const found = await runPreflight(context, { ...preflight, topics: selector, client, source: source.value });
+  if (found.ok && !client.closed.aborted) return success({ clusterId, topics, findings: found.value });
+  // A source that is too large for the time limit can still be mirrored.
+  const { message } = found.ok || client.closed.aborted ? TIMEOUT : found.error;
+  return success({ clusterId, topics, findings: [incompleteCheckFinding(clipMessage(message))] });
 }

@@ -155,7 +155,13 @@ export class MirrorOperator {
     if (linkId === undefined || (topic !== undefined && topicId === undefined)) return;
     checkers.isTruncationRequested ||= truncates;
     const id = uuidFromBytes(random.fork(`promotion ${(this.#promotions += 1)}`).bytes(16));
-    const promotion = { id, idleMs, requestedAtMs: Math.floor(time.clock.wallMs()), traceparent: '' };
+    const promotion = {
+      id,
+      idleMs,
+      requestedAtMs: Math.floor(time.clock.wallMs()),
+      traceparent: '',
+      skipsTakenNames: false,
+    };
     const change = { action, truncates, acceptsMissedTombstones: topic !== undefined, promotion, cutovers: [] };
     const topicIds = topicId === undefined ? [] : [topicId];
     await callController(this.#controllers, changeMirrorStateRpc, { ...SHARED, linkId, topicIds, change });
