@@ -46,6 +46,8 @@ const { metafile } = await build({
   conditions: ['@milena/source'],
   alias: { '@node-rs/crc32': './libs/adapter/platform-node/src/portable/crc32c.ts' },
   plugins: [withoutSideEffects],
+  // Names and line breaks stay, so that a stack trace remains readable.
+  minifySyntax: true,
   metafile: true,
   logLevel: 'warning',
 });
