@@ -1,8 +1,8 @@
-import { versionRecord, type RegistryRecord, type SchemaRecord, type SchemaState } from '@milena/schemas';
+import { versionRecord, withGuid, type RegistryRecord, type SchemaRecord, type SchemaState } from '@milena/schemas';
 
 /**
- * The subject that retains the schemas of earlier tests, each with its id as the version. Serializers cache ids for longer
- * than a test, so every id must continue to resolve.
+ * The subject that retains the schemas of earlier tests, each with its id as the version. Serializers cache ids and
+ * GUIDs for longer than a test, so each must continue to resolve.
  */
 export const RETAINED_SUBJECT = '__milena-kafka-retained';
 
@@ -17,8 +17,8 @@ export function resetRecords(state: SchemaState, initial: readonly SchemaRecord[
   const initialIds = new Set(initial.map(({ value }) => value?.id));
   const retained = [...state.schemas.values()]
     .filter(({ id }) => state.version(RETAINED_SUBJECT, id) === undefined)
-    .map(({ id, type, text, references, versions }): SchemaRecord => {
-      // The next test may register another schema as the version that a reference names. The GUID changes with them.
+    .map(({ id, guid, type, text, references, versions }): SchemaRecord => {
+      // The next test may register another schema as the version that a reference names.
       const pinned = references.map(({ name, subject, version }) => ({
         name,
         subject: RETAINED_SUBJECT,
@@ -29,7 +29,7 @@ export function resetRecords(state: SchemaState, initial: readonly SchemaRecord[
         keytype: 'SCHEMA',
         subject: RETAINED_SUBJECT,
         version: id,
-        value: { ...value, deleted: false, extra: versions[0]?.extra },
+        value: { ...value, deleted: false, extra: withGuid(value, versions[0]?.extra, guid) },
       };
     });
   return [

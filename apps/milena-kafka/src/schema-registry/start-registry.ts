@@ -21,7 +21,7 @@ const LOOKUP_TIMEOUT_MS = 30_000;
 export interface Registry {
   readonly url: string;
   decode(topic: string, messages: readonly Message<Buffer>[]): Promise<Decoding[]>;
-  /** Restores the initial subjects and settings. Every id continues to resolve to its schema. */
+  /** Restores the initial subjects and settings. Every id and GUID continues to resolve to its schema. */
   reset(): Promise<void>;
   stop(): Promise<void>;
 }

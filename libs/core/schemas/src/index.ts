@@ -36,6 +36,7 @@ export { fingerprint } from './state/fingerprint';
 export { recordNamePrefix } from './state/record-name-prefix';
 export { requiredComparisons, type Comparison } from './state/required-comparisons';
 export { pinReferences, resolveImports, type ReferenceInput } from './state/resolve-references';
+export { withGuid } from './state/schema-guid';
 export { parseMetadata, type SchemaMetadata } from './state/schema-metadata';
 export {
   hasSameReferences,

@@ -80,6 +80,19 @@ describe('a Kafka with a schema registry', () => {
     assert.deepEqual(valuesOf(await kafka.messages('orders')), [{ x: { x: -1 } }, { x: { x: true } }, { x: { x: 1 } }]);
   });
 
+  test('resolves the GUID of a schema with references after a reset', async () => {
+    const uses = { references: [{ name: 'Weight', subject: 'weight', version: 1 }] };
+    const parcels = [];
+    for (const type of ['int', 'boolean']) {
+      await register(kafka, 'weight', record('Weight', type));
+      await register(kafka, 'parcel', record('Parcel', 'Weight'), uses);
+      parcels.push(await call(kafka, 'GET /subjects/parcel/versions/1'));
+      await kafka.reset();
+    }
+    for (const { id, guid } of parcels)
+      assert.deepEqual(await call(kafka, `GET /schemas/guids/${guid}/ids`), [{ context: '.', id }]);
+  });
+
   test('works while the broker is down', async () => {
     await kafka.faults.killBroker();
     assert.ok((await register(kafka, 'down', 'float')) > 0);
