@@ -66,6 +66,17 @@ describe("a schema that Confluent's Java client has printed again", () => {
   });
 });
 
+describe("a text for Confluent's Java client, whose parser rejects the plus sign of an exponent", () => {
+  it('has none in a default or an option, except in a string', () => {
+    const text = `import "google/protobuf/descriptor.proto";
+      extend google.protobuf.FieldOptions { optional double max = 5000; }
+      message A { optional float a = 1 [default = 3e38, (max) = 1e30, (other) = { a: 1E+2 b: "1e+2" }]; }`;
+    const { canonical, normalized } = forms('PROTOBUF', text);
+    for (const stored of [canonical, normalized])
+      expect(stored).toContain('[default = 3e38, (max) = 1e30, (other) = { a : 1E2 b : "1e+2" }]');
+  });
+});
+
 describe('the index of a message that follows a map', () => {
   const events = (labels: string) =>
     `syntax = "proto3"; message Events { ${labels} message Paid {} message Refunded {} }`;

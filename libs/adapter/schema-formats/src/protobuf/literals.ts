@@ -54,6 +54,11 @@ export function quote(value: string): string {
   return line.slice('value: '.length).trimEnd() || '""';
 }
 
+/** Removes the plus sign from each exponent outside of strings, because Confluent's Java client cannot parse it. */
+export function withoutPlusSigns(value: string): string {
+  return value.replace(/("(?:[^"\\]+|\\.)*"?|'(?:[^'\\]+|\\.)*'?)|(?<=[\d.][eE])\+/g, '$1');
+}
+
 function escapeByte(byte: number): string {
   const character = String.fromCharCode(byte);
   return /[^ -~]|["'\\]/.test(character) ? `\\${byte.toString(8).padStart(3, '0')}` : character;

@@ -1,8 +1,9 @@
 import { create, type DescExtension, type DescField, type DescMessage, type Registry } from '@bufbuild/protobuf';
 import { mergeFromText, toText } from '@bufbuild/protobuf/txtpb';
 import * as wkt from '@bufbuild/protobuf/wkt';
+import { readLiteral, withoutPlusSigns } from './literals';
 import { messageOf, SourceError } from './source-error';
-import type { SourceOption } from './source-tokens';
+import { type SourceOption, splitTokens, type Token } from './source-tokens';
 import type { NameResolver } from './symbols';
 
 /** The descriptor of an element that can have options. */
@@ -22,6 +23,16 @@ export interface PendingOptions {
 export interface Extensions {
   readonly names: NameResolver;
   readonly registry: Registry;
+}
+
+/** What every part of a descriptor needs to be printed. */
+export interface PrintContext extends Extensions {
+  /**
+   * With `source`, protoc gives each message the position that it has in the descriptor. `comparable` drops what
+   * Confluent's Java client does not retain: it prints plain fields first, then oneofs, and then nested messages, and
+   * it has its own punctuation in options.
+   */
+  readonly layout: 'source' | 'comparable';
 }
 
 const OPTION_TYPES = new Map<string, DescMessage | undefined>(
@@ -80,7 +91,7 @@ export function interpretOptions({ owner, scope, options }: PendingOptions, exte
 }
 
 /** Returns the options of an element as `name = value`, in an order that does not depend on the source. */
-export function printOptions(owner: OptionOwner, scope: string, { names, registry }: Extensions): string[] {
+export function printOptions(owner: OptionOwner, scope: string, { names, registry, layout }: PrintContext): string[] {
   if (owner.options === undefined) return [];
   const interpreted = { ...owner.options, uninterpretedOption: [] };
   const text = toText(optionTypeOf(owner), interpreted, { registry, printUnknownFields: true });
@@ -92,7 +103,11 @@ export function printOptions(owner: OptionOwner, scope: string, { names, registr
     );
     return `${name} = ${value.replace(/\n */g, ' ')}`;
   });
-  return [...printed, ...owner.options.uninterpretedOption.map(printUninterpreted)];
+  const unknown = owner.options.uninterpretedOption.map(({ name, aggregateValue }) => {
+    const parts = name.map((part) => (part.isExtension ? `(${part.namePart})` : part.namePart));
+    return `${parts.join('.')} = ${layout === 'comparable' ? comparableValue(aggregateValue) : aggregateValue}`;
+  });
+  return [...printed, ...unknown].map(withoutPlusSigns);
 }
 
 function isExtension(part: string): boolean {
@@ -105,7 +120,17 @@ function uninterpreted({ name, value }: SourceOption): wkt.UninterpretedOption {
   return create(wkt.UninterpretedOptionSchema, { name: parts, aggregateValue: value });
 }
 
-function printUninterpreted({ name, aggregateValue }: wkt.UninterpretedOption): string {
-  const parts = name.map((part) => (part.isExtension ? `(${part.namePart})` : part.namePart));
-  return `${parts.join('.')} = ${aggregateValue}`;
+/** Returns a value of unknown type without its optional separators, and with one notation for strings. */
+function comparableValue(value: string): string {
+  const tokens = splitTokens(value).filter(({ text }) => ![':', ',', ';'].includes(text));
+  return tokens.map((token) => (token.kind === 'string' ? comparableString(token) : token.text)).join(' ');
+}
+
+function comparableString(token: Token): string {
+  try {
+    return `"${readLiteral('bytes', token)}"`;
+  } catch {
+    // An option that no import defines is not checked, so it may have an invalid escape sequence.
+    return token.text;
+  }
 }

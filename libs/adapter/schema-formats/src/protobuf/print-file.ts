@@ -2,9 +2,9 @@ import { isFieldSet } from '@bufbuild/protobuf';
 import { protoCamelCase } from '@bufbuild/protobuf/reflect';
 import * as wkt from '@bufbuild/protobuf/wkt';
 import { ENUM_NUMBER_MAX, FIELD_NUMBER_MAX, FieldType, joinName, Label } from './descriptors';
-import { quote, SCALAR_TYPES, scalarKeyword } from './literals';
+import { quote, SCALAR_TYPES, scalarKeyword, withoutPlusSigns } from './literals';
 import { type CountedEntries, isMapEntry } from './map-entries';
-import { type Extensions, type OptionOwner, printOptions } from './options';
+import { type OptionOwner, type PrintContext, printOptions } from './options';
 import { TYPE_KINDS } from './symbols';
 
 type Field = wkt.FieldDescriptorProto;
@@ -15,16 +15,11 @@ const KEYWORDS =
   /^(message|enum|oneof|option|optional|required|repeated|reserved|extend|extensions|group|map|stream|service|export|local)$/;
 
 /** How to print a descriptor. */
-export interface PrintOptions extends Extensions {
+export interface PrintOptions extends PrintContext {
   /** Whether to sort imports, fields, enum values and reservations. Records identify messages by position, so they never are. */
   readonly isSorted: boolean;
   /** These are printed as messages with `option map_entry`, and all other entry types as `map<K, V>`. */
   readonly counted: CountedEntries;
-  /**
-   * With `source`, protoc gives each message the position that it has in the descriptor. `comparable` drops the orders
-   * that Confluent's Java client does not retain: it prints plain fields first, then oneofs, and then nested messages.
-   */
-  readonly layout: 'source' | 'comparable';
 }
 
 /** Prints a linked descriptor as `.proto` source. */
@@ -127,7 +122,7 @@ class FilePrinter {
     if (field.jsonName !== protoCamelCase(field.name)) options.unshift(`json_name = ${quote(field.jsonName)}`);
     if (isFieldSet(field, wkt.FieldDescriptorProtoSchema.field.defaultValue)) {
       const text = field.type === FieldType.BYTES ? `"${field.defaultValue}"` : field.defaultValue;
-      options.unshift(`default = ${field.type === FieldType.STRING ? quote(text) : text}`);
+      options.unshift(`default = ${field.type === FieldType.STRING ? quote(text) : withoutPlusSigns(text)}`);
     }
     const tail = `= ${field.number}${brackets(options)}`;
     const typeOf = ({ type, typeName }: Field, from: string) =>

@@ -138,6 +138,8 @@ export class SourceFile {
     const options = this.#bracketOptions(source.id).filter(({ name, value: text, offset }) => {
       if (name.join() === 'json_name') field.jsonName = readLiteral('string', { text, offset });
       else if (name.join() !== 'default') return true;
+      // Confluent's Java client prints the default of a `bytes` field without quotes.
+      else if (source.type === 'bytes' && /^[\w.-]+$/.test(text)) field.defaultValue = text;
       else field.defaultValue = SCALAR_TYPES.has(source.type) ? readLiteral(source.type, { text, offset }) : text;
       return false;
     });

@@ -34,7 +34,7 @@ const KINDS = ['string', 'number', 'word', 'symbol'] as const;
 
 /** Splits `.proto` source into tokens without comments, and moves each option to the token that it belongs to. */
 export function readTokens(source: string): { tokens: Token[]; fileOptions: SourceOption[] } {
-  const input = split(source).reverse();
+  const input = splitTokens(source).reverse();
   const tokens: Token[] = [];
   const fileOptions: SourceOption[] = [];
   const blocks = [fileOptions];
@@ -76,7 +76,8 @@ export function unexpected(token: Token | undefined, expected?: string): SourceE
   return new SourceError(`unexpected ${found}${hint}`, token?.offset ?? Infinity);
 }
 
-function split(source: string): Token[] {
+/** Splits text into tokens without comments. Throws `SourceError`. */
+export function splitTokens(source: string): Token[] {
   const tokens: Token[] = [];
   let end = 0;
   for (const { 0: text, index: offset, groups } of source.matchAll(TOKEN)) {
