@@ -19,8 +19,9 @@ export function recordNamePrefix(subject: string, { type, text }: SchemaContent)
 
 function declaredName(type: 'AVRO' | 'JSON', text: string): string | undefined {
   const fields = parseJson(text);
-  if (!isJsonObject(fields)) return undefined;
-  const { title, name, namespace } = fields;
+  if (!isJsonObject(fields)) return type === 'AVRO' && typeof fields === 'string' ? fields : undefined;
+  // Python's serializer uses the type of an Avro schema that has no name.
+  const { title, name = fields['type'], namespace } = fields;
   if (type === 'JSON') return typeof title === 'string' ? title : undefined;
   if (typeof name !== 'string') return undefined;
   return typeof namespace !== 'string' || namespace === '' || name.includes('.') ? name : `${namespace}.${name}`;
