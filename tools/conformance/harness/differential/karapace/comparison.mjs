@@ -21,10 +21,8 @@ export async function compareWithKarapace(karapaceUrl, milenaUrl, print) {
   for (const area of comparison.areas) {
     const karapace = new RecordingRegistryClient(karapaceUrl);
     karapace.responses = new Map(Object.entries(responses[area] ?? {}));
-    const compared = await comparison.compare([karapace, new RecordingRegistryClient(milenaUrl)], {
-      areas: [area],
-      print,
-    });
+    const milena = new RecordingRegistryClient(milenaUrl, { hasGuids: true });
+    const compared = await comparison.compare([karapace, milena], { areas: [area], print });
     complaints.push(...compared.complaints);
     responses[area] = Object.fromEntries(karapace.responses);
   }

@@ -1,3 +1,7 @@
+import { expect } from '../../process.mjs';
+
+const GUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+
 const sortedKeys = (_key, value) =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
     ? Object.fromEntries(Object.entries(value).sort(([left], [right]) => (left < right ? -1 : 1)))
@@ -29,10 +33,13 @@ export class RecordingRegistryClient {
   responses = new Map();
   /** By id, the title of the request that first returned it. One extra id would otherwise shift all later ones. */
   #idNames = new Map();
+  /** The GUID of each id that the registry has returned. */
+  #guids = new Map();
 
-  /** Without `url`, it sends and records nothing. */
-  constructor(url) {
+  /** Without `url`, it sends and records nothing. `hasGuids` requires a GUID with each schema; Karapace has none. */
+  constructor(url, { hasGuids = false } = {}) {
     this.url = url;
+    this.hasGuids = hasGuids;
   }
 
   /** Sends `METHOD /path`, and resolves to the body. Messages differ, so it records only codes and verdicts. */
@@ -41,12 +48,13 @@ export class RecordingRegistryClient {
     if (this.responses.has(title)) throw new Error(`two requests have the title '${title}'`);
     const [method, path] = request.split(' ');
     const response = await callRegistry(this.url, method, path, body);
+    if (this.hasGuids && response.status === 200)
+      for (const each of [response.body].flat()) await this.#checkGuid(title, path, each);
     const named = (id) => this.#idNames.get(id) ?? this.#idNames.set(id, `id of ${title}`).get(id);
     const normalized = (key, value) => {
       if (key === 'id') return named(value);
       if (key === '' && path === '/schemas/types') return value.toSorted();
-      // Karapace has no GUIDs.
-      if (key === 'messages' || key === 'guid') return undefined;
+      if (key === 'messages' || (key === 'guid' && this.hasGuids)) return undefined;
       if (key === '' && path.endsWith('/referencedby')) return value.map(named).sort();
       return typeof value === 'string' && (key === 'schema' || key === '') ? withoutLayout(value) : value;
     };
@@ -56,6 +64,18 @@ export class RecordingRegistryClient {
         : `error ${response.body.error_code ?? response.status}`;
     this.responses.set(title, recorded);
     return response.body;
+  }
+
+  /** Checks that a schema in a response has a GUID, which never changes and resolves to the schema's id. */
+  async #checkGuid(title, path, fields) {
+    if (fields.id === undefined && fields.schema === undefined) return;
+    const { guid, id = Number(/^\/schemas\/ids\/(\d+)/.exec(path)?.[1]) } = fields;
+    expect(GUID.test(guid), `${title}: id ${id} has the GUID ${guid}`);
+    const earlier = this.#guids.get(id) ?? guid;
+    expect(guid === earlier, `${title}: the GUID of id ${id} has changed from ${earlier} to ${guid}`);
+    this.#guids.set(id, guid);
+    const { body } = await callRegistry(this.url, 'GET', `/schemas/guids/${guid}/ids`);
+    expect(body[0]?.id === id, `${title}: the GUID of id ${id} resolves to ${JSON.stringify(body)}`);
   }
 
   register(title, subject, body) {
