@@ -55,8 +55,8 @@ const SOURCES: Record<string, string> = {
       optional bytes raw = 2 [default = "\0\xffa"]; optional string text = 3 [default = "a\"é"];
       optional double ratio = 4 [default = nan]; optional Kind kind = 5 [default = B];
       message First {}
-      repeated group Item = 6 [deprecated = true] { optional bool on = 1 [default = true]; }
       message Last {}
+      repeated group Item = 6 [deprecated = true] { optional bool on = 1 [default = true]; }
       enum Kind { A = 1; B = 2; }
       extensions 100 to 110, 1000 to max [verification = UNVERIFIED];
       extend Legacy { optional Last last = 101; }
@@ -97,6 +97,14 @@ describe('Protobuf schemas, compared with the compiler of buf', () => {
 });
 
 describe('the texts of a Protobuf schema', () => {
+  it('are rejected for a new schema in which a message follows a group, though a stored one keeps its order', () => {
+    const source = 'message A { optional group G = 1 {} message Paid {} }';
+    for (const text of [source, protobufFormat.serialize(parse(source))]) {
+      expect(() => forms(text)).toThrow('message A.Paid follows a group');
+      expect(parse(text).file.proto.messageType[0]!.nestedType.map(({ name }) => name)).toEqual(['G', 'Paid']);
+    }
+  });
+
   it('keeps every option', () => {
     expect(forms(SOURCES['three.proto']!, SOURCES).canonical).toContain(
       'optional int64 id = 1 [(rules.rule) = { max: 18446744073709551615 not: { in: 0 in: 1 level: HIGH } }];',

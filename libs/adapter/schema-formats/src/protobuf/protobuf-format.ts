@@ -1,14 +1,15 @@
 import { type DescMessage, fromBinary, fromJson, toBinary, toJson } from '@bufbuild/protobuf';
 import { nestedTypes } from '@bufbuild/protobuf/reflect';
-import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
+import { type FileDescriptorProto, FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
+import { MalformedInput } from '@milena/bytes';
 import { failure, type Result, success } from '@milena/model';
 import { compareProtobuf } from '@milena/schemas';
 import type { SchemaFormat } from '../schema-format';
 import { compatibilityModel } from './compatibility-model';
-import { joinName } from './descriptors';
+import { FieldType, joinName, messagesOf } from './descriptors';
 import { parseExactJson, stringifyExactJson } from './exact-json';
 import { loadSchema, type ProtobufSchema } from './load-schema';
-import { type CountedEntries, inIndexOrder } from './map-entries';
+import { type CountedEntries, inIndexOrder, isMapEntry } from './map-entries';
 import { readMessageIndexes, writeMessageIndexes } from './message-indexes';
 import { printFile, type PrintOptions } from './print-file';
 import { messageOf } from './source-error';
@@ -19,6 +20,7 @@ export const protobufFormat: SchemaFormat<ProtobufSchema> = {
   parse: loadSchema,
 
   forms({ canonical, file, names, registry, counted, isDescriptor }) {
+    rejectMessagesAfterGroups(file.proto);
     const print = (options: Pick<PrintOptions, 'isSorted' | 'layout' | 'counted'>): string =>
       printFile(file.proto, { names, registry, ...options });
     // With normalization, Java sends source and counts no entry type. Python sends a descriptor, and counts them all the same.
@@ -62,6 +64,23 @@ export const protobufFormat: SchemaFormat<ProtobufSchema> = {
       return framing === 'confluent' ? Buffer.concat([writeMessageIndexes(message, schema.counted), body]) : body;
     }),
 };
+
+/**
+ * Confluent's Java client does not count a group in the indexes of the messages after it, and other clients do, so they
+ * would read each other's records as another type. A stored schema of that kind stays readable.
+ */
+function rejectMessagesAfterGroups(file: FileDescriptorProto): void {
+  for (const { name, message } of messagesOf(file)) {
+    const groupFields = [...message.field, ...message.extension].filter(({ type }) => type === FieldType.GROUP);
+    const groups = new Set(groupFields.map(({ typeName }) => typeName.split('.').at(-1)));
+    const types = message.nestedType.filter((type) => !isMapEntry(type)).map((type) => type.name);
+    const last = types.findLast((type) => !groups.has(type));
+    if (last === undefined || types.slice(0, types.indexOf(last)).every((type) => !groups.has(type))) continue;
+    throw new MalformedInput(
+      `Invalid Protobuf schema: message ${joinName(name, last)} follows a group, so Java and other clients would give it different indexes. Declare it before the groups.`,
+    );
+  }
+}
 
 function attempt<T>(context: string, convert: () => T): Result<T> {
   try {
