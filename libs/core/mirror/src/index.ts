@@ -24,4 +24,4 @@ export { truncatedOffsets, type TruncatedOffsets } from './sync/truncated-offset
 export { PREFLIGHT_CONFIG_KEYS } from './preflight/config-findings';
 export { incompleteCheckFinding, sourceUnavailableFinding, type PreflightFinding } from './preflight/finding';
 export { preflightFindings } from './preflight/preflight-findings';
-export type { PreflightSource, PreflightTopic } from './preflight/preflight-input';
+export type { PreflightSource, PreflightTopic, SyncProblem } from './preflight/preflight-input';

@@ -1,5 +1,6 @@
 import type { Plain } from '@milena/cluster-protocol';
 import type { MetadataDelta, MetadataImage, MirrorLink, MirrorPromotion } from '@milena/metadata';
+import type { SyncProblem } from '@milena/mirror';
 import { failure, success, type Result, type Uuid } from '@milena/model';
 import { Waiters } from '@milena/platform';
 import type * as Rpc from '@milena/proto/broker/broker_mirror_coordinator';
@@ -13,6 +14,8 @@ import type { LocalRound, Round, Warning } from './round/round';
 /** Time between two checks of the promotions, unless a check takes longer. */
 const PROMOTION_CHECK_MS = 250;
 const ACTIVE_GROUPS_MAX = 100;
+/** The sync intervals for which a step must fail before the preflight check reports it. A leader change takes fewer. */
+const LASTING_INTERVALS = 3;
 /** Comparisons take turns with the sync of the group offsets, so each one that waits delays it. */
 const COMPARISONS_MAX = 4;
 
@@ -67,6 +70,13 @@ export class LinkWorker {
       sourceEnds: includesSourceEnds ? sourceEnds.list() : [],
       groupCount: offsets.groupCount,
     };
+  }
+
+  /** What the link's last round could not sync, for the preflight check. */
+  syncProblems(): readonly SyncProblem[] | undefined {
+    const { platform, server } = this.context;
+    const lastingMs = LASTING_INTERVALS * server().number('mirror.sync.interval.ms');
+    return this.rounds.syncProblems(platform.clock.wallMs() - lastingMs);
   }
 
   async compare(

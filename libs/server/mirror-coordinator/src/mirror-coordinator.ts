@@ -54,7 +54,8 @@ export class MirrorCoordinator {
   }
 
   async testSource(request: Plain<Rpc.TestMirrorSourceRequest>): Promise<Result<Plain<Rpc.TestMirrorSourceResponse>>> {
-    return success(await testSource(this.#context, request));
+    const syncProblems = () => this.#workers.get(request.preflight?.linkId ?? '')?.syncProblems();
+    return success(await testSource({ ...this.#context, syncProblems }, request));
   }
 
   describeLinks({

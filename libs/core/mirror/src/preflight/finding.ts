@@ -11,6 +11,8 @@ const BLOCKS = {
   SCHEMAS_NOT_MIRRORED: true,
   PLATFORM_TOPIC: true,
   PARTITION_STOPPED: true,
+  SYNC_FAILING: true,
+  GROUP_DIVERGED: true,
   TOPIC_NAME_TAKEN: true,
   TOPIC_DELETED: true,
   KEYS_SKIPPED: true,
@@ -18,6 +20,7 @@ const BLOCKS = {
   DURABILITY_REDUCED: true,
   SCHEMAS_NOT_SELECTED: false,
   TOPIC_EXCLUDED: false,
+  SYNC_NOT_CHECKED: false,
   DEFAULTS_DIFFER: false,
 } as const;
 

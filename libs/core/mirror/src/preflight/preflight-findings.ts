@@ -6,6 +6,7 @@ import { isMirrorOf } from '../sync/origin-config';
 import { configFindings } from './config-findings';
 import { finding, findingAbout, type PreflightFinding } from './finding';
 import type { PreflightInput } from './preflight-input';
+import { syncFindings } from './sync-findings';
 
 /** The topics that Amazon MSK, Strimzi, Cruise Control and Confluent Platform write while all applications are stopped. */
 const PLATFORM_TOPIC =
@@ -34,6 +35,7 @@ export function preflightFindings(input: PreflightInput): readonly PreflightFind
   return [
     ...stallFindings(input, scope.moved),
     ...(input.names.length === 0 ? linkFindings(input) : []),
+    ...syncFindings(input, new Set(readable.map(([name]) => name))),
     ...leftBehindFindings(scope),
     ...skippedKeyFindings(input, scope.moved),
     ...schemaFindings(input),
@@ -72,6 +74,9 @@ function scopeOf(input: PreflightInput): Scope {
 function stallFindings({ image, source }: PreflightInput, moved: readonly string[]): readonly PreflightFinding[] {
   const unreadable = moved.flatMap((name) => {
     const topic = source.topics.get(name);
+    const mirror = image.mirrorTopic(image.topicByName(name)?.id ?? '');
+    if (topic?.ok === true && mirror !== undefined && mirror.sourceTopicId !== topic.value.id)
+      return `${name} (it was re-created; delete the mirror, or fail it over)`;
     const reason = topic?.ok === false ? topic.error.message : "it is deleted, or hidden from the link's user";
     return topic?.ok === true ? [] : `${name} (${reason.slice(0, REASON_CHARACTERS_MAX)})`;
   });

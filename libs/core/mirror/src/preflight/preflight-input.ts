@@ -25,6 +25,20 @@ export interface PreflightSource {
   readonly quotasError: Failure | undefined;
 }
 
+/** Something that the last round of a link could not sync. */
+export interface SyncProblem {
+  /** One or more sentences. */
+  readonly message: string;
+  /** The source topic that the problem is about. */
+  readonly topic?: string;
+  /** The mirror topics in which the problem's group has offsets. */
+  readonly topicIds?: readonly Uuid[];
+  /** Set if a promotion must wait, because something that it needs could not be read or written. */
+  readonly blocksPromotion?: boolean;
+  /** Set if a group would not continue here at the offsets that it has in the source. */
+  readonly divergesGroup?: boolean;
+}
+
 /** The inputs of the preflight check. */
 export interface PreflightInput {
   readonly image: MetadataImage;
@@ -38,4 +52,6 @@ export interface PreflightInput {
   /** The mirror topics that are to be promoted; none for the whole link. */
   readonly names: readonly string[];
   readonly source: PreflightSource;
+  /** Undefined if the link is paused, or if the broker knows no round of it. */
+  readonly syncProblems: readonly SyncProblem[] | undefined;
 }

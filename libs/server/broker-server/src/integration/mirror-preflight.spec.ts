@@ -1,4 +1,4 @@
-import { describeAcls, describeConfigs, metadata } from '@milena/kafka-protocol';
+import { describeAcls, describeConfigs, listGroups, metadata } from '@milena/kafka-protocol';
 import type { MetadataRecord } from '@milena/metadata';
 import { errorCode } from '@milena/model';
 import { testUuid, TOPIC } from '@milena/replica-manager/testing';
@@ -18,7 +18,8 @@ async function check(fixture: CoordinatedLink, more: Partial<typeof PLAIN> = {},
   const preflight = { ...PLAIN, linkId: fixture.log.image.mirrorLink(LINK.id)?.id ?? '', ...more };
   const topics = { include: ['.*'], exclude: [], ...selector };
   const request = { connection: LINK.settings.connection, topics, preflight };
-  const tested = await fixture.time.resolve(fixture.broker(1).server.mirrorCoordinator.testSource(request), 30_000);
+  const coordinator = preflight.linkId === '' ? fixture.broker(1).server.mirrorCoordinator : fixture.coordinator;
+  const tested = await fixture.time.resolve(coordinator.testSource(request), 30_000);
   if (!tested.ok || tested.value.rejection !== '') throw new Error(JSON.stringify(tested));
   return Object.fromEntries(tested.value.findings.map(({ code, message }) => [code, message]));
 }
@@ -44,6 +45,65 @@ describe('the preflight check', () => {
     expect(await check(fixture, { names: [TOPIC.name] })).toEqual({});
     expect(await check(fixture, {}, { exclude: ['taken', '__amazon.*'] })).toEqual({
       TOPIC_EXCLUDED: naming('canary'),
+    });
+  });
+
+  it('finds a topic that cannot be created, unless it is excluded or other topics are promoted', async () => {
+    const fixture = await CoordinatedLink.start();
+    fixture.createSourceTopic('a.b', testUuid(51));
+    fixture.log.append(fixture.topicRecords([1]).map((each) => ({ ...each, name: 'a_b' }) as MetadataRecord));
+    await fixture.link();
+    expect(await check(fixture)).toEqual({ SYNC_FAILING: naming("'a.b' collides with") });
+    expect(await check(fixture, { names: [TOPIC.name] })).toEqual({});
+    expect(await check(fixture, {}, { exclude: ['a.b'] })).toEqual({});
+  });
+
+  it('finds a step that keeps failing', async () => {
+    const fixture = await CoordinatedLink.start();
+    await fixture.link();
+    fixture.rewrite(listGroups, (response) => ({ ...response, errorCode: errorCode('COORDINATOR_LOAD_IN_PROGRESS') }));
+    await fixture.rounds();
+    expect(await check(fixture)).toEqual({});
+    await fixture.rounds(4);
+    expect(await check(fixture)).toEqual({ SYNC_FAILING: naming('groups') });
+  });
+
+  it('finds a group that has members here or is ahead, unless other topics are promoted', async () => {
+    const fixture = await CoordinatedLink.start();
+    fixture.createSourceTopic('other', testUuid(51));
+    await fixture.commit(fixture.source, 'g', 1);
+    await fixture.link();
+    expect(await check(fixture)).toEqual({});
+    await fixture.member(fixture, 'g', 'join');
+    await fixture.rounds(2);
+    expect(await check(fixture)).toEqual({ GROUP_DIVERGED: naming("'g' has members") });
+    await fixture.member(fixture, 'g', 'leave');
+    await fixture.commit(fixture, 'g', 3);
+    await fixture.rounds(2);
+    expect(await check(fixture)).toEqual({ GROUP_DIVERGED: naming("'g' is ahead") });
+    expect(await check(fixture, { names: ['other'] })).toEqual({});
+  });
+
+  it('finds a group that has not consumed the records before the start time, until it has', async () => {
+    const fixture = await CoordinatedLink.start();
+    await fixture.commit(fixture.source, 'g', 1);
+    await fixture.link({ startTimestampMs: Math.floor(fixture.time.clock.wallMs()) + 1_000 });
+    expect(await check(fixture)).toEqual({ GROUP_DIVERGED: naming("'g' has not consumed") });
+    await fixture.commit(fixture.source, 'g', 3);
+    await fixture.rounds(2);
+    expect(await check(fixture)).toEqual({});
+  });
+
+  it('finds a source topic that was re-created during a pause, and reports what it cannot check', async () => {
+    const fixture = await CoordinatedLink.start();
+    await fixture.link();
+    fixture.change({ action: 'pause' });
+    fixture.source.log.append([{ type: 'RemoveTopicRecord', topicId: fixture.mirror()!.sourceTopicId }]);
+    fixture.createSourceTopic(TOPIC.name, testUuid(51));
+    await fixture.rounds(2);
+    expect(await check(fixture)).toEqual({
+      TOPIC_UNREADABLE: naming('re-created'),
+      SYNC_NOT_CHECKED: naming('paused'),
     });
   });
 

@@ -2,7 +2,7 @@
 import type { AdminCall } from '@milena/admin-api';
 import { mirrorCoordinatorRpcs, type Plain } from '@milena/cluster-protocol';
 import { isActiveBroker, isReadOnlyMirror, type MetadataImage, type MirrorLinkSettings } from '@milena/metadata';
-import { sourceUnavailableFinding, type PreflightFinding } from '@milena/mirror';
+import { linkCoordinator, sourceUnavailableFinding, type PreflightFinding } from '@milena/mirror';
 import { failure, success, type Result } from '@milena/model';
 import type { TestMirrorSourceResponse } from '@milena/proto/broker/broker_mirror_coordinator';
 import type { GatewayContext } from '../gateway-context';
@@ -26,7 +26,10 @@ export async function testSource(
   const { connection, topics, mirrorsAcls, mirrorsQuotas, mirrorsSchemas, replicationFactor } = settings;
   const preflight = subject && { ...subject, mirrorsAcls, mirrorsQuotas, mirrorsSchemas, replicationFactor };
   const request = { connection, topics, ...(preflight && { preflight }) };
-  for (const { id } of image.brokers().filter(isActiveBroker)) {
+  const brokerIds = image.brokers().flatMap((broker) => (isActiveBroker(broker) ? broker.id : []));
+  // Only the coordinator of a link knows what its rounds could not sync.
+  const coordinatorId = subject && subject.linkId !== '' ? linkCoordinator(image, subject.linkId) : undefined;
+  for (const id of new Set(coordinatorId === undefined ? brokerIds : [coordinatorId, ...brokerIds])) {
     const response = await context.callBroker(
       id,
       mirrorCoordinatorRpcs.testMirrorSource,

@@ -76,10 +76,12 @@ export class OffsetSync {
     const statusOf = await readMirrorStatuses(round, [...topics.values()]);
     const topicIds = new Set([...topics.values()].map(({ id }) => id));
     const slicer = new TimeSlicer(round.platform);
+    const hasStartTime = round.link.settings.startTimestampMs > 0;
     const groups: GroupOffsets<Offset>[] = [];
     for (const [groupId, { hasMembers, offsets: sourceOffsets }] of read.groups) {
       const offsets: Offset[] = [];
       const present = new Set<string>();
+      const skippedIn: Uuid[] = [];
       for (const { topic: name, partition, offset: sourceOffset, metadata } of sourceOffsets) {
         if (slicer.isDue()) await slicer.pause();
         const topic = topics.get(name);
@@ -96,8 +98,14 @@ export class OffsetSync {
         }
         const synced = this.synced(groupId, place)?.sourceOffset;
         const change = { isFirstSync: synced === undefined, hasChanged: (synced ?? sourceOffset) !== sourceOffset };
-        const { highWatermark, logEndOffset } = status;
+        const { highWatermark, logEndOffset, logStartOffset, sourceStartOffset } = status;
+        if (hasStartTime && sourceStartOffset >= 0 && Math.max(sourceOffset, sourceStartOffset) < logStartOffset)
+          skippedIn.push(topic.id);
         offsets.push({ ...place, sourceOffset, metadata, ...change, highWatermark, logEndOffset });
+      }
+      if (skippedIn.length > 0) {
+        const message = `Group '${groupId}' has not consumed records that --since has skipped, in ${skippedIn.length} of its partitions.`;
+        round.warn({ kind: 'group-skipped', groupId, message, topicIds: skippedIn, divergesGroup: true });
       }
       this.#update(groupId, hasMembers, (key, { topicId }) => topicIds.has(topicId) && !present.has(key));
       if (present.size > 0 && !this.#synced.has(groupId)) this.#synced.set(groupId, { hasMembers, offsets: new Map() });
@@ -118,11 +126,12 @@ export class OffsetSync {
       // A change that members have overtaken must not move the offset back when they stop.
       if (error === 'NONE' || error === 'NON_EMPTY_GROUP')
         for (const offset of offsets) this.#synced.get(groupId)?.offsets.set(offsetKey(offset), offset);
+      const warn = (warning: Warning) => round.warn({ ...warning, topicIds: offsets.map(({ topicId }) => topicId) });
       if (error === 'NONE') {
         const message = `Group '${groupId}' is ahead of the source in ${aheadCount} of its partitions, and is not moved back.`;
-        if (aheadCount > 0) round.warn({ kind: 'group-skipped', groupId, message });
+        if (aheadCount > 0) warn({ kind: 'group-skipped', groupId, message, divergesGroup: true });
       } else if (errorInfo(error).retriable) failed ??= { code: error, message: rejection(groupId, error).message };
-      else round.warn(rejection(groupId, error));
+      else warn(rejection(groupId, error));
     }
     return failed;
   }
@@ -149,7 +158,12 @@ export class OffsetSync {
 /** Explains why the coordinator of a group in this cluster has rejected its offsets. */
 export function rejection(groupId: string, error: ErrorName): Warning {
   if (error === 'NON_EMPTY_GROUP')
-    return { kind: 'group-skipped', groupId, message: `Group '${groupId}' has members in this cluster.` };
+    return {
+      kind: 'group-skipped',
+      groupId,
+      message: `Group '${groupId}' has members in this cluster.`,
+      divergesGroup: true,
+    };
   const reason = error === 'GROUP_ID_NOT_FOUND' ? 'It is a share group in this cluster.' : errorInfo(error).text;
   const message = `Cannot commit the offsets of group '${groupId}'. ${reason}`;
   return { kind: 'group-skipped', groupId, message, blocksPromotion: true };

@@ -1,5 +1,5 @@
 import type { MirrorLink } from '@milena/metadata';
-import { followsSource, linkTopics } from '@milena/mirror';
+import { followsSource, linkTopics, type SyncProblem } from '@milena/mirror';
 import { success, type Failure, type Result } from '@milena/model';
 import type { CoordinatorContext } from '../coordinator-context';
 import { OffsetSync } from '../groups/offset-sync';
@@ -24,6 +24,9 @@ const SYNC_STEPS: readonly StepName[] = [
   'tombstones',
 ];
 
+/** The steps whose lasting failure stalls a promotion. The preflight check repeats the optional steps itself. */
+const PROMOTION_STEPS: ReadonlySet<string> = new Set<StepName>(['topics', 'configs', 'groups']);
+
 /** Whether a link creates topics, and syncs configs and group offsets. */
 export function isSyncing({ state }: MirrorLink): boolean {
   return state === 'active' || state === 'promoting';
@@ -38,9 +41,18 @@ export class LinkRounds {
   /** When the last round without an error began, in milliseconds since 1970; -1 if there was none. */
   lastSuccessMs = -1;
   readonly #lostTopics = new LostTopics();
+  #hasSynced = false;
 
   constructor({ platform }: CoordinatorContext, name: string) {
     this.report = new LinkReport(platform, name);
+  }
+
+  /** What the last round could not sync, without the errors that began after `failingSinceMs`; undefined if unknown. */
+  syncProblems(failingSinceMs: number): readonly SyncProblem[] | undefined {
+    if (!this.#hasSynced) return undefined;
+    const { errors, warnings } = this.report;
+    const lasting = errors.filter(({ step, sinceMs }) => PROMOTION_STEPS.has(step) && sinceMs <= failingSinceMs);
+    return [...lasting.map(({ message }) => ({ message, blocksPromotion: true })), ...warnings];
   }
 
   /** Runs one round. Resolves to the reason if the source did not respond. */
@@ -55,6 +67,7 @@ export class LinkRounds {
         : round.sourceClients.use(link, (client) => this.#readSource({ ...round, client })),
       this.#step(round, 'tombstones', (step) => checkTombstones(step, linkTopics(step.image(), link.id))),
     ]);
+    this.#hasSynced = isSyncing(link) && reached.ok;
     if (!reached.ok) {
       // The other steps have not run, so their errors are old. Their warnings are the best that is known.
       this.report.clearErrorsExcept('source');

@@ -1,11 +1,12 @@
 import type { KafkaClient } from '@milena/kafka-client';
 import type { MirrorLink } from '@milena/metadata';
+import type { SyncProblem } from '@milena/mirror';
 import type { Result } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
 import type { CoordinatorContext } from '../coordinator-context';
 
 /** Something that a link does not mirror, or that puts data at risk. The `MirrorWarning` message explains the fields. */
-export interface Warning {
+export interface Warning extends SyncProblem {
   readonly kind:
     | 'topic-conflict'
     | 'topic-skipped'
@@ -16,12 +17,8 @@ export interface Warning {
     | 'acl-skipped'
     | 'quota-skipped'
     | 'schema-skipped';
-  readonly message: string;
-  readonly topic?: string;
   readonly groupId?: string;
   readonly offsetCount?: number;
-  /** Set if a promotion must wait, because something that it needs could not be read or written. */
-  readonly blocksPromotion?: boolean;
 }
 
 /** What a step works with, if it does not contact the source. */

@@ -10,6 +10,7 @@ import {
   type PreflightFinding,
   type PreflightSource,
   type PreflightTopic,
+  type SyncProblem,
 } from '@milena/mirror';
 import { failure, success, type Result } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
@@ -22,6 +23,12 @@ import { deniedTopics, type SourceCluster } from './describe-source';
 import { readSourceConfigs } from './read-source-configs';
 import { readSourceEnds } from './read-source-ends';
 
+/** What the preflight check works with. */
+export interface PreflightContext extends CoordinatorContext {
+  /** Returns what the last round of the checked link could not sync, if this broker knows it. */
+  readonly syncProblems: () => readonly SyncProblem[] | undefined;
+}
+
 interface Check extends Plain<Rpc.MirrorPreflight> {
   readonly topics: NameSelector;
   readonly client: KafkaClient;
@@ -30,7 +37,7 @@ interface Check extends Plain<Rpc.MirrorPreflight> {
 
 /** Reads what the preflight check needs from the source, and applies its rules. It changes neither cluster. */
 export async function runPreflight(
-  context: CoordinatorContext,
+  context: PreflightContext,
   check: Check,
 ): Promise<Result<readonly PreflightFinding[]>> {
   const { client, linkId, names, topics: selector, mirrorsSchemas, replicationFactor } = check;
@@ -56,6 +63,7 @@ export async function runPreflight(
       linkId,
       settings: { topics: selector, mirrorsSchemas, replicationFactor },
       names,
+      syncProblems: context.syncProblems(),
       source: {
         topics: topics.value,
         compactedStarts,

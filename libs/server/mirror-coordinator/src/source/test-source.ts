@@ -4,12 +4,11 @@ import { compileTopicSelector, incompleteCheckFinding } from '@milena/mirror';
 import { failure, isClusterId, success, ZERO_UUID, type Result } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
 import type * as Rpc from '@milena/proto/broker/broker_mirror_coordinator';
-import type { CoordinatorContext } from '../coordinator-context';
 import { clipMessage } from '../link-report';
 import { withoutIdMessage } from '../round/sync-topics';
 import { connectionProblem } from './connection-problem';
 import { describeSource } from './describe-source';
-import { runPreflight } from './run-preflight';
+import { runPreflight, type PreflightContext } from './run-preflight';
 
 /** Each bootstrap server that hangs takes a connection timeout, and the gateway waits for 30 s. */
 const TIMEOUT_MS = 25_000;
@@ -20,7 +19,7 @@ type Response = Plain<Rpc.TestMirrorSourceResponse>;
 
 /** Handles TestMirrorSource. */
 export async function testSource(
-  context: CoordinatorContext,
+  context: PreflightContext,
   request: Plain<Rpc.TestMirrorSourceRequest>,
 ): Promise<Response> {
   const connection = { tls: undefined, sasl: undefined, ...request.connection };
@@ -36,7 +35,7 @@ export async function testSource(
 }
 
 async function examine(
-  context: CoordinatorContext,
+  context: PreflightContext,
   client: KafkaClient,
   { connection, topics: selector, preflight }: Plain<Rpc.TestMirrorSourceRequest>,
 ): Promise<Result<Omit<Response, 'rejection'>>> {
