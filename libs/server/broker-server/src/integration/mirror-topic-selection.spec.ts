@@ -47,6 +47,19 @@ describe('the topics of a link', () => {
     expect(fixture.mirror()?.state).toBe('mirroring');
   });
 
+  it('do not miss a read-only mirror of this cluster after the cutover, until it is writable', async () => {
+    const fixture = await CoordinatedLink.start();
+    const { clusterId } = fixture.broker(1).server.context;
+    mirrorAtSource(fixture, clusterId);
+    await fixture.link();
+    fixture.change({ action: 'failover', cutovers: [] });
+    await fixture.rounds(2);
+    expect(fixture.warnings).toEqual([]);
+    mirrorAtSource(fixture, clusterId, 0);
+    await fixture.rounds(2);
+    expect(fixture.warnings).toEqual([`topic-skipped ${TOPIC.name}`]);
+  });
+
   it('include a mirror of a third cluster', async () => {
     const fixture = await CoordinatedLink.start();
     mirrorAtSource(fixture, testUuid(53));
