@@ -8,7 +8,7 @@ import { expect, run as runCommand, until, withDetails } from '../harness/proces
 import { reservePort } from '../harness/properties.mjs';
 
 export const title = 'the six images form a cluster as user 10001 on read-only root file systems';
-export const needs = ['kcat', 'baseImage'];
+export const needs = ['kcat', 'buildah', 'baseImage'];
 export const tier = 'full';
 export const timeoutMs = 1_800_000;
 export const covers = ['docker/Dockerfile', 'docker/entrypoint.sh', 'docker/health-check.cjs', 'tools/release/'];

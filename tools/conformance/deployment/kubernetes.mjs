@@ -15,7 +15,7 @@ import { writeProperties } from '../harness/properties.mjs';
 
 export const title =
   'in Kubernetes, scaling, upgrades and lost pods and volumes fail no record and take no partition below min.insync.replicas';
-export const needs = ['kcat', 'python', 'helm', 'kubernetes', 'baseImage'];
+export const needs = ['kcat', 'python', 'helm', 'kubernetes', 'buildah', 'baseImage'];
 export const tier = 'full';
 export const isAlone = true;
 export const timeoutMs = 2_700_000;

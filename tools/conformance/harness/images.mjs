@@ -1,5 +1,5 @@
 // Builds the real images of docker/Dockerfile with buildah, which needs root but no container engine and no registry.
-// A case that uses this module lists 'baseImage' in its `needs`.
+// A case that uses this module lists 'buildah' and 'baseImage' in its `needs`.
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ARCHIVES, version } from '../../release/archives.mjs';

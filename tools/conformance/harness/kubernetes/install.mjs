@@ -1,5 +1,5 @@
 // Installs what the one-node Kubernetes of node.sh needs.
-import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { installCondaPackages } from '../conda.mjs';
 import { expect, run } from '../process.mjs';
@@ -9,10 +9,6 @@ export const kubernetesPackages = {
   kubernetes: ['kubernetes-server=1.34.3', 'kubernetes-node=1.34.3', 'kubernetes-client=1.34.3', 'etcd=3.4.16'],
   dns: ['coredns=1.8.4'],
 };
-
-/** Whether the kernel has a cgroups v1 hierarchy for each controller, as supervise.sh requires. */
-export const hasCgroupsV1 = () =>
-  existsSync('/proc/self/cgroup') && /^\d+:cpuacct:/m.test(readFileSync('/proc/self/cgroup', 'utf8'));
 
 /** Throws an error that says what is missing, unless this process is root and the system packages are installed. */
 export async function checkMachine() {

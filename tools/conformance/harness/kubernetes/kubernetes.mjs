@@ -1,12 +1,10 @@
 // A real one-node Kubernetes in namespaces of its own. README.md describes the isolation and how to debug.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { startInNamespaces } from '../namespaces/namespaces.mjs';
 import { helm, kubernetesDirectory } from '../prerequisites.mjs';
-import { expect, run, until, withDetails } from '../process.mjs';
+import { run, until } from '../process.mjs';
 
 /** The node's IP address, as in node.sh. Only programs in the node's network namespace can reach it. */
 export const nodeAddress = '10.99.0.1';
@@ -18,15 +16,7 @@ export const dnsCacheSeconds = 5;
 export const untilSlowly = (what, timeoutMs, condition) =>
   until(what, timeoutMs, async () => (await condition()) || delay(1_000, false));
 
-/** The last lines of the logs of the node's components. */
-function recentLogs(state) {
-  const names = existsSync(state) ? readdirSync(state).filter((name) => name.endsWith('.log')) : [];
-  const tail = (name) => readFileSync(join(state, name), 'utf8').trim().split('\n').slice(-5).join('\n');
-  return names.map((name) => `--- ${name}\n${tail(name)}`).join('\n');
-}
-
-function clientsOf(state) {
-  const pid = readFileSync(join(state, 'pid'), 'utf8').trim();
+function clientsOf({ state, pid }) {
   // Not the PID namespace: nsenter would fork, and a signal would not reach the program.
   const launcher = ['nsenter', '--target', pid, '--net', '--mount'];
   const env = { KUBECONFIG: join(state, 'kubeconfig'), HOME: state };
@@ -83,35 +73,17 @@ function localVolumes(directory, count) {
  * removed on `stop()`, when this process ends, or after `lifetimeMs`.
  * @param {{ lifetimeMs: number, volumes: number }} options
  */
-export async function startKubernetes({ lifetimeMs, volumes }) {
-  const state = mkdtempSync(join(tmpdir(), 'milena-kubernetes-'));
+export function startKubernetes({ lifetimeMs, volumes }) {
   const path = ['kubernetes', 'dns'].map((name) => join(kubernetesDirectory(), name, 'bin'));
-  const script = [join(import.meta.dirname, 'supervise.sh'), state, `${Math.ceil(lifetimeMs / 1000)}`];
-  // The supervisor does not inherit the case's environment, so the runner does not kill it before it has cleaned up.
-  const env = { PATH: [...path, process.env.PATH].join(':'), HOME: state };
-  const supervisor = spawn('bash', script, { env, detached: true, stdio: ['pipe', 'ignore', 'inherit'] });
-  const exited = once(supervisor, 'exit');
-  async function stop() {
-    supervisor.stdin.destroy();
-    const [code] = await exited;
-    expect(code === 0, 'failed to clean up after the Kubernetes node');
-  }
-  try {
-    await until('the components of Kubernetes to start', 180_000, () => {
-      expect(supervisor.exitCode === null, 'supervise.sh has exited');
-      return existsSync(join(state, 'started'));
-    });
-    const clients = clientsOf(state);
+  const script = join(import.meta.dirname, 'node.sh');
+  return startInNamespaces({ name: 'kubernetes', script, path, lifetimeMs }, async (node) => {
+    const clients = clientsOf(node);
     await clients.importImage(join(kubernetesDirectory(), 'pause.tar'));
-    await clients.apply(localVolumes(join(state, 'volumes'), volumes));
+    await clients.apply(localVolumes(join(node.state, 'volumes'), volumes));
     await untilSlowly('the node to be Ready', 180_000, async () => {
       const [node] = (await clients.get('nodes')).items;
       return node?.status.conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
     });
-    return { ...clients, stop };
-  } catch (error) {
-    const logs = recentLogs(state);
-    await stop();
-    throw withDetails(error, logs);
-  }
+    return clients;
+  });
 }

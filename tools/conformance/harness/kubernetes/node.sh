@@ -2,30 +2,13 @@
 # Process 1 of a one-node Kubernetes:  node.sh STATE_DIRECTORY CGROUP_CONTROLLER...
 # Only supervise.sh may run it. Outside its namespaces, a kubelet changes the kernel settings of the whole machine.
 set -euo pipefail
-state=$1
-controllers=("${@:2}")
+source "$(dirname "$0")/../namespaces/isolate.sh"
 address=10.99.0.1
 pod_network=10.244.0.0/24
 export KUBECONFIG=$state/kubeconfig
 
-require_own_namespaces() {
-  for namespace in $(readlink /proc/self/ns/{net,mnt,pid,uts,ipc,cgroup}); do
-    if [[ $$ != 1 || ${OUTER_NAMESPACES:-$namespace} == *"$namespace"* ]]; then
-      echo "node.sh must be process 1 in the namespaces that supervise.sh creates" >&2
-      exit 1
-    fi
-  done
-}
-
 isolate_files() {
-  mount -t tmpfs tmpfs /sys/fs/cgroup
-  for controller in "${controllers[@]}"; do
-    mkdir "/sys/fs/cgroup/$controller"
-    mount -t cgroup -o "${controller/systemd/none,name=systemd}" cgroup "/sys/fs/cgroup/$controller"
-  done
-  mount -t tmpfs tmpfs /run
-  # No namespace covers these settings. The kubelet finds the values that it wants in plain files, and cannot write others.
-  for directory in /proc/sys/{kernel,vm}; do mount --bind -o ro "$directory" "$directory"; done
+  # The kubelet finds the values that it wants in plain files.
   for setting in kernel/panic=10 kernel/panic_on_oops=1 vm/overcommit_memory=1; do
     file=$(mktemp -p /run)
     echo "${setting#*=}" >"$file"
@@ -44,7 +27,6 @@ isolate_files() {
 
 create_network() {
   hostname node1
-  ip link set lo up
   ip link add node0 type bridge
   ip address add "$address/24" dev node0
   ip link set node0 up
@@ -135,7 +117,6 @@ END
   start coredns -conf Corefile
 }
 
-require_own_namespaces
 isolate_files
 create_network
 cd "$state"

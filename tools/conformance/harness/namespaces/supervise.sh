@@ -1,19 +1,20 @@
 #!/usr/bin/env bash
-# Runs node.sh in namespaces and cgroups of its own:  supervise.sh STATE_DIRECTORY SECONDS
-# When standard input closes, or after SECONDS, it kills the node and removes the cgroups and the state directory.
+# Runs a script as process 1 in namespaces and cgroups of its own:  supervise.sh SCRIPT STATE_DIRECTORY SECONDS
+# When standard input closes, or after SECONDS, it kills all processes there and removes the cgroups and the state directory.
 # Standard input closes however the caller ends, so a test that is killed leaves nothing behind.
 set -euo pipefail
-state=$1
-lifetime_seconds=$2
+script=$1
+state=$2
+lifetime_seconds=$3
 controllers=(cpu cpuacct cpuset memory devices freezer blkio pids systemd)
 cgroups=()
-node=
+child=
 
 clean_up() {
   set +e
   trap '' HUP INT TERM PIPE
   # unshare passes its death on to process 1 of the PID namespace, and the kernel then kills all other processes there.
-  [ -z "$node" ] || { kill -KILL "$node" && wait "$node"; } 2>/dev/null
+  [ -z "$child" ] || { kill -KILL "$child" && wait "$child"; } 2>/dev/null
   # A cgroup can be removed only after its last process has exited.
   local deadline=$((SECONDS + 60)) status=0
   for cgroup in "${cgroups[@]}"; do
@@ -27,10 +28,10 @@ clean_up() {
 }
 trap clean_up EXIT
 
-# The kubelet manages everything below its root cgroup, so its root is a new child of the caller's cgroup.
+# A kubelet or a Docker engine manages everything below its root cgroup, so that is a new child of the caller's cgroup.
 for controller in "${controllers[@]}"; do
   own=$(grep -E "^[0-9]+:(name=)?$controller:" /proc/self/cgroup | cut -d: -f3)
-  cgroup=/sys/fs/cgroup/$controller${own%/}/milena-kubernetes-$$
+  cgroup=/sys/fs/cgroup/$controller${own%/}/milena-$$
   mkdir "$cgroup"
   cgroups+=("$cgroup")
   if [ "$controller" = cpuset ]; then
@@ -43,8 +44,8 @@ outer_namespaces=$(readlink /proc/self/ns/{net,mnt,pid,uts,ipc,cgroup})
   for cgroup in "${cgroups[@]}"; do echo "$BASHPID" >"$cgroup/cgroup.procs"; done
   OUTER_NAMESPACES=$outer_namespaces exec setpriv --pdeathsig KILL \
     unshare --net --mount --pid --uts --ipc --cgroup --fork --kill-child --mount-proc \
-    bash "$(dirname "$0")/node.sh" "$state" "${controllers[@]}"
-) </dev/null >"$state/node.log" 2>&1 &
-node=$!
-echo "$node" >"$state/pid"
+    bash "$script" "$state" "${controllers[@]}"
+) </dev/null >"$state/script.log" 2>&1 &
+child=$!
+echo "$child" >"$state/pid"
 read -r -t "$lifetime_seconds" || true
