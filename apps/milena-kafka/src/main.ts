@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { MILENA_VERSION } from '@milena/model';
-import { parse } from 'yaml';
+import { readSeedFile } from '@milena/seed';
 import type { KafkaWithSchemaRegistry } from './api/kafka';
 import type { KafkaOptions } from './api/options';
 import { startKafka } from './start-kafka';
@@ -40,7 +39,7 @@ async function main(): Promise<void> {
   const { values: flags } = parseArgs({ options: FLAGS });
   if (flags.help === true) return void process.stdout.write(USAGE);
   if (flags.version === true) return console.log(MILENA_VERSION);
-  const seed = ((flags.seed && parse(readFileSync(flags.seed, 'utf8'))) || {}) as KafkaOptions;
+  const seed = (flags.seed === undefined ? {} : await readSeedFile(flags.seed)) as KafkaOptions;
   const dataDir = flags['data-dir'] ?? seed.dataDir;
   const developmentDefaults = flags['kafka-defaults'] !== true && seed.developmentDefaults !== false;
   const port = Number(flags.port ?? seed.port ?? 9092);

@@ -11,7 +11,6 @@ import { readMetaProperties } from '@milena/raft-driver';
 import type { KafkaOptions } from '../api/options';
 import { Activity } from './activity';
 import { BrokerNode } from './broker-node';
-import { checkOptions } from './check-options';
 import { NodeIncarnation } from './node-incarnation';
 import { MovableTime } from './movable-time';
 import { CONTROLLER_ID, type ClusterEnvironment } from './node-base';
@@ -38,9 +37,7 @@ export class Cluster {
   #controller: ControllerServer | undefined;
   #claim: DiskLock | undefined;
 
-  constructor(private readonly options: KafkaOptions) {
-    checkOptions(options);
-  }
+  constructor(private readonly options: KafkaOptions) {}
 
   async start(): Promise<void> {
     const { options, time, trueTime, activity } = this;

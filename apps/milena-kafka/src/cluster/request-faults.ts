@@ -4,9 +4,9 @@ import { nearestKey } from '@milena/config-schema';
 import { includesVersion, KAFKA_APIS, readRequestHeader, errorResponseOf, type Frame } from '@milena/kafka-protocol';
 import { isErrorName, type ErrorName } from '@milena/model';
 import type { Timers } from '@milena/platform';
+import { checkPropertyNames, checkIntegerInRange } from '@milena/seed';
 import type { RequestScope, Scope } from '../api/faults';
 import type { Activity } from './activity';
-import { checkPropertyNames, checkIntegerInRange } from './check-options';
 import { namesIn, type Names } from './request-names';
 
 /** The effect of a fault on a matching request. */

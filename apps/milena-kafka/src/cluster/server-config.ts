@@ -1,17 +1,12 @@
-import { environmentEntries, resolveConfigVariables } from '@milena/config';
+import { environmentEntries, isDeploymentKey, withoutForeignVariables, resolveConfigVariables } from '@milena/config';
 import {
   DEVELOPMENT_DEFAULTS,
   problemText,
   resolveServerConfig,
-  unsupportedSecurity,
   type ConfigEntry,
   type ServerConfig,
 } from '@milena/config-schema';
 import type { Config, KafkaOptions } from '../api/options';
-
-/** Config keys that users cannot set: node identity, listeners, directories and security. */
-const RESERVED_KEYS =
-  /^(process\.roles|(node|broker)\.id|(metadata\.)?log\.dirs?|(zookeeper|ssl|authorizer|audit|controller\.quorum)\..*|.*listener.*)$/;
 
 /** The development defaults, plus short intervals so that KIP-848 group members also learn of changes quickly. */
 const FAST_GROUP_DEFAULTS = {
@@ -54,16 +49,13 @@ function entriesOf(config: Config): readonly ConfigEntry[] {
 /** Builds the configuration of a node. Throws an error that lists all configuration problems. */
 export function serverConfig(options: KafkaOptions, nodeId: number): ServerConfig {
   const { brokers = 1, config = {}, env = {}, developmentDefaults = true } = options;
-  const own = Object.keys(config).filter((key) => RESERVED_KEYS.test(key));
+  const own = Object.keys(config).filter(isDeploymentKey);
   if (own.length > 0)
     throw new Error(`config: ${own.join(', ')} cannot be set here; see the options brokers, port and dataDir`);
   const variables = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, String(value)]));
   const entries = [
     ...entriesOf({ ...smallCluster(brokers), ...(developmentDefaults && FAST_GROUP_DEFAULTS) }),
-    ...environmentEntries(variables).filter(
-      ({ key, text }) =>
-        !RESERVED_KEYS.test(key) && !key.startsWith('sasl.') && unsupportedSecurity(key, text) === undefined,
-    ),
+    ...environmentEntries(withoutForeignVariables(variables)),
     ...entriesOf({
       ...config,
       'process.roles': 'broker,controller',

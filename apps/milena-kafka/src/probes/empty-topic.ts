@@ -1,5 +1,5 @@
 import { alterConfigs, deleteRecords } from '@milena/kafka-protocol';
-import type { TopicOptions } from '../api/options';
+import type { SeedTopic } from '@milena/seed';
 import type { Cluster } from '../cluster/cluster';
 import { sendDirectRequest, requireSuccess, TIMEOUT } from './send-direct-request';
 import { partitionsOf } from './partitions';
@@ -7,8 +7,7 @@ import { partitionsOf } from './partitions';
 /** Kafka's config resource type for topics. */
 const TOPIC = 2;
 
-async function configure(cluster: Cluster, name: string, config: TopicOptions['config'] = {}): Promise<void> {
-  const configs = Object.entries(config).map(([key, value]) => ({ name: key, value: String(value) }));
+async function configure(cluster: Cluster, name: string, configs: SeedTopic['configs']): Promise<void> {
   const present = cluster.image().config({ type: 'TOPIC', name });
   if (present.size === configs.length && configs.every((each) => present.get(each.name) === each.value)) return;
   const resources = [{ resourceType: TOPIC, resourceName: name, configs }];
@@ -32,17 +31,14 @@ async function deleteAllRecords(cluster: Cluster, name: string): Promise<boolean
  * its position and would skip the records of a re-created topic. Returns false if the topic must be re-created: it was
  * deleted or has gained partitions.
  */
-export async function emptyTopic(
-  cluster: Cluster,
-  name: string,
-  { partitions, config }: TopicOptions,
-): Promise<boolean> {
-  const count = partitions ?? cluster.anyServer.context.config.server.number('num.partitions');
+export async function emptyTopic(cluster: Cluster, { name, numPartitions, configs }: SeedTopic): Promise<boolean> {
+  const count = numPartitions > 0 ? numPartitions : cluster.anyServer.context.config.server.number('num.partitions');
   if (partitionsOf(cluster, name).length !== count) return false;
   if (!(await deleteAllRecords(cluster, name))) {
-    await configure(cluster, name, { ...config, 'cleanup.policy': 'delete' });
+    const others = configs.filter((each) => each.name !== 'cleanup.policy');
+    await configure(cluster, name, [...others, { name: 'cleanup.policy', value: 'delete' }]);
     if (!(await deleteAllRecords(cluster, name))) return false;
   }
-  await configure(cluster, name, config);
+  await configure(cluster, name, configs);
   return true;
 }

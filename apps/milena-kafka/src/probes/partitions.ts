@@ -1,8 +1,7 @@
 import { createTopics } from '@milena/kafka-protocol';
 import { isInternalTopic } from '@milena/metadata';
 import type { TopicPartition } from '@milena/model';
-import type { TopicOptions } from '../api/options';
-import { checkPropertyNames, checkIntegerInRange } from '../cluster/check-options';
+import { checkIntegerInRange, type SeedTopic } from '@milena/seed';
 import type { Cluster } from '../cluster/cluster';
 import { sendDirectRequest, TIMEOUT } from './send-direct-request';
 
@@ -26,15 +25,10 @@ export function noSuchTopic(cluster: Cluster, topic: string): string {
  * Creates topics without their initial messages. Resolves to the CreateTopics result of each, once all brokers have the
  * metadata.
  */
-export async function createEmptyTopics(cluster: Cluster, entries: readonly (readonly [string, TopicOptions])[]) {
-  const topics = entries.map(([name, options]) => {
-    checkPropertyNames(options, ['partitions', 'replicationFactor', 'config', 'messages'], `topic ${name}`);
-    checkIntegerInRange(`partitions of ${name}`, options.partitions, [1, 10_000]);
-    checkIntegerInRange(`replicationFactor of ${name}`, options.replicationFactor, [1, cluster.brokers.length]);
-    const { partitions = -1, replicationFactor = -1, config = {} } = options;
-    const configs = Object.entries(config).map(([key, value]) => ({ name: key, value: String(value) }));
-    return { name, numPartitions: partitions, replicationFactor, assignments: [], configs };
-  });
+export async function createEmptyTopics(cluster: Cluster, wanted: readonly SeedTopic[]) {
+  for (const { name, replicationFactor } of wanted.filter((topic) => topic.replicationFactor > 0))
+    checkIntegerInRange(`replicationFactor of ${name}`, replicationFactor, [1, cluster.brokers.length]);
+  const topics = wanted.map((topic) => ({ ...topic, assignments: [] }));
   const response = await sendDirectRequest(cluster.anyServer, createTopics, { topics, ...TIMEOUT });
   await cluster.untilSettled();
   return response.topics;

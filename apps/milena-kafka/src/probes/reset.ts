@@ -1,12 +1,12 @@
 import { deleteTopics } from '@milena/kafka-protocol';
 import type { TopicPartition } from '@milena/model';
-import type { Topics } from '../api/options';
+import type { SeedTopic } from '@milena/seed';
 import type { Cluster } from '../cluster/cluster';
 import { sendDirectRequest, requireSuccess, TIMEOUT } from './send-direct-request';
 import { emptyTopic } from './empty-topic';
 import { partitionsOf, topicNames } from './partitions';
 import { produceMessages } from './produce-messages';
-import { createTopics, topicEntries } from './topics';
+import { createTopics } from './topics';
 
 /**
  * Aborts open transactions, which would hide all later records from `read_committed` consumers. Their producers are
@@ -53,17 +53,17 @@ async function checkpointLogStartOffsets(cluster: Cluster): Promise<void> {
  * Deletes the records and topics that a test left behind, while clients stay connected. The initial topics, `first`,
  * are restored.
  */
-export async function reset(cluster: Cluster, first: Topics | undefined): Promise<void> {
+export async function reset(cluster: Cluster, first: readonly SeedTopic[]): Promise<void> {
   await abortTransactions(cluster);
   if (cluster.time.wallAheadMs > 0) rollLogs(cluster);
   cluster.time.wallAheadMs = 0;
-  const toCreate = new Map(topicEntries(first));
+  const toCreate = new Set(first);
   const doomed = new Set(topicNames(cluster));
-  for (const [name, options] of toCreate) {
-    if (!(await emptyTopic(cluster, name, options))) continue;
-    toCreate.delete(name);
-    doomed.delete(name);
-    await produceMessages(cluster, name, options.messages ?? []);
+  for (const topic of first) {
+    if (!(await emptyTopic(cluster, topic))) continue;
+    toCreate.delete(topic);
+    doomed.delete(topic.name);
+    await produceMessages(cluster, topic.name, topic.messages);
   }
   if (doomed.size > 0) {
     const { responses } = await sendDirectRequest(cluster.anyServer, deleteTopics, {
@@ -72,7 +72,7 @@ export async function reset(cluster: Cluster, first: Topics | undefined): Promis
     });
     for (const outcome of responses) requireSuccess(`delete topic ${outcome.name}`, outcome);
   }
-  await createTopics(cluster, Object.fromEntries(toCreate));
+  await createTopics(cluster, [...toCreate]);
   await cluster.untilSettled();
   await checkpointLogStartOffsets(cluster);
 }

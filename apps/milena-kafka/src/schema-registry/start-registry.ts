@@ -6,9 +6,9 @@ import { createRestSchemaSource } from '@milena/schema-registry-rest';
 import { SchemaRegistryServer, type RestHandler } from '@milena/schema-registry-server';
 import type { SchemaState } from '@milena/schemas';
 import { Access } from '@milena/security';
+import { parseSchemas, type SeedSchema } from '@milena/seed';
 import type { Message } from '../api/kafka';
-import type { KafkaOptions, NewSchema } from '../api/options';
-import { checkIntegerInRange, checkPropertyNames } from '../cluster/check-options';
+import type { KafkaOptions } from '../api/options';
 import { stderrLogger } from '../cluster/stderr-logger';
 import { decodeMessages, type Decoding } from './decode-messages';
 import { LocalSchemaLog } from './local-schema-log';
@@ -37,14 +37,8 @@ class TestAccess extends Access {
   }
 }
 
-async function register(handle: RestHandler, subject: string, version: NewSchema): Promise<void> {
-  checkPropertyNames(version, ['schema', 'schemaType', 'references'], `a schema of subject ${subject}`);
-  const schema = typeof version.schema === 'string' ? version.schema : JSON.stringify(version.schema);
-  const url = `/subjects/${encodeURIComponent(subject)}/versions`;
-  const { status, body } = await handle(
-    { method: 'POST', url, headers: {}, body: JSON.stringify({ ...version, schema }) },
-    ANONYMOUS,
-  );
+async function register(handle: RestHandler, { subject, path, body: sent }: SeedSchema): Promise<void> {
+  const { status, body } = await handle({ method: 'POST', url: path, headers: {}, body: sent }, ANONYMOUS);
   if (status !== 200) throw new Error(`cannot register subject ${subject}: ${(JSON.parse(body) as Error).message}`);
 }
 
@@ -52,8 +46,6 @@ async function register(handle: RestHandler, subject: string, version: NewSchema
 export async function startRegistry(engine: SchemaEngine, options: KafkaOptions, clusterId: string): Promise<Registry> {
   const { schemaRegistry = true, dataDir } = options;
   const own = typeof schemaRegistry === 'boolean' ? {} : schemaRegistry;
-  checkPropertyNames(own, ['port', 'subjects'], 'schemaRegistry');
-  checkIntegerInRange('schemaRegistry.port', own.port, [0, 65_535]);
   const logger = stderrLogger(options.log, { node: 'registry' });
   let log!: LocalSchemaLog<SchemaState>;
   const { handleRest } = new SchemaRegistryServer({
@@ -66,10 +58,8 @@ export async function startRegistry(engine: SchemaEngine, options: KafkaOptions,
     admitChange: () => true,
     clusterId: () => clusterId,
   });
-  const subjects = own.subjects ?? {};
-  for (const [subject, versions] of Object.entries(subjects))
-    for (const version of [versions].flat()) await register(handleRest, subject, version);
-  const initial = versionRecordsOf(log.view.state, Object.keys(subjects));
+  for (const schema of parseSchemas(own)) await register(handleRest, schema);
+  const initial = versionRecordsOf(log.view.state, Object.keys(own.subjects ?? {}));
   const { url, close } = await serveRest(handleRest, own.port ?? 0);
   const source = createRestSchemaSource({ url, timeoutMs: LOOKUP_TIMEOUT_MS });
   if (!source.ok) throw new Error(`the URL of the schema registry ${source.error.message}`);

@@ -1,5 +1,6 @@
+import { parseMessage, parseSeed, parseTopics, type SeedTopic } from '@milena/seed';
 import type { RequestScope, Scope } from '../api/faults';
-import type { KafkaOptions } from '../api/options';
+import type { KafkaOptions, MessageInput, Topics } from '../api/options';
 import { Cluster } from '../cluster/cluster';
 import { advanceClock } from '../faults/advance-clock';
 import { fillDisk, killBroker, restartBroker } from '../faults/broker-faults';
@@ -12,7 +13,7 @@ import { offsetsOf } from '../probes/offsets';
 import { produceMessages } from '../probes/produce-messages';
 import { readMessages, type Reading } from '../probes/read-messages';
 import { deleteEmptyGroups, reset } from '../probes/reset';
-import { createTopics, topicEntries } from '../probes/topics';
+import { createTopics } from '../probes/topics';
 import { loadRegistry } from '../schema-registry/load-registry';
 import type { Registry } from '../schema-registry/start-registry';
 
@@ -21,16 +22,17 @@ export type Commands = ReturnType<typeof commandsOf>;
 
 /** Starts a cluster. Resolves when its topics accept writes and its group coordinators are ready. */
 export async function startCommands(options: KafkaOptions): Promise<Commands> {
+  const { topics } = parseSeed(options);
   const cluster = new Cluster(options);
   try {
     await cluster.start();
-    const missing = topicEntries(options.topics).filter(([name]) => cluster.image().topicByName(name) === undefined);
-    await Promise.all([createTopics(cluster, Object.fromEntries(missing)), untilCoordinated(cluster)]);
+    const missing = topics.filter(({ name }) => cluster.image().topicByName(name) === undefined);
+    await Promise.all([createTopics(cluster, missing), untilCoordinated(cluster)]);
     const clusterId = cluster.anyServer.context.clusterId;
     return commandsOf(
       cluster,
       options.schemaRegistry ? await loadRegistry().start(options, clusterId) : undefined,
-      options,
+      topics,
     );
   } catch (error) {
     await cluster.stop();
@@ -38,15 +40,16 @@ export async function startCommands(options: KafkaOptions): Promise<Commands> {
   }
 }
 
-function commandsOf(cluster: Cluster, registry: Registry | undefined, { topics }: KafkaOptions) {
+function commandsOf(cluster: Cluster, registry: Registry | undefined, topics: readonly SeedTopic[]) {
   const { requestFaults, activity } = cluster;
   const faults = new InjectedFaults();
   /** Groups that had members at the last reset. */
   let lingering: readonly string[] = [];
   return {
     addresses: () => ({ brokers: cluster.brokers.map(({ address }) => address), schemaRegistryUrl: registry?.url }),
-    createTopics: createTopics.bind(undefined, cluster),
-    produce: produceMessages.bind(undefined, cluster),
+    createTopics: (given: Topics) => createTopics(cluster, parseTopics(given)),
+    produce: (topic: string, messages: readonly MessageInput[]) =>
+      produceMessages(cluster, topic, messages.map(parseMessage)),
     async read(topic: string, reading: Reading, isRaw: boolean) {
       const page = await readMessages(cluster, topic, reading);
       return { ...page, decodings: isRaw ? undefined : await registry?.decode(topic, page.messages) };

@@ -13,6 +13,8 @@ export {
 } from './machine-brokers';
 export { metadataLogConfig } from './metadata-log-config';
 export { environmentEntries } from './environment-entries';
+export { isDeploymentKey, withoutForeignVariables } from './foreign-variables';
+export { isReachableHost, parseListeners, type ListenerItem } from './listeners';
 export { propertiesText, readProperties } from './properties-file';
 export { resolveConfigVariables } from './resolve-config-variables';
 export { serviceArguments } from './service-arguments';

@@ -1,0 +1,40 @@
+import { nearestKey } from '@milena/config-schema';
+
+/** Throws unless `given` is an object that has no other properties than `known`. `of` names it in the message. */
+export function checkPropertyNames<Name extends string>(
+  given: unknown,
+  known: readonly Name[],
+  of: string,
+): asserts given is Readonly<Partial<Record<Name, unknown>>> {
+  if (typeof given !== 'object' || given === null)
+    throw new Error(`${of} must be an object with the properties ${known.join(', ')}`);
+  const unknown = Object.keys(given).find((name) => !known.some((each) => each === name));
+  if (unknown === undefined) return;
+  const nearest = nearestKey(unknown, known);
+  throw new Error(
+    `unknown property ${unknown} in ${of}; ${nearest === undefined ? `valid properties are ${known.join(', ')}` : `did you mean ${nearest}?`}`,
+  );
+}
+
+/** Throws unless `value` is undefined or an integer from `min` to `max`. */
+export function checkIntegerInRange(
+  name: string,
+  value: unknown,
+  [min, max]: readonly [number, number],
+): asserts value is number | undefined {
+  if (value === undefined || (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max))
+    return;
+  throw new Error(`${name} must be an integer from ${min} to ${max}, got ${JSON.stringify(value)}`);
+}
+
+/** Returns the properties of an optional object. Throws for any other value. */
+export function entriesOf(name: string, given: unknown): readonly (readonly [string, unknown])[] {
+  if (given === undefined || given === null) return [];
+  if (typeof given !== 'object' || Array.isArray(given)) throw new Error(`${name} must be an object`);
+  return Object.entries(given);
+}
+
+/** Returns the properties of an optional object with their values as text, as config keys and variables need them. */
+export function textsOf(name: string, given: unknown): Readonly<Record<string, string>> {
+  return Object.fromEntries(entriesOf(name, given).map(([key, value]) => [key, String(value)]));
+}

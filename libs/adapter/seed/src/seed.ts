@@ -1,0 +1,50 @@
+import { readFileSync } from 'node:fs';
+import { checkIntegerInRange, checkPropertyNames, textsOf } from './checks';
+import { parseSchemas, type SeedSchema } from './seed-schemas';
+import { parseTopics, type SeedTopic } from './seed-topics';
+
+const BROKERS_MAX = 9;
+
+/** The options of a development cluster that mean the same wherever it runs. */
+export interface Seed {
+  readonly topics: readonly SeedTopic[];
+  readonly schemas: readonly SeedSchema[];
+  readonly brokers: number | undefined;
+  /** Broker configs by key. They override `env`. */
+  readonly config: Readonly<Record<string, string>>;
+  /** Broker configs as `KAFKA_*` variables. */
+  readonly env: Readonly<Record<string, string>>;
+  readonly developmentDefaults: boolean;
+  /** The names of the given options that only `milena-kafka` applies. */
+  readonly packageOptions: readonly string[];
+}
+
+/** Parses the options of `startKafka`, or the content of a seed file. Throws on the first invalid option. */
+export function parseSeed(options: unknown): Seed {
+  checkPropertyNames(
+    options,
+    ['topics', 'brokers', 'port', 'dataDir', 'config', 'env', 'developmentDefaults', 'schemaRegistry', 'log'],
+    'the cluster options',
+  );
+  const { brokers, log = 'warn' } = options;
+  checkIntegerInRange('brokers', brokers, [1, BROKERS_MAX]);
+  if (!['debug', 'info', 'warn', 'error'].some((level) => level === log))
+    throw new Error('log must be debug, info, warn or error');
+  checkIntegerInRange('port', options.port, [0, 65_535]);
+  return {
+    topics: parseTopics(options.topics),
+    schemas: parseSchemas(options.schemaRegistry),
+    brokers,
+    config: textsOf('config', options.config),
+    env: textsOf('env', options.env),
+    developmentDefaults: options.developmentDefaults !== false,
+    packageOptions: (['port', 'dataDir', 'log'] as const).filter((name) => options[name] !== undefined),
+  };
+}
+
+/** Returns the content of a YAML or JSON file, for `parseSeed`. Throws if the file is unreadable or malformed. */
+export async function readSeedFile(path: string): Promise<unknown> {
+  // Loaded on demand, because most clusters start without a file.
+  const { parse } = await import('yaml');
+  return (parse(readFileSync(path, 'utf8')) as unknown) ?? {};
+}
