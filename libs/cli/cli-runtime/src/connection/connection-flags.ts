@@ -30,3 +30,8 @@ export const DEFAULT_BROKER = '127.0.0.1:9092';
 export const DEFAULT_CONTROLLER = '127.0.0.1:9093';
 /** The gateway that a command connects to if no flag, variable or file names a cluster. */
 export const DEFAULT_GATEWAY = `127.0.0.1:${SERVICES.gateway.ports.GRPC}`;
+
+/** Whether a list of brokers has the default one, so that the default gateway belongs to their cluster. */
+export function isDefaultCluster(brokers: string): boolean {
+  return brokers.split(',').some((each) => each.trim().replace('localhost', '127.0.0.1') === DEFAULT_BROKER);
+}

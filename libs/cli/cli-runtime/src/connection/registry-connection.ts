@@ -1,4 +1,4 @@
-import { DEFAULT_BROKER, DEFAULT_GATEWAY } from './connection-flags';
+import { DEFAULT_GATEWAY, isDefaultCluster } from './connection-flags';
 import { gatewaysInFile, keysInFile } from './resolve-connection';
 
 /** The options from which a command that connects to brokers finds its schema registry. */
@@ -42,9 +42,7 @@ export function registryConnection(
     };
   }
   const isFromEnvironment = flags.bootstrapServer === variables['MILENA_BOOTSTRAP_SERVER']?.replaceAll(' ', '');
-  const isLocal = flags.bootstrapServer
-    .split(',')
-    .some((each) => each.replace('localhost', '127.0.0.1') === DEFAULT_BROKER);
+  const isLocal = isDefaultCluster(flags.bootstrapServer);
   const adminServer =
     (isFromEnvironment ? variables['MILENA_ADMIN_SERVER'] : undefined) ||
     (gatewaysInFile(flags.commandConfig) ??

@@ -2,7 +2,13 @@ import { statSync } from 'node:fs';
 import { parseEndpoint } from '@milena/model';
 import { CommandFailure } from '../command-failure';
 import { clientProperties } from '../kafka/client-security';
-import { DEFAULT_BROKER, DEFAULT_CONTROLLER, DEFAULT_GATEWAY, type ConnectionFlags } from './connection-flags';
+import {
+  DEFAULT_BROKER,
+  DEFAULT_CONTROLLER,
+  DEFAULT_GATEWAY,
+  isDefaultCluster,
+  type ConnectionFlags,
+} from './connection-flags';
 import { NO_PROFILE, profileFile } from './profile-file';
 
 /** The cluster that a command connects to, and its credentials. */
@@ -67,8 +73,10 @@ function givenGateway(flags: ConnectionFlags, variables: NodeJS.ProcessEnv): Add
   if (flags.adminServer !== undefined) return { to: 'gateways', bootstrap: flags.adminServer };
   const text = variables['MILENA_ADMIN_SERVER'];
   if (text) return { to: 'gateways', bootstrap: addressList(text, 'MILENA_ADMIN_SERVER') };
-  if (variables['MILENA_BOOTSTRAP_SERVER']) throw noGateway('MILENA_BOOTSTRAP_SERVER', 'MILENA_ADMIN_SERVER');
-  return undefined;
+  const brokers = variables['MILENA_BOOTSTRAP_SERVER'];
+  if (!brokers) return undefined;
+  if (isDefaultCluster(brokers)) return { to: 'gateways', bootstrap: DEFAULT_GATEWAY };
+  throw noGateway('MILENA_BOOTSTRAP_SERVER', 'MILENA_ADMIN_SERVER');
 }
 
 /** If only the brokers are named, any other gateway address may belong to a different cluster. */
