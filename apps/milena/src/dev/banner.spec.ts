@@ -15,7 +15,15 @@ const PROCESSES = [
   processOf('zookeeper', 301, { ZOOKEEPER: '127.0.0.1:2181', GRPC: '127.0.0.1:9095', monitor: '127.0.0.1:9407' }),
   processOf('registry', 401, { HTTP: '127.0.0.1:8081', GRPC: '127.0.0.1:9645', monitor: '127.0.0.1:9408' }),
 ];
-const FACTS = { data: '/data', milena: 'milena', readyAfterMs: 499.6, demo: false, tiered: false };
+const FACTS = {
+  data: '/data',
+  milena: 'milena',
+  readyAfterMs: 499.6,
+  demo: false,
+  tiered: false,
+  developmentDefaults: true,
+  isOpen: false,
+};
 
 describe('the ready line', () => {
   it('lists the address of each protocol and the monitor address of each process', () => {

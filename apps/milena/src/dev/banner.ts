@@ -16,6 +16,11 @@ export interface BannerFacts {
   readonly readyAfterMs: number;
   readonly demo: boolean;
   readonly tiered: boolean;
+  readonly developmentDefaults: boolean;
+  /** The host that brokers advertise, if it is not the one on which they listen. */
+  readonly advertise?: string | undefined;
+  /** Whether other machines can connect without authentication. */
+  readonly isOpen: boolean;
   /** What `--mirror` copies, in words. */
   readonly mirror?: string | undefined;
   /** Directory of the certificates and admin client configs, if the cluster is secured. */
@@ -33,6 +38,11 @@ export function banner(processes: readonly DevProcess[], facts: BannerFacts): st
   const places: readonly (readonly [string, string])[] = [
     ['web console', addresses.http.replace(/^([^,]+).*/, `${scheme}://$1/`)],
     ['Kafka', addresses.bootstrap],
+    ['advertised', facts.advertise ?? ''],
+    [
+      'warning',
+      facts.isOpen ? 'no authentication: anyone who reaches this machine can read and change everything' : '',
+    ],
     ['admin, gRPC', addresses.admin],
     ['admin, HTTP', addresses.http.replaceAll(/[^,]+/g, `${scheme}://$&`)],
     ['schemas', addresses.registry.replaceAll(/[^,]+/g, `${scheme}://$&`)],
@@ -42,7 +52,7 @@ export function banner(processes: readonly DevProcess[], facts: BannerFacts): st
     ['demo', facts.demo ? demoText() : ''],
     ['object store', facts.tiered ? devRemoteDirectory(facts.data) : ''],
     ['mirror', facts.mirror ?? ''],
-    ['defaults', `for development (--set changes them): ${defaults.join(', ')}`],
+    ['defaults', facts.developmentDefaults ? `for development (--set changes them): ${defaults.join(', ')}` : ''],
     ['data', `${facts.data} (kept after Ctrl-C stops the cluster)`],
   ];
   const lines = places.filter(([, place]) => place !== '').map(([name, place]) => `  ${name.padEnd(14)}${place}`);

@@ -1,20 +1,29 @@
 import { existsSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { CommandFailure } from '@milena/cli-runtime';
 import { clientSecurity } from '@milena/cli-runtime/kafka';
+import { isReachableHost, withoutForeignVariables } from '@milena/config';
+import { parseEndpoint } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import { sizeThreadPoolForBroker } from '@milena/platform-node';
+import type { Seed } from '@milena/seed';
 import { runService } from '@milena/telemetry';
 import { awaitReady } from './await-ready';
 import { banner } from './banner';
 import { commandLine } from './command-line';
+import { createSeedTopics } from './create-seed-topics';
 import { startDemo, type DemoChild } from './demo-child';
 import type { DevCluster } from './dev-cluster';
 import { DEV_KINDS } from './dev-kinds';
 import { layOutCluster } from './dev-layout';
+import { isExposed } from './dev-listeners';
 import { writeNodeConfigs, type DevNode } from './dev-node';
 import type { DevOptions } from './dev-options';
 import { secureCluster } from './dev-security';
 import { formatNodes } from './format-nodes';
 import { addressesOf, readyLine } from './ready-line';
+import { registerSeedSchemas } from './register-seed-schemas';
+import type { WaitLimits } from './until';
 import { devRemoteDirectory } from './dev-tiered-storage';
 
 const READY_WITHIN_MS = 60_000;
@@ -25,13 +34,14 @@ const READY_WITHIN_MS = 60_000;
 const STOP_WITHIN_MS = 27_000;
 
 /** `milena dev`: runs a development cluster until it receives a stop signal. */
-export function runDev(given: DevOptions, environment: NodeJS.ProcessEnv): void {
-  // A broker without tiered storage could not start with the tiered topics of an earlier run.
-  const options = { ...given, tiered: given.tiered || existsSync(devRemoteDirectory(given.data)) };
+export function runDev(given: DevOptions, seed: Seed, shell: NodeJS.ProcessEnv): void {
+  const options = effectiveOptions(given, seed);
+  const environment = withoutForeignVariables({ ...seed.env, ...shell });
   const began = performance.now();
   // Formatting the nodes already starts the pool.
   if (runsInOneProcess(options)) sizeThreadPoolForBroker();
   const aborted = new AbortController();
+  const limits = { withinMs: READY_WITHIN_MS, signal: aborted.signal };
   let cluster: DevCluster | undefined;
   let demo: DemoChild | undefined;
 
@@ -45,31 +55,29 @@ export function runDev(given: DevOptions, environment: NodeJS.ProcessEnv): void 
     cluster = await startCluster(nodes, options, environment);
     const as = (who: string) => clientSecurity({ commandConfig: secured?.path(`${who}.properties`) });
     // A registry is ready last, because it needs a broker first. A person cannot use it before then, but a script can.
-    const awaited = cluster.processes.filter(({ role }) => options.json || role !== 'registry');
-    const ready = awaitReady(
-      { ...cluster, processes: awaited },
-      { withinMs: READY_WITHIN_MS, signal: aborted.signal },
-      { admin: as('admin'), operator: as('operator') },
-    );
+    const needsRegistry = options.json || seed.schemas.length > 0;
+    const awaited = cluster.processes.filter(({ role }) => needsRegistry || role !== 'registry');
+    const ready = awaitReady({ ...cluster, processes: awaited }, limits, {
+      admin: as('admin'),
+      operator: as('operator'),
+    });
     await Promise.race([ready, cluster.failed]);
+    await applySeed(seed, nodes, secured?.path('admin.properties'), limits);
     const readyAfterMs = performance.now() - began;
     const mirror = await startMirror?.({
       adminServer: addressesOf(nodes).admin,
       commandConfig: secured?.path('admin.properties'),
     });
-    const { json, data, tiered } = options;
-    const milena = commandWord(environment);
     const { processes } = cluster;
-    if (options.demo) demo = startDemo(addressesOf(nodes).bootstrap);
+    if (options.demo) demo = startDemo(localBootstrap(nodes));
     process.stdout.write(
-      json
+      options.json
         ? readyLine(processes)
         : banner(processes, {
-            data,
-            milena,
+            ...options,
+            milena: commandWord(environment),
             readyAfterMs,
-            demo: options.demo,
-            tiered,
+            isOpen: isExposed(options) && secured === undefined,
             mirror,
             security: secured?.path(''),
           }),
@@ -96,6 +104,38 @@ export function runDev(given: DevOptions, environment: NodeJS.ProcessEnv): void 
     stopWithinMs: STOP_WITHIN_MS,
     hangup: 'stops',
   });
+}
+
+function effectiveOptions(given: DevOptions, { schemas, config, developmentDefaults }: Seed) {
+  if (schemas.length > 0 && given.registries === 0)
+    throw new CommandFailure(2, 'the seed file has schemas, which need a schema registry; remove --registries 0');
+  return {
+    ...given,
+    config,
+    developmentDefaults,
+    // A broker without tiered storage could not start with the tiered topics of an earlier run.
+    tiered: given.tiered || existsSync(devRemoteDirectory(given.data)),
+    advertise: given.advertise ?? (isReachableHost(given.listen ?? 'localhost') ? undefined : hostname()),
+  };
+}
+
+/** The brokers' inter-broker listeners, because this machine may not reach the host that they advertise to clients. */
+function localBootstrap(nodes: readonly DevNode[]): string {
+  return nodes.flatMap(({ listeners }) => listeners['INTERNAL'] ?? []).join(',');
+}
+
+async function applySeed(
+  { topics, schemas }: Seed,
+  nodes: readonly DevNode[],
+  commandConfig: string | undefined,
+  limits: WaitLimits,
+): Promise<void> {
+  const { bootstrap, registry } = addressesOf(nodes);
+  // In a secured cluster, only services may use the inter-broker listener.
+  const bootstrapServer = commandConfig === undefined ? localBootstrap(nodes) : bootstrap;
+  await createSeedTopics(topics, { bootstrapServer, commandConfig, expectsBrokers: false }, limits);
+  const endpoint = parseEndpoint(registry.split(',')[0] ?? '');
+  if (endpoint !== undefined) await registerSeedSchemas(schemas, endpoint, clientSecurity({ commandConfig }));
 }
 
 /** Loads the code of `--mirror` only if one of its options is given, because the gRPC client would delay every start. */

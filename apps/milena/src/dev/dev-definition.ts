@@ -11,6 +11,8 @@ export function addDev(program: MilenaCommand, { environment }: ProgramContext):
     .command('dev')
     .description('Run a local development cluster')
     .example('Start a cluster with example topics and traffic', 'milena dev --demo')
+    .example('Start with the topics, records and schemas of a file', 'milena dev --seed topics.yaml')
+    .example('Let containers connect', 'milena dev --listen 0.0.0.0 --advertise host.docker.internal')
     .example('Try tiered storage', 'milena dev --tiered')
     .example('Copy the last hour of remote topics', "milena dev --mirror kafka-1:9092 --topics 'orders.*' --since 1h")
     .example('Start three controllers and three brokers', 'milena dev --controllers 3 --brokers 3 --data .milena/three')
@@ -26,6 +28,12 @@ export function addDev(program: MilenaCommand, { environment }: ProgramContext):
     .option('--registries <n>', 'Number of schema registries', countOrNone, 1)
     .option('--data <directory>', 'Data directory; with --secure, the default ends in -secure', DEV_DATA)
     .option('--any-port', 'Listen on free ports instead of the default ports', false)
+    .option('--listen <address>', 'Address on which the listeners for clients listen (default: 127.0.0.1)')
+    .option(
+      '--advertise <host>',
+      "Host that brokers advertise (default: that address, or this machine's name for 0.0.0.0)",
+    )
+    .option('--seed <file>', 'Create the topics, records and schemas of a seed file of milena-kafka')
     .option('--demo', 'Create example topics with traffic and two consumer groups, one of which lags', false)
     .option('--tiered', 'Enable tiered storage, with the subdirectory remote of the data directory as the store', false)
     .option('--mirror <host:port>', 'Mirror the --topics of the cluster with these brokers, through the link dev')
@@ -35,12 +43,20 @@ export function addDev(program: MilenaCommand, { environment }: ProgramContext):
     .addOption(
       new Option('--secure', 'Enable TLS, authentication, ACLs and the audit log on all listeners').conflicts('demo'),
     )
-    .option('--set <key=value>', 'Set a config key on every node; repeatable', repeated, [])
+    .option(
+      '--set <key=value>',
+      'Set a config key on every node, or for a listener on the nodes that have it; repeatable',
+      repeated,
+      [],
+    )
     .option('--json', 'Print one JSON line to stdout when ready instead of the banner, and info logs to stderr', false)
     .action(async (options: DevOptions, command: MilenaCommand) => {
       const { runDev } = await import('./dev-command.js');
       const isApart = options.secure === true && command.getOptionValueSource('data') === 'default';
-      runDev({ ...options, data: resolve(isApart ? `${options.data}-secure` : options.data) }, environment);
+      const seed = await (await import('./load-seed.js')).loadSeed(options.seed);
+      const brokers = (command.getOptionValueSource('brokers') === 'default' && seed.brokers) || options.brokers;
+      const data = resolve(isApart ? `${options.data}-secure` : options.data);
+      runDev({ ...options, brokers, data }, seed, environment);
     });
   program
     .command('demo-traffic', { hidden: true })

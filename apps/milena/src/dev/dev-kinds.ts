@@ -12,6 +12,8 @@ interface DevSettings {
   readonly monitorPort: number;
   /** Name of the gRPC listener, which also serves the health service. */
   readonly grpc: string;
+  /** Names of the listeners for clients, to which `--listen` applies. */
+  readonly clients: readonly string[];
   /** Time after which the service is killed if it has not stopped. Every service exits on its own within 10 s. */
   readonly stopWithinMs: number;
 }
@@ -30,11 +32,46 @@ export interface DevKind extends DevSettings {
 export const MONITOR = 'monitor';
 
 const SETTINGS: Readonly<Record<ProcessRole, DevSettings>> = {
-  controller: { group: 'controllers', firstId: 101, monitorPort: 9405, grpc: 'CONTROLLER', stopWithinMs: 5_000 },
-  broker: { group: 'brokers', firstId: 1, monitorPort: 9404, grpc: 'INTERNAL', stopWithinMs: 11_000 },
-  gateway: { group: 'gateways', firstId: 201, monitorPort: 9406, grpc: 'GRPC', stopWithinMs: 5_000 },
-  zookeeper: { group: 'shims', firstId: 301, monitorPort: 9407, grpc: 'GRPC', stopWithinMs: 5_000 },
-  registry: { group: 'registries', firstId: 401, monitorPort: 9408, grpc: 'GRPC', stopWithinMs: 5_000 },
+  controller: {
+    group: 'controllers',
+    firstId: 101,
+    monitorPort: 9405,
+    grpc: 'CONTROLLER',
+    clients: [],
+    stopWithinMs: 5_000,
+  },
+  broker: {
+    group: 'brokers',
+    firstId: 1,
+    monitorPort: 9404,
+    grpc: 'INTERNAL',
+    clients: ['PLAINTEXT'],
+    stopWithinMs: 11_000,
+  },
+  gateway: {
+    group: 'gateways',
+    firstId: 201,
+    monitorPort: 9406,
+    grpc: 'GRPC',
+    clients: ['GRPC', 'HTTP'],
+    stopWithinMs: 5_000,
+  },
+  zookeeper: {
+    group: 'shims',
+    firstId: 301,
+    monitorPort: 9407,
+    grpc: 'GRPC',
+    clients: ['ZOOKEEPER'],
+    stopWithinMs: 5_000,
+  },
+  registry: {
+    group: 'registries',
+    firstId: 401,
+    monitorPort: 9408,
+    grpc: 'GRPC',
+    clients: ['HTTP'],
+    stopWithinMs: 5_000,
+  },
 };
 
 /** The kinds of services, in the order in which they are listed and started. */

@@ -6,7 +6,7 @@ import { byGroup, DEV_KINDS, type DevKind } from './dev-kinds';
 import type { DevOptions } from './dev-options';
 import { readDevState, writeDevState, type DevNodeState, type DevState } from './dev-state';
 
-/** A dev cluster listens on loopback only. The address is numeric because `localhost` may resolve to IPv4 or IPv6. */
+/** A dev cluster listens on loopback, unless it has `--listen`. The address is numeric because `localhost` may resolve to IPv4 or IPv6. */
 const HOST = '127.0.0.1';
 const PORT_STEP = 100;
 

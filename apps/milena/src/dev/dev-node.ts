@@ -1,12 +1,15 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import { CommandFailure } from '@milena/cli-runtime';
 import { loadConfig, propertiesText, type NodeConfig } from '@milena/config';
 import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
-import { SERVICES, type ProcessRole } from '@milena/model';
+import type { ProcessRole } from '@milena/model';
+import type { Seed } from '@milena/seed';
 import type { SecurityDirectory } from '../commands/security/security-directory';
 import { devNodeDirectory } from './dev-directories';
-import { DEV_KINDS, MONITOR } from './dev-kinds';
+import { DEV_KINDS } from './dev-kinds';
+import { isExposed, nodeListeners } from './dev-listeners';
 import type { DevOptions } from './dev-options';
 import type { DevNodeState, DevState } from './dev-state';
 import { tieredStorageKeys } from './dev-tiered-storage';
@@ -30,31 +33,33 @@ export interface DevNode {
  */
 export function writeNodeConfigs(
   state: DevState,
-  options: DevOptions,
+  options: DevOptions & Pick<Seed, 'config' | 'developmentDefaults'>,
   environment: NodeJS.ProcessEnv,
   secured?: SecurityDirectory,
 ): readonly DevNode[] {
-  const settings = Object.fromEntries(options.set.map(keyAndValue));
+  const settings = { ...options.config, ...Object.fromEntries(options.set.map(keyAndValue)) };
   const servers = state.controllers.map(({ listeners }) => listeners['CONTROLLER'] ?? '').join(',');
   const common = {
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.bootstrap.servers': servers,
-    ...DEVELOPMENT_DEFAULTS,
+    ...(options.developmentDefaults && DEVELOPMENT_DEFAULTS),
+    ...(isExposed(options) && !options.secure && { 'allow.unauthenticated.network.access': 'true' }),
+    ...(options.advertise !== undefined && !isIP(options.advertise) && { 'http.allowed.hosts': options.advertise }),
     ...(options.tiered && tieredStorageKeys(options.data)),
-    ...settings,
   };
   // The registry could otherwise create its topic before all brokers have registered.
   const ofRegistry = { 'schema.registry.topic.replication.factor': `${Math.min(3, state.brokers.length)}` };
   mkdirSync(options.data, { recursive: true });
   return DEV_KINDS.flatMap(({ role, group }) =>
-    state[group].map(({ id, listeners }: DevNodeState) => {
+    state[group].map(({ id, listeners: stored }: DevNodeState) => {
+      const { keys, listeners } = nodeListeners(role, stored, options, settings);
       const dir = devNodeDirectory(options.data, role, id);
       const configFile = `${dir}.properties`;
-      const own = { 'process.roles': role, 'node.id': `${id}`, ...listenerKeys(role, listeners), 'log.dirs': dir };
+      const own = { 'process.roles': role, 'node.id': `${id}`, 'log.dirs': dir };
       const security = secured?.serverKeys({ name: `${role}-${id}`, clients: 'PLAINTEXT' });
       writeFileSync(
         configFile,
-        `# Written by milena dev at each start.\n${propertiesText({ ...own, ...(role === 'registry' && ofRegistry), ...security, ...common })}`,
+        `# Written by milena dev at each start.\n${propertiesText({ ...own, ...(role === 'registry' && ofRegistry), ...security, ...common, ...keys })}`,
       );
       const loaded = loadConfig({ file: configFile, environment, hostname: hostname() });
       if (!loaded.ok) throw new CommandFailure(2, loaded.problems.join('\n'));
@@ -63,16 +68,6 @@ export function writeNodeConfigs(
       return { role, id, dir, configFile, listeners, config: loaded.config };
     }),
   );
-}
-
-/** Returns the listener config keys of a node. */
-function listenerKeys(role: ProcessRole, listeners: Readonly<Record<string, string>>): Record<string, string> {
-  const { [MONITOR]: monitor, ...others } = listeners;
-  const items = Object.entries(others).map(([name, endpoint]) => `${name}://${endpoint}`);
-  return {
-    [SERVICES[role].listenersKey]: items.join(','),
-    ...(monitor === undefined ? {} : { 'monitor.listeners': `HTTP://${monitor}` }),
-  };
 }
 
 function keyAndValue(text: string): readonly [string, string] {

@@ -1,9 +1,10 @@
 import type { DevGroup } from './dev-kinds';
+import type { DevHosts } from './dev-listeners';
 
 /** The name of the link that `milena dev --mirror` creates. */
 export const DEV_LINK = 'dev';
 
-export interface DevOptions extends Readonly<Record<DevGroup, number>> {
+export interface DevOptions extends Readonly<Record<DevGroup, number>>, DevHosts {
   /** Absolute path of the data directory. */
   readonly data: string;
   readonly anyPort: boolean;
@@ -20,6 +21,8 @@ export interface DevOptions extends Readonly<Record<DevGroup, number>> {
   readonly since?: number;
   /** Path of the client properties for the cluster of `mirror`. */
   readonly sourceConfig?: string;
+  /** Path of a seed file of `milena-kafka`. */
+  readonly seed?: string;
   /** Config overrides for every node, as `key=value`. */
   readonly set: readonly string[];
 }

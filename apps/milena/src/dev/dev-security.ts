@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommandFailure } from '@milena/cli-runtime';
+import { isReachableHost } from '@milena/config';
 import { LOOPBACK_HOSTS, SecurityDirectory } from '../commands/security/security-directory';
 import { devNodeDirectory } from './dev-directories';
 import { DEV_KINDS } from './dev-kinds';
@@ -13,7 +14,7 @@ import type { DevState } from './dev-state';
  */
 export async function secureCluster(
   state: DevState,
-  { secure, data }: DevOptions,
+  { secure, data, listen, advertise }: DevOptions,
 ): Promise<SecurityDirectory | undefined> {
   if (secure !== true) return undefined;
   const dir = new SecurityDirectory(join(data, 'security'));
@@ -25,8 +26,10 @@ export async function secureCluster(
       );
     await dir.make();
   }
+  const others = [listen ?? '', advertise ?? ''].filter(isReachableHost);
+  const hosts = [...new Set([...LOOPBACK_HOSTS, ...others])];
   const issued = DEV_KINDS.flatMap(({ role, group }) =>
-    state[group].map(({ id }) => dir.issue(`${role}-${id}`, { roles: [role], hosts: LOOPBACK_HOSTS })),
+    state[group].map(({ id }) => dir.issue(`${role}-${id}`, { roles: [role], hosts })),
   );
   await Promise.all(issued);
   return dir;

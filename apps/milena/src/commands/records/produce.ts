@@ -6,13 +6,11 @@ import { partitionOfKey, type Compression, type NewRecord, type RecordHeader } f
 import { createLineEncoder, type EncoderOptions } from './line-encoder';
 import { partitionCount } from './partition-count';
 import { readLines } from './read-lines';
-import { splitBySize } from './split-by-size';
+import { recordBytes, splitBySize } from './split-by-size';
 
 const ACKS = { '0': 0, '1': 1, all: -1 } as const;
 /** Well below the default `max.message.bytes`. A larger record is a batch of its own. */
 const BATCH_BYTES_MAX = 64 * 1024;
-/** An upper bound for the lengths, deltas and attributes of a record or a header. */
-const OVERHEAD_BYTES = 16;
 
 export interface ProduceOptions extends ClusterOptions, EncoderOptions {
   /** Headers to add to every record, as `name:value`. */
@@ -91,12 +89,6 @@ function nextAvailable(previous: number, count: number, hasLeader: (partition: n
   for (let step = 1; step <= count; step += 1)
     if (hasLeader((previous + step) % count)) return (previous + step) % count;
   return (previous + 1) % count;
-}
-
-function recordBytes({ key, value, headers = [] }: NewRecord): number {
-  let bytes = OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
-  for (const header of headers) bytes += OVERHEAD_BYTES + Buffer.byteLength(header.key) + (header.value?.length ?? 0);
-  return bytes;
 }
 
 /** Adds an acknowledged batch to the row of its partition. `baseOffset` is -1 with acks=0. */

@@ -1,0 +1,14 @@
+import { CommandFailure } from '@milena/cli-runtime';
+import { parseSeed, readSeedFile, type Seed } from '@milena/seed';
+import { printWarnings } from '../commands/print-warnings';
+
+/** Reads a seed file of `milena-kafka`; without a path, the seed is empty. Throws a CommandFailure if it is invalid. */
+export async function loadSeed(path: string | undefined): Promise<Seed> {
+  try {
+    const seed = parseSeed(path === undefined ? {} : await readSeedFile(path));
+    printWarnings(seed.packageOptions.map((name) => `${path}: the option ${name} applies only to milena-kafka`));
+    return seed;
+  } catch (cause) {
+    throw new CommandFailure(2, `seed file ${path}: ${(cause as Error).message}`, { cause });
+  }
+}
