@@ -27,6 +27,7 @@ import { addTransaction } from './commands/transaction/transaction-definitions';
 import { addUser } from './commands/user/user-definitions';
 import { addZnode } from './commands/znode/znode-definitions';
 import { addCompletion } from './completion/completion-definition';
+import { addContainer } from './container/container-definition';
 import { addDev } from './dev/dev-definition';
 
 /** Defines the CLI. Each command imports its implementation when it runs, which keeps startup fast. */
@@ -47,6 +48,7 @@ export function createProgram(context: ProgramContext): MilenaCommand {
     .configureOutput({ outputError: (text, write) => write(usageLine(text)) })
     .exitOverride();
   addDev(program, context);
+  addContainer(program, context);
   addRecords(program);
   addTopic(program);
   addGroup(program);

@@ -151,7 +151,7 @@ export const failingDisk = () => join(cached('failing-disk', ...fingerprint('fai
 export const recordClient = () => join(cached('record-client', readFileSync(clientSource, 'utf8')), 'record-client');
 
 const basePackages = {
-  minimal: 'libatomic1,tini',
+  minimal: 'libatomic1,tini,netcat-openbsd',
   systemd: 'libatomic1,tini,systemd,dbus,openssh-server,procps',
 };
 const baseImageOptions = (variant) => ['--variant=apt', `--include=${basePackages[variant]}`, 'bookworm'];

@@ -6,7 +6,7 @@ import { nodeDisk } from '@milena/platform-node';
 import { metadataDir, readBootstrapCheckpoint, readMetaProperties } from '@milena/raft-driver';
 import { capturing, commandOutcome } from '../../../test/command-outcome';
 import { dumpMetadata } from '../metadata/metadata-dump';
-import { formatStorageCommand, type FormatOptions } from './storage';
+import { formatStorageCommand, type FormatCommandOptions } from './storage';
 import { storageInfo } from './storage-info';
 
 const CLUSTER = '5L6g3nShT-eMCtK--X86sw';
@@ -39,7 +39,7 @@ describe('storage format', () => {
     return config;
   }
 
-  const format = (config: string, options: Partial<FormatOptions> = {}) =>
+  const format = (config: string, options: Partial<FormatCommandOptions> = {}) =>
     commandOutcome(() =>
       formatStorageCommand({ config, clusterId: CLUSTER, set: [], feature: [], output: 'json', ...options }, {}),
     );

@@ -16,10 +16,7 @@ import { loadNodeConfig } from '../load-node-config';
 import { storagePlatform } from './storage-platform';
 
 export interface FormatOptions {
-  /** Path of a properties file. */
-  readonly config?: string;
   readonly clusterId: string;
-  readonly set: readonly string[];
   readonly standalone?: true;
   /** False for --no-initial-controllers. */
   readonly initialControllers?: string | false;
@@ -27,13 +24,35 @@ export interface FormatOptions {
   readonly feature: readonly string[];
   readonly addScram?: readonly string[];
   readonly releaseVersion?: string;
-  readonly ignoreFormatted?: true;
+  readonly ignoreFormatted?: true | undefined;
+}
+
+export interface FormatCommandOptions extends FormatOptions {
+  /** Path of a properties file. */
+  readonly config?: string;
+  readonly set: readonly string[];
   readonly output: OutputFormat;
 }
 
 /** `milena storage format`: formats the log directories of one node. */
-export async function formatStorageCommand(options: FormatOptions, environment: NodeJS.ProcessEnv): Promise<void> {
+export async function formatStorageCommand(
+  options: FormatCommandOptions,
+  environment: NodeJS.ProcessEnv,
+): Promise<void> {
   const { config } = loadNodeConfig(options.config, environment, options.set);
+  const formatted = await formatNode(config, options);
+  const rows = formatted.map(({ logDir, properties, written }) => ({ logDirectory: logDir, written, ...properties }));
+  await printRows(options.output, rows, [
+    { heading: 'PATH', cell: ({ logDirectory }) => logDirectory },
+    { heading: 'NODE', cell: ({ nodeId }) => nodeId },
+    { heading: 'CLUSTER', cell: ({ clusterId }) => clusterId },
+    { heading: 'DIRECTORY', cell: ({ directoryId }) => directoryId },
+    { heading: 'FORMATTED', cell: ({ written }) => (written ? 'now' : 'before') },
+  ]);
+}
+
+/** Formats the log directories of a node. Throws a CommandFailure. */
+export async function formatNode(config: NodeConfig, options: FormatOptions) {
   if (config.isDiskless) {
     throw new CommandFailure(
       2,
@@ -63,7 +82,7 @@ export async function formatStorageCommand(options: FormatOptions, environment: 
       `warning: --add-scram, --feature and --release-version have no effect on node ${config.nodeId}, because it is not an initial controller of a new quorum\n`,
     );
   }
-  const formatted = await formatStorage({
+  return formatStorage({
     platform: storagePlatform(),
     logDirs: [...new Set([config.metadataDir, ...config.dataDirs])],
     metadataLogDir: config.metadataDir,
@@ -76,14 +95,6 @@ export async function formatStorageCommand(options: FormatOptions, environment: 
     if (!(cause instanceof UnusableLogDirectory)) throw cause;
     throw new CommandFailure(1, cause.message, { cause });
   });
-  const rows = formatted.map(({ logDir, properties, written }) => ({ logDirectory: logDir, written, ...properties }));
-  await printRows(options.output, rows, [
-    { heading: 'PATH', cell: ({ logDirectory }) => logDirectory },
-    { heading: 'NODE', cell: ({ nodeId }) => nodeId },
-    { heading: 'CLUSTER', cell: ({ clusterId }) => clusterId },
-    { heading: 'DIRECTORY', cell: ({ directoryId }) => directoryId },
-    { heading: 'FORMATTED', cell: ({ written }) => (written ? 'now' : 'before') },
-  ]);
 }
 
 /** `milena storage random-uuid`. */

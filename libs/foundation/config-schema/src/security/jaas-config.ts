@@ -62,6 +62,33 @@ export function parseJaasConfig(text: string): Result<JaasLoginModule> {
   return success({ name, options });
 }
 
+/**
+ * Splits a JAAS configuration file, `Name { <login module>; ... }; ...`, into the texts of the login modules of each
+ * entry, which are valid values of `sasl.jaas.config`. The INVALID_CONFIG message never quotes a password.
+ */
+export function parseJaasFile(text: string): Result<ReadonlyMap<string, readonly string[]>> {
+  const tokens = tokenize(text);
+  const entries = new Map<string, readonly string[]>();
+  for (let index = 0; index < tokens.length;) {
+    const name = tokens[index]?.text;
+    const end = tokens.findIndex(({ symbol }, at) => at > index && symbol === '}');
+    if (name === undefined || tokens[index + 1]?.symbol !== '{' || tokens[end + 1]?.symbol !== ';')
+      return failure('INVALID_CONFIG', `expected Name { ... }; at character ${(tokens[index]?.at ?? 0) + 1}`);
+    const modules: string[] = [];
+    for (index += 2; index < end;) {
+      const last = tokens.findIndex(({ symbol }, at) => at >= index && (symbol === ';' || at === end));
+      const module = text.slice(tokens[index]?.at, (tokens[last]?.at ?? 0) + 1);
+      const parsed = parseJaasConfig(module);
+      if (!parsed.ok) return failure('INVALID_CONFIG', `a login module of ${name} ${parsed.error.message}`);
+      modules.push(module);
+      index = last + 1;
+    }
+    entries.set(name, modules);
+    index = end + 2;
+  }
+  return success(entries);
+}
+
 /** The login module of a `sasl.jaas.config` that `parseValue` has accepted; undefined if the key is empty or not set. */
 export function jaasLoginModule(text: string | undefined): JaasLoginModule | undefined {
   if (!text) return undefined;

@@ -1,0 +1,79 @@
+import { accessSync, constants, mkdirSync } from 'node:fs';
+import { CommandFailure } from '@milena/cli-runtime';
+import type { NodeConfig } from '@milena/config';
+import { readMetaProperties } from '@milena/raft-driver';
+import { parseTopicList, type Seed } from '@milena/seed';
+import { loadNodeConfig } from '../commands/load-node-config';
+import { printWarnings } from '../commands/print-warnings';
+import { formatNode, type FormatOptions } from '../commands/storage/storage';
+import { storagePlatform } from '../commands/storage/storage-platform';
+import { loadSeed } from '../dev/load-seed';
+import { containerConfig, type ContainerConfig } from './container-config';
+import { containerMachine } from './container-machine';
+
+const SEED_FILE = '/etc/milena/seed.yaml';
+/** The same in all containers, so that the nodes of a Compose file without CLUSTER_ID form one cluster. */
+const DEFAULT_CLUSTER_ID = 'milena-default-cluster';
+
+/** The node of the development image, before it starts. */
+export interface PreparedContainer extends Omit<ContainerConfig, 'file' | 'overrides'> {
+  readonly config: NodeConfig;
+  readonly seed: Seed;
+}
+
+/** Loads the configuration and the seed of the container's node. Throws a CommandFailure if either is invalid. */
+export async function prepareContainer(variables: NodeJS.ProcessEnv): Promise<PreparedContainer> {
+  const machine = containerMachine();
+  const inFile = await loadSeed(machine.readFile(SEED_FILE) === undefined ? undefined : SEED_FILE);
+  if ((inFile.brokers ?? 1) > 1) printWarnings([`${SEED_FILE}: the option brokers has no effect; a container has one`]);
+  const listed = listedTopics(variables).filter(({ name }) => !inFile.topics.some((topic) => topic.name === name));
+  const seed = { ...inFile, topics: [...inFile.topics, ...listed] };
+  const container = containerConfig(variables, seed, machine);
+  const { config, warnings } = loadNodeConfig(container.file, container.environment, container.overrides);
+  if (config.brokerCount !== 1)
+    throw new CommandFailure(2, 'the development image does not support broker.count; run a container for each broker');
+  return { ...container, config, seed, warnings: [...container.warnings, ...warnings] };
+}
+
+function listedTopics(variables: NodeJS.ProcessEnv): Seed['topics'] {
+  try {
+    return parseTopicList(variables['KAFKA_CREATE_TOPICS'] ?? '');
+  } catch (cause) {
+    throw new CommandFailure(2, `KAFKA_CREATE_TOPICS: ${(cause as Error).message}`, { cause });
+  }
+}
+
+/** Formats the log directories that are not formatted. `options` are those of `kafka-storage format`. */
+export async function formatContainer(
+  { config, scramUsers }: Pick<PreparedContainer, 'config' | 'scramUsers'>,
+  variables: NodeJS.ProcessEnv,
+  options: Partial<FormatOptions> = {},
+): Promise<void> {
+  for (const directory of [config.metadataDir, ...config.dataDirs]) checkWritable(directory);
+  if (config.zookeeper !== undefined || config.quorum.autoFormat) return;
+  const stored = readMetaProperties(storagePlatform().disk, config.metadataDir)?.clusterId;
+  const { voters, bootstrap } = config.quorum;
+  const initialControllers = variables['KAFKA_INITIAL_CONTROLLERS'] || undefined;
+  const isDynamic = config.roles.controller && voters.length === 0;
+  await formatNode(config, {
+    clusterId: variables['CLUSTER_ID'] || variables['KAFKA_KRAFT_CLUSTER_ID'] || (stored ?? DEFAULT_CLUSTER_ID),
+    feature: [],
+    ignoreFormatted: true,
+    ...(isDynamic && initialControllers !== undefined && { initialControllers }),
+    ...(isDynamic && initialControllers === undefined && bootstrap.length === 1 && { standalone: true }),
+    ...options,
+    addScram: [...(config.roles.controller ? scramUsers : []), ...(options.addScram ?? [])],
+  });
+}
+
+function checkWritable(directory: string): void {
+  try {
+    mkdirSync(directory, { recursive: true });
+    accessSync(directory, constants.W_OK);
+  } catch (cause) {
+    const problem = `user ${process.getuid?.()} cannot write to the log directory ${directory}`;
+    throw new CommandFailure(2, `${problem}; change the owner of the mounted directory, or use a named volume`, {
+      cause,
+    });
+  }
+}
