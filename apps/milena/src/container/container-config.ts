@@ -3,6 +3,7 @@ import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
 import { parseEndpoint, SERVICES } from '@milena/model';
 import type { Seed } from '@milena/seed';
 import { listenerItems, listenersText } from '../dev/dev-listeners';
+import { internalTopicKeys } from '../dev/internal-topic-keys';
 import type { ContainerMachine } from './container-machine';
 import { containerSasl, type ContainerSasl } from './container-sasl';
 
@@ -56,6 +57,7 @@ export function containerConfig(variables: Environment, seed: Seed, machine: Con
     'admin.listeners': 'GRPC://:9644,HTTP://:8080',
     'schema.registry.listeners': 'HTTP://:8081,GRPC://localhost:9645',
     ...(!given.has('log.dir') && { 'log.dirs': dataDirectory(machine) }),
+    ...(isStandalone && internalTopicKeys(1)),
     ...(isStandalone && seed.developmentDefaults && DEVELOPMENT_DEFAULTS),
   };
   const node = { ...clientListenerKeys(given, isStandalone, machine) };

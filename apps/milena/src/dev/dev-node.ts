@@ -13,6 +13,7 @@ import { isExposed, nodeListeners } from './dev-listeners';
 import type { DevOptions } from './dev-options';
 import type { DevNodeState, DevState } from './dev-state';
 import { tieredStorageKeys } from './dev-tiered-storage';
+import { internalTopicKeys } from './internal-topic-keys';
 
 /** One service of a dev cluster, after its configuration file has been written. */
 export interface DevNode {
@@ -42,13 +43,12 @@ export function writeNodeConfigs(
   const common = {
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.bootstrap.servers': servers,
+    ...internalTopicKeys(state.brokers.length),
     ...(options.developmentDefaults && DEVELOPMENT_DEFAULTS),
     ...(isExposed(options) && !options.secure && { 'allow.unauthenticated.network.access': 'true' }),
     ...(options.advertise !== undefined && !isIP(options.advertise) && { 'http.allowed.hosts': options.advertise }),
     ...(options.tiered && tieredStorageKeys(options.data)),
   };
-  // The registry could otherwise create its topic before all brokers have registered.
-  const ofRegistry = { 'schema.registry.topic.replication.factor': `${Math.min(3, state.brokers.length)}` };
   mkdirSync(options.data, { recursive: true });
   return DEV_KINDS.flatMap(({ role, group }) =>
     state[group].map(({ id, listeners: stored }: DevNodeState) => {
@@ -59,7 +59,7 @@ export function writeNodeConfigs(
       const security = secured?.serverKeys({ name: `${role}-${id}`, clients: 'PLAINTEXT' });
       writeFileSync(
         configFile,
-        `# Written by milena dev at each start.\n${propertiesText({ ...own, ...(role === 'registry' && ofRegistry), ...security, ...common, ...keys })}`,
+        `# Written by milena dev at each start.\n${propertiesText({ ...own, ...security, ...common, ...keys })}`,
       );
       const loaded = loadConfig({ file: configFile, environment, hostname: hostname() });
       if (!loaded.ok) throw new CommandFailure(2, loaded.problems.join('\n'));

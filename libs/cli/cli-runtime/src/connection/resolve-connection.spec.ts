@@ -105,6 +105,12 @@ describe('resolveConnection', () => {
     (variables) => expect(() => resolve({}, variables, 'gateways')).toThrow(/names only brokers; set .*--admin-server/),
   );
 
+  it.each(['127.0.0.1:9092', 'localhost:9092'])('uses the local gateway if the variable names %s', (address) =>
+    expect(resolve({}, { MILENA_BOOTSTRAP_SERVER: address }, 'gateways')).toMatchObject({
+      bootstrap: '127.0.0.1:9644',
+    }),
+  );
+
   it('names an invalid key of a profile, but not its secret', () => {
     expect(() => resolve({ profile: 'misspelt' })).toThrow(/misspelt.properties:3: sasl.jaas.config/);
     expect(() => resolve({ profile: 'misspelt' })).not.toThrow(/hunter2/);
