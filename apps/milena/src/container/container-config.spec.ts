@@ -88,7 +88,7 @@ describe('SASL in the development image', () => {
     expect({ first: usersOf('SASL_PLAINTEXT'), other: usersOf('OTHER'), login, warnings }).toEqual({
       first: { a: 'b' },
       other: { c: 'd' },
-      login: plain('username=a password=b user_a=b'),
+      login: { mechanism: 'PLAIN', module: plain('username=a password=b user_a=b') },
       warnings: [expect.stringContaining('CONTROLLER runs without SASL')],
     });
   });

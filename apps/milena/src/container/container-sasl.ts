@@ -7,6 +7,7 @@ import type { ContainerMachine } from './container-machine';
 type Environment = Readonly<Record<string, string | undefined>>;
 
 const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
+const OF_REGISTRY = 'schema.registry.kafka.sasl';
 const PROTOCOL_MAP = 'listener.security.protocol.map';
 
 /** The SASL settings that other images take from a JAAS file or from variables of their own. */
@@ -14,8 +15,8 @@ export interface ContainerSasl {
   readonly keys: Readonly<Record<string, string>>;
   /** The users of a new cluster, as values of `storage format --add-scram`. */
   readonly scramUsers: readonly string[];
-  /** The login module with which the broker is a client of its own cluster. */
-  readonly login: string | undefined;
+  /** The mechanism and the login module with which the broker is a client of its own cluster. */
+  readonly login: { readonly mechanism: string; readonly module: string } | undefined;
   readonly warnings: readonly string[];
 }
 
@@ -55,8 +56,20 @@ export function containerSasl(
   const scramUsers = users.flatMap(([name, password]) =>
     SCRAM_MECHANISMS.map((mechanism) => `${mechanism}=[name="${name}",password="${password}"]`),
   );
-  const login = fallback.find((text) => jaasLoginModule(text)?.options.has('username'));
+  const login = brokerLogin(given, fallback);
+  if (login !== undefined && !given.has(`${OF_REGISTRY}.jaas.config`))
+    Object.assign(keys, {
+      [`${OF_REGISTRY}.mechanism`]: login.mechanism,
+      [`${OF_REGISTRY}.jaas.config`]: login.module,
+    });
   return { keys, scramUsers, login, warnings };
+}
+
+function brokerLogin(given: ReadonlyMap<string, string>, modules: readonly string[]): ContainerSasl['login'] {
+  const named = given.get('sasl.mechanism.inter.broker.protocol') ?? given.get('sasl.enabled.mechanisms') ?? 'PLAIN';
+  const mechanism = ['PLAIN', ...SCRAM_MECHANISMS].find((each) => named.includes(each));
+  const module = modules.find((text) => jaasLoginModule(text)?.options.has('username'));
+  return mechanism === undefined || module === undefined ? undefined : { mechanism, module };
 }
 
 function jaasEntries(variables: Environment, machine: ContainerMachine): ReadonlyMap<string, readonly string[]> {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { identifyBroker } from '@milena/broker-process';
 import { CommandFailure } from '@milena/cli-runtime';
-import { propertiesText, type NodeConfig } from '@milena/config';
+import { propertiesText } from '@milena/config';
 import { endpointText } from '@milena/model';
 import { sizeThreadPoolForBroker } from '@milena/platform-node';
 import { runConfiguredService, type ServiceParts } from '@milena/service-process';
@@ -76,15 +76,13 @@ function seedTarget({ config, login, isStandalone }: PreparedContainer): SeedTar
     const needed = 'a broker with a PLAINTEXT listener, or with SASL_PLAINTEXT and a username in its JAAS file';
     throw new CommandFailure(2, `creating topics at startup needs ${needed}`);
   }
-  const commandConfig = usable.securityProtocol === 'PLAINTEXT' ? undefined : loginFile(config, usable.name, login);
+  const commandConfig = usable.securityProtocol === 'PLAINTEXT' ? undefined : login && loginFile(login);
   return { bootstrapServer: endpointText(locally(usable.bind)), commandConfig, expectsBrokers: !isStandalone };
 }
 
-function loginFile({ security }: NodeConfig, listener: string, login = ''): string {
-  const mechanisms = security(listener).keys().list('sasl.enabled.mechanisms');
-  const mechanism = mechanisms.find((each) => each.startsWith(login.includes('ScramLoginModule') ? 'SCRAM' : 'PLAIN'));
-  const keys = { 'security.protocol': 'SASL_PLAINTEXT', 'sasl.mechanism': mechanism ?? mechanisms[0] ?? '' };
+function loginFile({ mechanism, module }: NonNullable<PreparedContainer['login']>): string {
   const path = join(mkdtempSync(join(tmpdir(), 'milena-')), 'client.properties');
-  writeFileSync(path, propertiesText({ ...keys, 'sasl.jaas.config': login }));
+  const keys = { 'security.protocol': 'SASL_PLAINTEXT', 'sasl.mechanism': mechanism, 'sasl.jaas.config': module };
+  writeFileSync(path, propertiesText(keys));
   return path;
 }
