@@ -224,6 +224,19 @@ describe('retention of a tiered partition', () => {
     expect(JSON.stringify(brokers.broker(1).logger)).toContain('the metadata log has no remote log');
   });
 
+  it('keeps its log start offset if a quorum recovery has lost that tiering was enabled again', async () => {
+    const brokers = await withUpload(NO_LOCAL_RETENTION);
+    await brokers.configure('remote.storage.enable', 'false');
+    await brokers.commitEmpty(0);
+    expect([brokers.offsets(1), brokers.offsets(2)]).toEqual([
+      [0, 3, 4],
+      [0, 3, 4],
+    ]);
+    expect(JSON.stringify(brokers.broker(1).logger)).toContain('the metadata log has no remote log');
+    await brokers.configure('remote.storage.enable', 'true');
+    expect(replicaOn(brokers, 1).tiering.hasGap).toBe(true);
+  });
+
   it('deletes nothing on a broker without tiered storage, which reports that', async () => {
     const brokers = await withUpload(NO_LOCAL_RETENTION);
     brokers.kill(2);

@@ -163,8 +163,9 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     if (role.kind === 'offline' || this.#isClosed) return;
     if (remoteLog === undefined && !log.isTiered) return;
     const { logStartOffset, localLogStartOffset } = log;
-    // Only the deletion of a topic removes its remote log, so the metadata log has lost commits. The log start must stay.
-    if (this.committed === undefined && logStartOffset < localLogStartOffset) return this.#warnOfLostCommits();
+    // No commit has dropped the records before the local ones, so the metadata log has lost some. The log start must stay.
+    const droppedEnd = maxOffset(logStartOffset, this.committed?.endOffset ?? ZERO_OFFSET);
+    if (remoteLog === undefined && droppedEnd < localLogStartOffset) return this.#warnOfLostCommits();
     if (remoteLog === undefined && replica.settings.tiering !== undefined) return;
     const applied = replica.onLog(() =>
       remoteLog === undefined ? success(log.tiering.disable()) : this.#adopt(remoteLog),
