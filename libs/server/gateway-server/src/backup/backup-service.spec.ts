@@ -1,7 +1,7 @@
 import { create, toBinary } from '@bufbuild/protobuf';
 import { brokerBackupRpcs, type Plain } from '@milena/cluster-protocol';
 import { OFFSETS_TOPIC, type MetadataRecord } from '@milena/metadata';
-import { failure, success } from '@milena/model';
+import { emptyRemoteLog, failure, offset, success } from '@milena/model';
 import { RestoreClusterResponseSchema } from '@milena/proto/admin/backup';
 import type { BackupStatus } from '@milena/proto/broker/broker_backup';
 import { broker, GatewayFixture, served, testUuid, topic, type ServedRpc } from '../testing/gateway-fixture';
@@ -92,11 +92,12 @@ describe('BackupService', () => {
 });
 
 describe('ResumeRetention', () => {
-  async function paused(offsetCount: number) {
+  async function paused(offsetCount: number, records: readonly MetadataRecord[] = []) {
     const claim = { storageId: testUuid(7), generation: 1, ownerTag: '', heartbeat: '', previousHeartbeat: '' };
     const fixture = await GatewayFixture.with([
       { ...broker(1), hasRemoteStorage: true } as MetadataRecord,
       { type: 'RemoteStorageRecord', ...claim, isRetentionPaused: true },
+      ...records,
     ]);
     const state = { isResumed: false };
     const resume = served(brokerBackupRpcs.resumeRetention, ({ validateOnly }) => {
@@ -116,6 +117,18 @@ describe('ResumeRetention', () => {
       current: true,
       expired: false,
     });
+  });
+
+  it('fails, also in a dry run, while a tiered partition has no leader, unless the deletion is confirmed', async () => {
+    const { state, call } = await paused(0, [
+      ...topic('orders', 1, [-1]),
+      { type: 'RemoteLogRecord', topicId: testUuid(1), partitionId: 0, ...emptyRemoteLog(1, offset(0)) },
+    ]);
+    expect((await call({ validateOnly: true })).failure?.message).toContain('has no leader');
+    expect((await call()).failure?.message).toContain('has no leader');
+    expect(state.isResumed).toBe(false);
+    await call({ deleteExpired: true });
+    expect(state.isResumed).toBe(true);
   });
 
   it('reports the expired records in a dry run, and deletes them once that is confirmed', async () => {

@@ -63,16 +63,16 @@ export async function resumeRetention(
   }
   const topics = [...counts.keys()].sort();
   const expired = topics.map((name) => ({ topic: topicName(name), offsetCount: BigInt(counts.get(name) ?? 0) }));
+  const isOffline = [...image.remoteLogs()].some(
+    ({ topicId, partition }) => image.partition(topicId, partition)?.leader === NO_NODE,
+  );
+  if (isOffline && (validateOnly || !deleteExpired))
+    return failure(
+      'LEADER_NOT_AVAILABLE',
+      'A tiered partition has no leader, so what retention would delete is unknown.',
+    );
   if (validateOnly) return success({ wasPaused: true, expired });
   if (!deleteExpired) {
-    const offline = [...image.remoteLogs()].some(
-      ({ topicId, partition }) => image.partition(topicId, partition)?.leader === NO_NODE,
-    );
-    if (offline)
-      return failure(
-        'LEADER_NOT_AVAILABLE',
-        'A tiered partition has no leader, so what retention would delete is unknown.',
-      );
     const total = [...counts.values()].reduce((sum, count) => sum + count, 0);
     const message = `Retention would at once delete at least ${total} offsets of ${named('topic', topics)}. Raise their retention first, or confirm the deletion with --delete-expired.`;
     if (total > 0) return failure('POLICY_VIOLATION', message);
