@@ -17,7 +17,7 @@ import type { ScannedBatch } from '../segments/batch-scan';
 import { moveLogStart } from '../segments/delete-segments';
 import type { LogSegment } from '../segments/log-segment';
 import { deleteUploadedSegments, type LocalRetention } from './delete-uploaded-segments';
-import { endRestart, restartLog, startAtBase, type LogBase } from './restart-log';
+import { endRestart, restartLog, startAtBase, type LogRestart } from './restart-log';
 import { findUploadSource, type UploadSource } from './upload-source';
 
 /** The local records from an offset on. */
@@ -167,7 +167,7 @@ export class LogTiering {
    * Replaces the log at once with an empty one that continues the remote log, and resolves when that is durable. After
    * a crash before then, the log is empty at offset 0.
    */
-  restartAt(base: LogBase): Promise<void> {
+  restartAt(base: LogRestart): Promise<void> {
     return restartLog(this.log, base, this.isOpen);
   }
 

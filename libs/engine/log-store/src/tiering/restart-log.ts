@@ -2,11 +2,12 @@ import { ZERO_OFFSET, type Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import type { EpochEntry, ProducerEntry } from '@milena/replication';
 import { LogStartMarker } from '../checkpoints/log-start-marker';
+import { quarantine } from '../segments/quarantine';
 import { parseSegmentFileName } from '../segments/segment-files';
 import { LEADER_EPOCH_FILE } from '../log-flusher';
 import type { LogState } from '../log-state';
 import { createPartitionDirectory } from '../roll-log';
-import { truncateFullyAndStartAt } from '../truncate-log';
+import { failLogOnError, truncateFullyAndStartAt } from '../truncate-log';
 
 /** The empty file that is in a partition directory from the first step of a restart until all of it is durable. */
 const RESTARTING_FILE = 'restarting';
@@ -19,6 +20,12 @@ export interface LogBase {
   readonly epochs: readonly EpochEntry[];
   /** The producer state after the last record below `offset`. */
   readonly producers: readonly ProducerEntry[];
+}
+
+/** How to restart a log. */
+export interface LogRestart extends LogBase {
+  /** Whether the former segments stay as `.quarantined` files. By default they are deleted. */
+  readonly quarantinesSegments?: boolean;
 }
 
 /** Replaces a tiered log with an empty one at `base.offset`. The next flush makes that durable. Throws DiskError. */
@@ -34,12 +41,14 @@ export function startAtBase(log: LogState, { logStartOffset, offset, epochs, pro
 }
 
 /** Implements `LogTiering.restartAt`. */
-export async function restartLog(log: LogState, base: LogBase, isOpen: () => boolean): Promise<void> {
+export async function restartLog(log: LogState, base: LogRestart, isOpen: () => boolean): Promise<void> {
   const { disk, dir } = log.options;
   if (log.segments.isEmpty) createPartitionDirectory(log);
   log.startMarker.set(log.logStartOffset);
   disk.open(`${dir}/${RESTARTING_FILE}`, { create: true }).close();
   log.isRestarting = true;
+  if (base.quarantinesSegments === true)
+    for (const segment of log.segments.all) failLogOnError(log, () => quarantine(log.options, segment, 'entire-file'));
   startAtBase(log, base);
   await log.flusher.flush();
   if (isOpen()) endRestart(log);

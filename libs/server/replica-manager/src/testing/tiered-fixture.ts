@@ -18,9 +18,10 @@ class ScriptedRemoteLogs implements RemoteLogs<Partition> {
   /** How the brokers that start from now on read remote records. */
   reads: RemoteReads | undefined;
   isDown = false;
+  hasLostSegments = false;
   dueCount = 0;
 
-  readonly hasSegments = () => Promise.resolve(true);
+  readonly hasSegments = () => Promise.resolve(!this.hasLostSegments);
 
   restartPoint(_partition: Partition, { endOffset }: RemoteLogState, from: number) {
     if (this.isDown) return Promise.resolve(failure('KAFKA_STORAGE_ERROR', 'the store is down'));

@@ -361,6 +361,29 @@ describe('after an unclean election', () => {
     expect(replicaOn(brokers, 2).log.epochAt(offset(2))).toBe(brokers.remoteLog?.lastEpoch);
   });
 
+  it.each([
+    ['leader', true],
+    ['leader', false],
+    ['follower', true],
+    ['follower', false],
+  ])('a %s that restarts quarantines its segments if the store has lost some: %s', async (role, isLost) => {
+    const brokers = await setUp(NO_LOCAL_RETENTION);
+    await brokers.write('a');
+    brokers.kill(2);
+    await brokers.elect(1);
+    await brokers.write('b', 'c');
+    brokers.roll(1);
+    await brokers.write('d');
+    await brokers.upload();
+    brokers.store.hasLostSegments = isLost;
+    if (role === 'leader') brokers.kill(1);
+    await brokers.start(2);
+    await brokers.elect(role === 'leader' ? 2 : 1);
+    expect(brokers.offsets(2).slice(0, 2)).toEqual([0, 3]);
+    const names = brokers.disk(2).list(replicaOn(brokers, 2).log.dir);
+    expect(names.filter((name) => name.endsWith('.quarantined'))).toHaveLength(isLost ? 1 : 0);
+  });
+
   it('KAFKA-15241: a leader that has diverged from the remote log deletes nothing locally, and restarts', async () => {
     const brokers = await setUp(NO_LOCAL_RETENTION);
     await brokers.write('a');

@@ -6,6 +6,8 @@ import {
   failure,
   hasRemoteRecords,
   invariant,
+  maxOffset,
+  minOffset,
   success,
   type RemoteLogState,
   type Result,
@@ -149,13 +151,14 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     const downloaded = await this.#download(remote);
     if (!downloaded.ok) return downloaded;
     const point = downloaded.value;
+    const mayHaveLastCopy = this.#mustRestart(remote) && (await this.#mayHaveLastCopy(remote));
     const current = this.#pending();
     if (current === undefined) return success(undefined);
     // A follower may start at an earlier remote end, or frequent commits could keep it from ever starting.
     const isStillRemote = current.startOffset < point.endOffset && point.endOffset <= current.endOffset;
     if (current !== remote && !isStillRemote) return success(undefined);
     if (this.#mustRestart(remote)) {
-      const restarted = await this.#restart(point, current);
+      const restarted = await this.#restart(point, current, mayHaveLastCopy);
       if (!restarted.ok || this.#isClosed) return restarted;
       this.#skip = undefined;
     } else if (this.lacksEpochs) {
@@ -164,6 +167,18 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     }
     this.#hasRestoredEpochs = true;
     return this.replica.role.kind === 'restarting' ? this.#lead(point) : success(undefined);
+  }
+
+  /** Whether the store may lack uploaded records of this log. Other replicas may have deleted them while it was down. */
+  async #mayHaveLastCopy(remote: RemoteLogState): Promise<boolean> {
+    const { log, options, partition } = this.replica;
+    const from = maxOffset(log.localLogStartOffset, remote.startOffset);
+    const to = minOffset(log.logEndOffset, remote.endOffset);
+    if (to <= from || options.remoteLogs === undefined) return false;
+    // One failed request must not leave an entire log on the disk.
+    for (let checks = 0; checks < LOST_DOWNLOADS; checks += 1)
+      if (await options.remoteLogs.hasSegments(partition, remote, { from, to })) return false;
+    return true;
   }
 
   async #download(remote: RemoteLogState): Promise<Result<DownloadedPoint>> {
@@ -224,7 +239,11 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     return { endOffset, epochs, producers: [], abortedTransactions: [] };
   }
 
-  async #restart({ endOffset, epochs, producers }: DownloadedPoint, remote: RemoteLogState): Promise<Result<void>> {
+  async #restart(
+    { endOffset, epochs, producers }: DownloadedPoint,
+    remote: RemoteLogState,
+    quarantinesSegments: boolean,
+  ): Promise<Result<void>> {
     const { replica } = this;
     const { log, options, role, partition } = replica;
     const facts = { ...options.topicPartition, logEndOffset: log.logEndOffset, remoteEndOffset: endOffset };
@@ -235,7 +254,13 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     else
       options.logger.warn('leader log is behind the remote log or has diverged from it; restarting at its end', facts);
     // The log's own start may come from records that an unclean election has replaced.
-    const durable = log.tiering.restartAt({ logStartOffset: remote.startOffset, offset: endOffset, epochs, producers });
+    const durable = log.tiering.restartAt({
+      logStartOffset: remote.startOffset,
+      offset: endOffset,
+      epochs,
+      producers,
+      quarantinesSegments,
+    });
     replica.truncated();
     try {
       await durable;
