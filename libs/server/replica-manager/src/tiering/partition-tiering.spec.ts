@@ -237,6 +237,15 @@ describe('retention of a tiered partition', () => {
     expect(replicaOn(brokers, 1).tiering.hasGap).toBe(true);
   });
 
+  it('reports no local start behind a gap, which a quorum recovery leaves if it ends when tiering was turned off', async () => {
+    const brokers = await withUpload(NO_LOCAL_RETENTION);
+    await brokers.configure('remote.storage.enable', 'false');
+    const localStarts = () => [1, 2].map((id) => replicaOn(brokers, id).tiering.finalLocalStart);
+    expect(localStarts()).toEqual([3, 3]);
+    await brokers.commit({ endOffset: offset(1) });
+    expect(localStarts()).toEqual([undefined, undefined]);
+  });
+
   it('deletes nothing on a broker without tiered storage, which reports that', async () => {
     const brokers = await withUpload(NO_LOCAL_RETENTION);
     brokers.kill(2);

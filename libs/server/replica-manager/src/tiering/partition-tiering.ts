@@ -85,11 +85,12 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
 
   /**
    * The first offset on this replica's disk, once tiering is turned off and neither local retention nor a restart of the
-   * log can raise it. Undefined otherwise, and when the remote log has no more records.
+   * log can raise it. Undefined otherwise, and when the remote log has no more records. Also undefined behind a gap,
+   * whose records may be in uploads that the metadata log has lost.
    */
   get finalLocalStart(): Offset | undefined {
     const isTurnedOff = this.replica.settings.tiering === undefined && hasRemoteRecords(this.committed);
-    return isTurnedOff && this.agreesWithRemoteLog ? this.replica.log.localLogStartOffset : undefined;
+    return isTurnedOff && this.agreesWithRemoteLog && !this.hasGap ? this.replica.log.localLogStartOffset : undefined;
   }
 
   /** The `finalLocalStart` of each replica by broker id, as far as this leader knows it. Empty on a follower. */
