@@ -98,6 +98,22 @@ describe('rebuilding a manifest', () => {
     expect(await cluster.readable(1)).toEqual(VALUES);
   });
 
+  it('closes a gap with later segments if lost commits have replaced those of the remote log', async () => {
+    const { cluster, states } = await uploaded();
+    // Tiering was turned off and on: the objects of this state are deleted, and all others are newer.
+    const replaced = {
+      ...states[1]!,
+      version: cluster.remoteLog!.version,
+      manifest: '000000000000-0000000000-0000000000000000',
+    };
+    await restartWithout(cluster, [], () => {
+      cluster.log.append([{ type: 'RemoteLogRecord', topicId: TOPIC.id, partitionId: 0, ...replaced }]);
+    });
+    expect(await rebuild(cluster)).toMatchObject({ value: { state: { startOffset: 0, endOffset: 6 } } });
+    await cluster.time.advance(SETTLE_MS);
+    expect(await cluster.readable(1)).toEqual(VALUES);
+  });
+
   it('brings the records back after a quorum recovery has lost that the topic is tiered', async () => {
     const { cluster } = await uploaded();
     await restartWithout(cluster, [], () => {

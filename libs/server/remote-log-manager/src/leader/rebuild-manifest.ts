@@ -102,6 +102,8 @@ async function findSegments(
   const last = newestFirst.find(isRemoteEnd);
   const chain = last === undefined ? [] : chainOf(last);
   if (isComplete(chain)) return success(chain);
+  // The lost commits may have turned tiering off and on, which replaces all segments.
+  if (isComplete(extended)) return success(extended);
   return missingSegmentFailure(context, chain[0]?.baseOffset ?? state.endOffset);
 }
 
