@@ -12,7 +12,7 @@ import { containerConfig, type ContainerConfig } from './container-config';
 import { containerMachine } from './container-machine';
 
 const SEED_FILE = '/etc/milena/seed.yaml';
-/** The same in all containers, so that the nodes of a Compose file without CLUSTER_ID form one cluster. */
+/** All containers have this default, so that the nodes of a Compose file without CLUSTER_ID form one cluster. */
 const DEFAULT_CLUSTER_ID = 'milena-default-cluster';
 
 /** The node of the development image, before it starts. */

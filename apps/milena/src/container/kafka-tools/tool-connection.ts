@@ -15,7 +15,7 @@ export const CONNECTION_OPTIONS = ['bootstrap-server', 'command-config'] as cons
 export interface ToolConnection {
   readonly bootstrapServer: string;
   readonly commandConfig: string | undefined;
-  /** The same as options of the CLI. */
+  /** The cluster and the file as options of the CLI. */
   readonly words: readonly string[];
 }
 

@@ -302,10 +302,10 @@ describe('log directory', () => {
   });
 
   it.each([
-    { answer: 'never', isNeeded: new Promise<boolean>(() => undefined), strays: 1 },
-    { answer: 'yes', isNeeded: Promise.resolve(true), strays: 1 },
-    { answer: 'no', isNeeded: Promise.resolve(false), strays: 0 },
-  ])('erases a removed replica after a restart only if it was not needed: $answer', async ({ isNeeded, strays }) => {
+    { outcome: 'never', isNeeded: new Promise<boolean>(() => undefined), strays: 1 },
+    { outcome: 'yes', isNeeded: Promise.resolve(true), strays: 1 },
+    { outcome: 'no', isNeeded: Promise.resolve(false), strays: 0 },
+  ])('erases a removed replica after a restart only if it was not needed: $outcome', async ({ isNeeded, strays }) => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     const directory = await openDirectory(disk, time);
