@@ -447,6 +447,7 @@ class Pump implements RaftPump {
     }
     this.#leadership = leadership;
     this.#metrics.entered(leadership);
+    this.#tracing?.announced(leadership);
     this.#delivery.leadership(leadership);
   }
 

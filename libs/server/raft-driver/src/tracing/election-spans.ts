@@ -66,23 +66,32 @@ export class ElectionSpans {
     this.#requests = new VoterRequestSpans(tracer);
   }
 
-  /** Handles a change of role, epoch or leader. On winning, returns the trace of the epoch's first batch. */
-  entered(now: Leadership): TraceContext | undefined {
+  /** Handles a change of role, epoch or leader. */
+  entered(now: Leadership): void {
     const before = this.#leadership ?? now;
     this.#leadership = now;
     this.#endIfOver(before, now);
     const { role, epoch } = now;
     if (role === 'resigned' && before.role === 'leader') this.#begin('leader resigned', { isHandover: true });
-    if (role !== 'prospective' && role !== 'candidate' && role !== 'leader') return undefined;
-    if (role === before.role && epoch === before.epoch && before !== now) return undefined;
+    if (role !== 'prospective' && role !== 'candidate' && role !== 'leader') return;
+    if (role === before.role && epoch === before.epoch && before !== now) return;
     if (this.#election === undefined && this.#attempts < TRACED_ATTEMPTS_MAX[role]) {
       this.#attempts += 1;
       this.#begin(before.role === 'follower' ? 'fetch timeout' : 'election timeout', { isHandover: false });
     }
+    this.#election?.span.addEvent(`became ${role}`, { 'milena.raft.epoch': epoch });
+    if (role === 'leader' && this.#election !== undefined) this.#resetCause();
+  }
+
+  /**
+   * Starts the span `first commit` once the winner has sent BeginQuorumEpoch, and returns it as the trace of the
+   * epoch's first batch. Jaeger sorts by start time, so an earlier start would put every replica's Fetch above those
+   * requests.
+   */
+  announced({ role, epoch }: Leadership): TraceContext | undefined {
     const election = this.#election;
-    election?.span.addEvent(`became ${role}`, { 'milena.raft.epoch': epoch });
-    if (role !== 'leader' || election === undefined) return undefined;
-    this.#resetCause();
+    const isWinner = role === 'leader' && this.#leadership?.role === role && this.#leadership.epoch === epoch;
+    if (!isWinner || election === undefined || election.step !== undefined) return undefined;
     election.step = this.tracer.startSpan('first commit', { parent: election.parent });
     return election.step.context;
   }

@@ -78,6 +78,16 @@ describe('the trace of an election', () => {
     expect(open(spans)).toEqual([]);
   });
 
+  it.each(['kill', 'stop'] as const)('has BeginQuorumEpoch before the first commit, after a %s', async (end) => {
+    const { cluster, active, spans } = await settled();
+    await cluster[end](active.nodeId);
+    const { nodeId: winner } = await cluster.activeWithin(5000, active);
+    const steps = spans
+      .filter(({ node, attributes }) => node === `${winner}` && attributes['milena.peer.node.id'] !== active.nodeId)
+      .map(({ name }) => name);
+    expect(steps.filter((name) => /^(Begin|first)/.test(name))).toEqual(['BeginQuorumEpoch', 'first commit']);
+  });
+
   it.each([[[1]], [VOTERS]])('is named in the LeaderChange record of each epoch, with voters %j', async (voters) => {
     const cluster = await DriverCluster.start({ voters, isTraced: true });
     const first = await cluster.activeWithin(5000);

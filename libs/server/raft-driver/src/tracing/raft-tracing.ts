@@ -1,4 +1,4 @@
-import { addOffset, type Offset } from '@milena/model';
+import { addOffset, type Offset, ZERO_OFFSET } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
 import type { Leadership, OutgoingRequest, OutgoingResponse, RaftRequest, RaftResponse } from '@milena/raft';
 import type { RaftDriverOptions } from '../raft-driver-options';
@@ -12,6 +12,8 @@ export class RaftTracing {
   readonly election: ElectionSpans;
   readonly leader: LeaderFetchSpans;
   readonly #follower: FollowerFetchSpans;
+  /** The log end offset at the last change of leadership. On a new leader, the epoch's first batch ends there. */
+  #enteredAt = ZERO_OFFSET;
 
   constructor({ platform: { tracer }, nodeId }: RaftDriverOptions) {
     this.election = new ElectionSpans(tracer, nodeId);
@@ -24,8 +26,14 @@ export class RaftTracing {
     if (leadership.role !== 'leader') this.leader.clear();
     // A batch that waits for its commit might otherwise keep its span open for as long as the quorum is down.
     if (leadership.role !== 'follower') this.#follower.abandon('leader lost');
-    const firstBatch = this.election.entered(leadership);
-    if (firstBatch !== undefined) this.leader.appended(addOffset(logEndOffset, -1), firstBatch);
+    this.#enteredAt = logEndOffset;
+    this.election.entered(leadership);
+  }
+
+  /** Handles the same change again, after the quorum-state write and after its requests have been sent. */
+  announced(leadership: Leadership): void {
+    const firstBatch = this.election.announced(leadership);
+    if (firstBatch !== undefined) this.leader.appended(addOffset(this.#enteredAt, -1), firstBatch);
   }
 
   requested(requestId: number, request: RaftRequest, trace: TraceContext | undefined): void {
