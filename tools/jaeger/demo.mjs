@@ -17,7 +17,7 @@ import { createTopic, produce, quorumLeader, SEARCHES, TOPIC } from './first-tra
 const TRACE_WITHIN_MS = 10_000;
 const USAGE = `Usage: npm run jaeger-demo -- [options]
 
-  --jaeger PATH   the Jaeger executable, v2 or v1 (default: from the PATH, or else built from source)
+  --jaeger PATH   the Jaeger executable, v2 or v1 (default: from the PATH, else in Docker, else compiled)
   --ui-port N     the port of Jaeger's UI (default: 16686)
   --any-port      the cluster listens on free ports instead of the default ports`;
 
@@ -32,7 +32,7 @@ async function checkPort(port) {
 
 /** Returns the URL of a trace that matches the search, or that of the search page if none has arrived in time. */
 async function linkTo(jaeger, search) {
-  const first = async () => (await jaeger.find(search.role, search.operation))[0];
+  const first = async () => (await jaeger.find(search.role, search.operation, search.tags))[0];
   return until(search.operation, TRACE_WITHIN_MS, first).then(
     ([{ traceId }]) => `${jaeger.url}/trace/${traceId}`,
     () => `${jaeger.url}/search`,

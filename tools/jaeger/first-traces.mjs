@@ -5,9 +5,12 @@ import { run } from '../conformance/harness/process.mjs';
 
 export const TOPIC = 'orders';
 
-/** The role and operation of each trace's root span. */
+/**
+ * The search for each trace's root span. A lost attempt at an election has a trace too, which the tag excludes.
+ * @type {Record<string, { role: string, operation: string, tags?: Record<string, string> }>}
+ */
 export const SEARCHES = {
-  election: { role: 'controller', operation: 'controller election' },
+  election: { role: 'controller', operation: 'controller election', tags: { 'milena.election.outcome': 'elected' } },
   'create-topic': { role: 'gateway', operation: 'CreateTopic' },
   produce: { role: 'broker', operation: 'kafka Produce' },
 };

@@ -1,11 +1,11 @@
 // `npm run screenshots:traces [DIRECTORY]`: takes the manual's screenshots of Jaeger from a real cluster (default:
-// into docs/images). Needs Chromium, Go, and micromamba or conda. docs/concepts/kraft.md quotes the node ids and the
+// into docs/images). Needs Chromium, and micromamba or conda. docs/concepts/kraft.md quotes the node ids and the
 // duration in the picture of the election, so update that page with it.
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { buildIfChanged } from '../build/if-changed.mjs';
 import { root, startCluster } from '../conformance/harness/cluster.mjs';
-import { jaeger as jaegerBinary, jaegerUi, unmet } from '../conformance/harness/prerequisites.mjs';
+import { jaegerV1, unmet } from '../conformance/harness/prerequisites.mjs';
 import { expect } from '../conformance/harness/process.mjs';
 import { launchJaeger } from '../conformance/harness/tracing/jaeger.mjs';
 import { screenshotTrace } from '../conformance/harness/tracing/screenshots.mjs';
@@ -42,14 +42,14 @@ async function causeTraces(jaeger) {
 }
 
 const [directory = join(root, 'docs', 'images')] = process.argv.slice(2);
-const problem = await unmet(['jaegerUi', 'jaeger']);
-expect(problem === undefined, `failed to build Jaeger: ${problem}`);
+const problem = await unmet(['jaegerV1']);
+expect(problem === undefined, `failed to install Jaeger: ${problem}`);
 buildIfChanged();
-const jaeger = await launchJaeger({ binary: jaegerBinary(), staticFiles: jaegerUi() });
+const jaeger = await launchJaeger({ binary: jaegerV1() });
 try {
   const sinceMs = await causeTraces(jaeger);
-  for (const [name, { role, operation }] of Object.entries(SEARCHES)) {
-    const [spans] = (await jaeger.find(role, operation))
+  for (const [name, { role, operation, tags }] of Object.entries(SEARCHES)) {
+    const [spans] = (await jaeger.find(role, operation, tags))
       .filter(([first]) => first.startMs >= sinceMs)
       .sort((left, right) => right.length - left.length || left[0].durationMs - right[0].durationMs);
     if (spans === undefined) {

@@ -16,6 +16,7 @@ import { hasCgroupsV1 } from './namespaces/namespaces.mjs';
 import { expect, run } from './process.mjs';
 import { limitReads, slowDiskUnsupported } from './slow-disk.mjs';
 import { mountSmallDisk } from './small-disk.mjs';
+import { ICON_STYLE } from './tracing/jaeger-icons.mjs';
 import { wineRootOptions } from './wine.mjs';
 import { mountXfsVolume } from './xfs-volume.mjs';
 
@@ -57,7 +58,7 @@ const patroniPackages = [
 ];
 const postgresPackage = 'postgresql=18.6';
 const grpcurlVersion = 'v1.9.4';
-const jaegerUiPackage = 'jaeger-query=1.31.0';
+const jaegerV1Package = 'jaeger-all-in-one=1.31.0';
 const slowBuildMs = 1_200_000;
 /** Flags shared by all Go builds, so that common packages compile once. Unoptimized, because speed does not matter. */
 const goFlags = ['-trimpath', '-gcflags', 'all=-N -l -dwarf=false', '-ldflags', '-s -w'];
@@ -118,8 +119,11 @@ export const zookeeperClassPath = () => join(jars('zookeeper-tools'), '*');
 export const grpcurl = () => join(cached('grpcurl', grpcurlVersion), 'grpcurl');
 /** Path of the Jaeger v2 binary. */
 export const jaeger = () => goProgram('jaeger');
-/** Directory of Jaeger's UI, which that binary lacks. It is the UI of v1.31, the newest on conda-forge. */
-export const jaegerUi = () => cached('ui-of-jaeger', jaegerUiPackage);
+const jaegerV1Directory = cached('jaeger-v1', jaegerV1Package);
+/** Path of Jaeger v1.31, the newest on conda-forge. */
+export const jaegerV1 = () => join(jaegerV1Directory, 'conda', 'bin', 'jaeger-all-in-one');
+/** Directory of the UI of that release, for the v2 binary, which has none. */
+export const jaegerUi = () => cached('ui-of-jaeger', jaegerV1Package, ICON_STYLE);
 /**
  * Path of a program that checks metrics on stdin with Prometheus' parser and linter, and prints one problem per line.
  */
@@ -279,14 +283,30 @@ async function goIsThere() {
   if (Number(minor) < 23) throw new Error(`${stdout.trim()} is too old: 1.23 or later builds it`);
 }
 
-/** Builds one of our small Go modules: they pin what they are made of in go.mod and go.sum. */
-function goBuild(directory, program) {
+/**
+ * Builds one of our small Go modules: they pin what they are made of in go.mod and go.sum.
+ * `onProgress` receives a description of the current step whenever it changes.
+ */
+function goBuild(directory, program, onProgress) {
   return once(join(goProgram(directory), '..'), async (into) => {
     await goIsThere();
-    const args = ['build', ...goFlags, '-o', join(into, directory), program];
-    await run('go', args, { cwd: ours(directory), timeoutMs: slowBuildMs });
+    const go = (command, args, options) =>
+      run('go', [command, ...goFlags, ...args, program], { cwd: ours(directory), timeoutMs: slowBuildMs, ...options });
+    const output = ['-o', join(into, directory)];
+    if (onProgress === undefined) return go('build', output);
+    onProgress('downloading Go modules');
+    const { stdout } = await go('list', ['-deps', '-f', '{{if .Stale}}{{.ImportPath}}{{end}}']);
+    const pending = new Set(stdout.trim().split('\n'));
+    const total = pending.size;
+    const onStderrLine = (line) =>
+      pending.delete(line) && onProgress(`compiling package ${total - pending.size} of ${total}`);
+    // A user who sees the progress can decide when it is too slow.
+    return go('build', ['-v', ...output], { onStderrLine, timeoutMs: 6 * slowBuildMs });
   });
 }
+
+/** Builds the binary at `jaeger()`, unless it exists. `onProgress` is that of `goBuild`. */
+export const buildJaeger = (onProgress) => goBuild('jaeger', 'github.com/jaegertracing/jaeger/cmd/jaeger', onProgress);
 
 async function unpackPrometheus(into) {
   await unpackDebianPackages(into, ['prometheus']);
@@ -350,12 +370,14 @@ const providers = {
       const program = `github.com/fullstorydev/grpcurl/cmd/grpcurl@${grpcurlVersion}`;
       await run('go', ['install', ...goFlags, program], { env: { GOBIN: into }, timeoutMs: slowBuildMs });
     }),
-  jaeger: () => goBuild('jaeger', 'github.com/jaegertracing/jaeger/cmd/jaeger'),
+  jaeger: () => buildJaeger(),
+  jaegerV1: () => once(jaegerV1Directory, (into) => installCondaPackages(join(into, 'conda'), [jaegerV1Package])),
   jaegerUi: () =>
     once(jaegerUi(), async (into) => {
+      await providers.jaegerV1();
       // Imported on demand, because loading that module runs esbuild.
       const { extractJaegerUi } = await import('./tracing/jaeger-ui.mjs');
-      await extractJaegerUi(jaegerUiPackage, into);
+      await extractJaegerUi(jaegerV1(), into);
     }),
   metricsLinter: () => goBuild('metrics-linter', '.'),
   prometheus: () => once(join(cache, 'prometheus'), unpackPrometheus),

@@ -1,6 +1,7 @@
 // Small pieces every case needs: run a command to its end, wait for a condition with a deadline.
 import { spawn } from 'node:child_process';
 import { performance } from 'node:perf_hooks';
+import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 
 /**
@@ -10,6 +11,7 @@ import { setTimeout as delay } from 'node:timers/promises';
  * @property {string} [cwd]
  * @property {NodeJS.ProcessEnv} [env] Added to the environment of this process.
  * @property {boolean} [anyExit] Resolve on any exit code.
+ * @property {(line: string) => unknown} [onStderrLine] Receives each line of standard error while the command runs.
  */
 
 /**
@@ -18,7 +20,7 @@ import { setTimeout as delay } from 'node:timers/promises';
  * @param {string[]} args
  * @param {RunOptions} [options]
  */
-export function run(command, args, { timeoutMs = 60_000, input, cwd, env, anyExit = false } = {}) {
+export function run(command, args, { timeoutMs = 60_000, input, cwd, env, anyExit = false, onStderrLine } = {}) {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, {
       cwd,
@@ -29,6 +31,7 @@ export function run(command, args, { timeoutMs = 60_000, input, cwd, env, anyExi
     const err = [];
     child.stdout?.on('data', (chunk) => out.push(chunk));
     child.stderr?.on('data', (chunk) => err.push(chunk));
+    if (onStderrLine !== undefined && child.stderr !== null) createInterface(child.stderr).on('line', onStderrLine);
     const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
     if (input !== undefined && child.stdin !== null) {
       child.stdin.on('error', () => {}); // a client that exits early closes its input; its exit code reports that

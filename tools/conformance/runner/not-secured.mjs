@@ -51,6 +51,7 @@ export const NOT_SECURED = {
     'platforms/',
     'mirror/dev-mirror',
     'tiered-storage/dev-banner',
+    'tracing/demo-first-screen',
     'tracing/one-command',
   ],
   'tests the source cluster; mirror/migration-as-documented runs the same check on a secured one': ['mirror/preflight'],

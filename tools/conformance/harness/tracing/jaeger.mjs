@@ -1,9 +1,8 @@
 // Runs Jaeger with in-memory storage on free loopback ports, and queries its HTTP API.
-import { spawn } from 'node:child_process';
 import { jaeger, jaegerUi, unmet } from '../prerequisites.mjs';
 import { expect, until } from '../process.mjs';
 import { reservePort } from '../properties.mjs';
-import { jaegerArguments } from './jaeger-arguments.mjs';
+import { startJaegerProcess } from './jaeger-process.mjs';
 
 /** Starts Jaeger. `endpoint` is what OTEL_EXPORTER_OTLP_ENDPOINT takes. It serves the UI if TRACE_SCREENSHOTS is set. */
 export async function startJaeger() {
@@ -14,21 +13,18 @@ export async function startJaeger() {
 }
 
 /**
- * Starts the Jaeger v1 or v2 at `binary`, and resolves when it responds. `staticFiles` is the directory of the UI.
- * @param {{ binary: string, staticFiles?: string, uiPort?: number }} options
+ * Starts Jaeger with the options of `startJaegerProcess`, and resolves when it responds.
+ * @param {{ binary?: string, image?: string, staticFiles?: string, uiPort?: number }} options
  */
-export async function launchJaeger({ binary, staticFiles, uiPort }) {
-  const address = { query: `127.0.0.1:${uiPort ?? (await reservePort())}`, otlp: `127.0.0.1:${await reservePort()}` };
-  const child = spawn(binary, await jaegerArguments({ binary, staticFiles, ...address }), {
-    stdio: ['ignore', 'ignore', 'pipe'],
-    // Jaeger would otherwise trace its own queries.
-    env: { ...process.env, SPAN_STORAGE_TYPE: 'memory', OTEL_TRACES_SAMPLER: 'always_off' },
-  });
+export async function launchJaeger(options) {
+  const uiPort = options.uiPort ?? (await reservePort());
+  const url = `http://127.0.0.1:${uiPort}`;
+  const { child, otlp, protocol, kill } = await startJaegerProcess({ ...options, uiPort });
   let stderr = '';
-  child.stderr.on('data', (chunk) => (stderr = (stderr + chunk).slice(-4_000)));
+  child.stderr?.on('data', (chunk) => (stderr = (stderr + chunk).slice(-4_000)));
 
   async function get(path) {
-    const response = await fetch(`http://${address.query}${path}`, { signal: AbortSignal.timeout(10_000) });
+    const response = await fetch(`${url}${path}`, { signal: AbortSignal.timeout(10_000) });
     if (response.status === 404) return [];
     if (!response.ok) throw new Error(`Jaeger responded to ${path} with ${response.status}: ${await response.text()}`);
     return JSON.parse(await response.text()).data ?? [];
@@ -41,7 +37,7 @@ export async function launchJaeger({ binary, staticFiles, uiPort }) {
       () => undefined,
     );
   }).catch((error) => {
-    child.kill('SIGKILL');
+    kill();
     throw error;
   });
 
@@ -53,8 +49,9 @@ export async function launchJaeger({ binary, staticFiles, uiPort }) {
 
   return {
     /** The base URL of the UI. */
-    url: `http://${address.query}`,
-    endpoint: `http://${address.otlp}`,
+    url,
+    endpoint: `http://${otlp}`,
+    protocol,
     /** Returns the spans of a trace, or an empty list. */
     trace: async (id) => spansOf((await get(`/api/traces/${id}`))[0]),
     /**
@@ -72,7 +69,7 @@ export async function launchJaeger({ binary, staticFiles, uiPort }) {
     ],
     /** The arrows of the System Architecture graph, as `{parent, child, callCount}`. */
     dependencies: () => get(`/api/dependencies?endTs=${Date.now()}&lookback=3600000`),
-    kill: () => child.kill('SIGKILL'),
+    kill,
   };
 }
 

@@ -4,14 +4,12 @@ import { expect, until } from '../process.mjs';
 
 /** A small laptop screen. Jaeger gives a quarter of it to the names of the spans. */
 const WIDTH_PX = 1366;
+const HEIGHT_PX = 800;
 const HEADER_PX = 300;
 const ROW_PX = 30;
 /** A screenshot shows only the first spans of a longer trace. */
 const ROWS_MAX = 200;
-/** Hides the controls whose icon font comes from the internet. */
-const STYLE = `
-  .anticon, .TracePageSearchBar, .TimelineCollapser { display: none !important }
-  * { transition: none !important }`;
+const STYLE = '* { transition: none !important }';
 
 /** The expression for the text of each row whose operation ends beyond the name column. */
 const CUT_OFF_ROWS = `[...document.querySelectorAll('.span-name')]
@@ -36,6 +34,26 @@ export function screenshotTrace(jaeger, spans, file) {
     await save(page, file, { x: 0, y: top, width: WIDTH_PX, height: Math.min(bottom, height) - top });
     const cutOff = await page.evaluate(CUT_OFF_ROWS);
     expect(cutOff.length === 0, `Jaeger cuts off these rows in ${file}: ${cutOff.join(', ')}`);
+  });
+}
+
+/**
+ * Opens a trace on a small laptop screen. Returns `rows`, the operations that are visible without scrolling, and
+ * `externalUrls`, which the page has requested from other hosts.
+ */
+export function firstScreen(traceUrl) {
+  return withBrowser(async (browser) => {
+    const page = await browser.newPage();
+    const urls = [];
+    page.on('request', (request) => urls.push(request.url()));
+    await open(page, traceUrl, { width: WIDTH_PX, height: HEIGHT_PX });
+    await element(page, '.span-row');
+    await page.evaluate('document.fonts.ready');
+    /** @type {string[]} */
+    const rows = await page.evaluate(`[...document.querySelectorAll('.span-row')]
+      .filter((row) => row.getBoundingClientRect().bottom <= innerHeight)
+      .map((row) => row.querySelector('.endpoint-name').textContent)`);
+    return { rows, externalUrls: urls.filter((url) => new URL(url).origin !== new URL(traceUrl).origin) };
   });
 }
 

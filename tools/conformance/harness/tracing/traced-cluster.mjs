@@ -10,7 +10,11 @@ import { violatedRules } from './trace-rules.mjs';
 export const ROLES = ['controller', 'broker', 'gateway', 'shim', 'registry'];
 
 /** The environment that makes a node export to `jaeger` without much delay. */
-export const exportTo = (jaeger) => ({ OTEL_EXPORTER_OTLP_ENDPOINT: jaeger.endpoint, OTEL_BSP_SCHEDULE_DELAY: '200' });
+export const exportTo = (jaeger) => ({
+  OTEL_EXPORTER_OTLP_ENDPOINT: jaeger.endpoint,
+  OTEL_EXPORTER_OTLP_PROTOCOL: jaeger.protocol,
+  OTEL_BSP_SCHEDULE_DELAY: '200',
+});
 
 /** Runs `work({cluster, jaeger})` on a traced cluster. `options` are passed to `startCluster`. */
 export async function withTracedCluster({ startCluster = startPlaintextCluster, ...options }, work) {
