@@ -27,23 +27,16 @@ describe('the listeners of a dev cluster', () => {
     const settings = {
       listeners: 'PLAINTEXT://localhost:19092,DOCKER://:29092',
       'advertised.listeners': 'DOCKER://kafka:29092',
-      'listener.name.docker.ssl.client.auth': 'none',
-      'listener.name.http.ssl.client.auth': 'none',
       'num.partitions': '3',
     };
     expect(keysOf('controller', {}, settings)).toEqual({
       listeners: 'CONTROLLER://127.0.0.1:9093',
       'num.partitions': '3',
     });
-    expect(Object.keys(keysOf('gateway', {}, settings))).toEqual([
-      'admin.listeners',
-      'listener.name.http.ssl.client.auth',
-      'num.partitions',
-    ]);
+    expect(Object.keys(keysOf('gateway', {}, settings))).toEqual(['admin.listeners', 'num.partitions']);
     expect(keysOf('broker', {}, settings)).toEqual({
       listeners: 'PLAINTEXT://localhost:19092,INTERNAL://127.0.0.1:9094,DOCKER://:29092',
       'advertised.listeners': 'DOCKER://kafka:29092',
-      'listener.name.docker.ssl.client.auth': 'none',
       'num.partitions': '3',
     });
   });

@@ -6,6 +6,8 @@ import { DEV_KINDS, devKind, MONITOR } from './dev-kinds';
 type Keys = Readonly<Record<string, string>>;
 
 const ADVERTISED = 'advertised.listeners';
+/** The keys that list listeners. A key with the prefix of a listener also applies to the nodes that connect to it. */
+const LIST_KEYS = [ADVERTISED, ...Object.values(SERVICES).map(({ listenersKey }) => listenersKey)];
 
 /** Where clients reach a dev cluster. */
 export interface DevHosts {
@@ -21,7 +23,7 @@ export function isExposed({ listen }: DevHosts): boolean {
 }
 
 /**
- * Combines the stored addresses of a node with `--listen`, `--advertise` and `--set`. A setting about a listener applies
+ * Combines the stored addresses of a node with `--listen`, `--advertise` and `--set`. An item of a list of listeners applies
  * only to the nodes that have it, and a listener with a new name belongs to the brokers. Returns the node's config keys,
  * and the address at which this machine reaches each listener.
  */
@@ -33,8 +35,7 @@ export function nodeListeners(
 ): { readonly keys: Keys; readonly listeners: Keys } {
   const { listenersKey } = SERVICES[role];
   const { [MONITOR]: monitor = '', ...addresses } = stored;
-  const has = (name: string) =>
-    name in stored || (role === 'broker' && !DEV_KINDS.some(({ ports }) => name in ports) && name !== 'MONITOR');
+  const has = (name: string) => name in stored || (role === 'broker' && !DEV_KINDS.some(({ ports }) => name in ports));
   const given = (key: string) =>
     listenerItems(key, settings[key]).filter(({ name }) => listenersKey !== 'listeners' || has(name));
   const defaults = Object.entries(addresses).map(([name, address]) => {
@@ -48,17 +49,11 @@ export function nodeListeners(
     .filter(({ name }) => name === 'PLAINTEXT' && advertise !== undefined)
     .map(({ name, endpoint }) => ({ name, endpoint: { ...endpoint, host: advertise ?? '' } }));
   const advertised = listenersKey === 'listeners' ? merged(forClients, given(ADVERTISED)) : [];
-  const applies = (key: string) => {
-    const listener = /^listener\.name\.([^.]+)\./.exec(key)?.[1]?.toUpperCase();
-    if (listener !== undefined)
-      return listener === 'MONITOR' || has(listener) || bound.some(({ name }) => name === listener);
-    return key !== ADVERTISED && !Object.values(SERVICES).some((service) => service.listenersKey === key);
-  };
   const keys = {
     [listenersKey]: listenersText(bound),
     ...(advertised.length > 0 && { [ADVERTISED]: listenersText(advertised) }),
     'monitor.listeners': `HTTP://${monitor}`,
-    ...Object.fromEntries(Object.entries(settings).filter(([key]) => applies(key))),
+    ...Object.fromEntries(Object.entries(settings).filter(([key]) => !LIST_KEYS.includes(key))),
   };
   const reached = bound.map(({ name, endpoint }) => [name, endpointText(locally(endpoint))] as const);
   return { keys, listeners: { ...Object.fromEntries(reached), [MONITOR]: monitor } };
