@@ -183,7 +183,12 @@ services:
 
   # Creates a topic and produces one record with acks=all, so that Jaeger has traces to show. Then it exits.
   first-traces:
-    <<: *broker
+    <<: *service
+    image: milena-cli
+    build:
+      context: ..
+      dockerfile: docker/Dockerfile
+      args: { APP: cli }
     restart: 'no'
     healthcheck: { disable: true }
     depends_on:
@@ -194,8 +199,8 @@ services:
     entrypoint: [tini, --, sh, -ec]
     command:
       - |
-        node apps/milena/main.js topic create orders --if-not-exists --bootstrap-server broker-1:19092
-        echo hello | node apps/milena/main.js produce orders --acks all --bootstrap-server broker-1:19092
+        milena topic create orders --if-not-exists --bootstrap-server broker-1:19092
+        echo hello | milena produce orders --acks all --bootstrap-server broker-1:19092
 
   jaeger:
     image: jaegertracing/jaeger:${JAEGER_VERSION:-2.15.0}
