@@ -6,11 +6,11 @@ import { readAll } from '../harness/clients/kcat.mjs';
 import { verifyLoad, startLoad } from '../harness/clients/load.mjs';
 import { buildImages } from '../harness/images.mjs';
 import { imageOfService, onlyService, renderChart, variants } from '../harness/kubernetes/chart.mjs';
-import { dnsCacheSeconds, nodeAddress, startKubernetes, untilSlowly } from '../harness/kubernetes/kubernetes.mjs';
+import { dnsCacheSeconds, nodeAddress, startKubernetes } from '../harness/kubernetes/kubernetes.mjs';
 import { releaseOf } from '../harness/kubernetes/release.mjs';
 import { scalingSteps } from '../harness/kubernetes/scaling.mjs';
 import { createSecrets } from '../harness/kubernetes/secrets.mjs';
-import { expect, spread } from '../harness/process.mjs';
+import { expect, spread, untilSlowly } from '../harness/process.mjs';
 import { writeProperties } from '../harness/properties.mjs';
 
 export const title =

@@ -64,6 +64,10 @@ export async function until(what, timeoutMs, condition) {
   }
 }
 
+/** Like `until`, with a second between attempts, for a condition that starts a program. */
+export const untilSlowly = (what, timeoutMs, condition) =>
+  until(what, timeoutMs, async () => (await condition()) || delay(1_000, false));
+
 /**
  * Throws with `message` unless `condition` holds.
  * @param {unknown} condition

@@ -1,20 +1,15 @@
 // A real one-node Kubernetes in namespaces of its own. README.md describes the isolation and how to debug.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { startInNamespaces } from '../namespaces/namespaces.mjs';
 import { helm, kubernetesDirectory } from '../prerequisites.mjs';
-import { run, until } from '../process.mjs';
+import { run, untilSlowly } from '../process.mjs';
 
 /** The node's IP address, as in node.sh. Only programs in the node's network namespace can reach it. */
 export const nodeAddress = '10.99.0.1';
 
 /** How long the node's DNS may return the old address of a pod, as in node.sh. */
 export const dnsCacheSeconds = 5;
-
-/** Like `until`, with a second between attempts, because each attempt starts kubectl. */
-export const untilSlowly = (what, timeoutMs, condition) =>
-  until(what, timeoutMs, async () => (await condition()) || delay(1_000, false));
 
 function clientsOf({ state, pid }) {
   // Not the PID namespace: nsenter would fork, and a signal would not reach the program.

@@ -1,7 +1,6 @@
 // Installs and upgrades releases of the chart, and replaces their pods and volumes.
-import { expect } from '../process.mjs';
+import { expect, untilSlowly } from '../process.mjs';
 import { chart } from './chart.mjs';
-import { untilSlowly } from './kubernetes.mjs';
 
 /** The time for one pod to start and become ready on a busy machine. */
 const podReadyMs = 180_000;

@@ -1,7 +1,6 @@
 // The steps of the Kubernetes case that change `broker.replicas`. They begin and end with three brokers.
 import { deepStrictEqual, match, rejects } from 'node:assert/strict';
-import { expect } from '../process.mjs';
-import { untilSlowly } from './kubernetes.mjs';
+import { expect, untilSlowly } from '../process.mjs';
 
 const replicas = (count) => ({ broker: { replicas: count } });
 
