@@ -56,6 +56,9 @@ const patroniPackages = [
   'tzdata==2026.6',
   'urllib3==2.8.1',
 ];
+/** The Kafka module imports `packaging` without declaring it. */
+const testcontainersForPython = ['testcontainers==4.15.0', 'packaging==26.4', pythonClients[0]];
+const testcontainersForNode = ['@testcontainers/kafka@12.2.0', 'testcontainers@12.2.0'];
 const postgresPackage = 'postgresql=18.6';
 const grpcurlVersion = 'v1.9.4';
 const jaegerV1Package = 'jaeger-all-in-one=1.31.0';
@@ -147,6 +150,15 @@ export const confluentBindingDirectory = () => cached('confluent-binding', ...Ob
 /** Program around franz-go's `sr`. It also depends on the Go files of client-matrix/. */
 export const goSerializer = () =>
   join(cached('serializers-go', goClients(), ...fingerprint(goSerializerSources)), 'franz-go');
+
+const testcontainersVenv = cached('testcontainers-venv', ...testcontainersForPython);
+/** Where the Kafka module of Testcontainers is installed, for each language. */
+export const testcontainers = () => ({
+  javaClassPath: join(jars('testcontainers-java'), '*'),
+  nodeDirectory: cached('testcontainers-node', ...testcontainersForNode),
+  goProgram: goProgram('testcontainers-go'),
+  python: join(testcontainersVenv, 'bin', 'python'),
+});
 
 /** Path of the LD_PRELOAD library that makes write and sync calls fail on demand. */
 export const failingDisk = () => join(cached('failing-disk', ...fingerprint('failing-disk')), 'failing-disk.so');
@@ -346,6 +358,12 @@ const providers = {
       const args = ['build', ...goFlags, '-o', join(into, 'franz-go'), '.'];
       await run('go', args, { cwd: ours(goSerializerSources), timeoutMs: slowBuildMs });
     });
+  },
+  async testcontainers() {
+    await copyJars('testcontainers-java');
+    await installNodePackages(testcontainers().nodeDirectory, testcontainersForNode);
+    await installPythonPackages(testcontainersVenv, testcontainersForPython);
+    await goBuild('testcontainers-go', '.');
   },
   kafkaTools: () => copyJars('kafka-tools'),
   kafkaTiering: () => copyJars('kafka-tools').then(() => copyJars('kafka-tiering')),

@@ -49,6 +49,7 @@ export const NOT_SECURED = {
     'deployment/systemd-units',
     'package/',
     'platforms/',
+    'ecosystem/testcontainers',
     'mirror/dev-mirror',
     'tiered-storage/dev-banner',
     'tracing/demo-first-screen',
