@@ -8,6 +8,16 @@ import { root } from './cluster.mjs';
 import { baseImage } from './prerequisites.mjs';
 import { run } from './process.mjs';
 
+/** Returns a function that runs buildah in the root of the checkout and returns its output. */
+export function buildahIn(work) {
+  mkdirSync(work, { recursive: true });
+  // A private store, so that concurrent builds do not meet. vfs works on any file system.
+  const store = ['--root', join(work, 'store'), '--runroot', join(work, 'run'), '--storage-driver', 'vfs'];
+  const env = { BUILDAH_ISOLATION: 'chroot' };
+  return async (...args) =>
+    (await run('buildah', [...store, ...args], { cwd: root, env, timeoutMs: 600_000 })).stdout.trim();
+}
+
 /**
  * Builds images from the archives of this checkout, and writes each to a docker-archive file in `directory`, which
  * `ctr images import` and `docker load` read.
@@ -21,12 +31,7 @@ export async function buildImages(
   { services = ARCHIVES.map(({ service }) => service), tag = version } = {},
 ) {
   const work = join(directory, 'work');
-  mkdirSync(work, { recursive: true });
-  // A private store, so that concurrent builds do not meet. vfs works on any file system.
-  const store = ['--root', join(work, 'store'), '--runroot', join(work, 'run'), '--storage-driver', 'vfs'];
-  const env = { BUILDAH_ISOLATION: 'chroot' };
-  const buildah = async (...args) =>
-    (await run('buildah', [...store, ...args], { cwd: root, env, timeoutMs: 600_000 })).stdout.trim();
+  const buildah = buildahIn(work);
   try {
     await buildArchives(join(work, 'archives'), { services });
     const base = await buildah('from', 'scratch');

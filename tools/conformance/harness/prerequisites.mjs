@@ -180,6 +180,9 @@ export const baseImage = (variant = 'minimal') =>
 /** Directory with Debian's packages of the Docker engine, unpacked. */
 export const dockerEngineDirectory = () => join(cache, 'docker-engine');
 export const dockerCompose = () => join(cached('compose', composePackage), 'conda', 'bin', 'docker-compose');
+const npmPackage = 'npm@11.19.1';
+/** Directory of the npm package itself, for an image that takes the place of Node's. */
+export const npmDirectory = () => join(cached('npm', npmPackage), 'node_modules', 'npm');
 const helmPackage = 'kubernetes-helm=4.2.0';
 export const helm = () => join(cached('helm', helmPackage), 'conda', 'bin', 'helm');
 const seaweedfsPackage = 'seaweedfs=4.18';
@@ -432,6 +435,7 @@ const providers = {
     expect(process.getuid?.() === 0, 'building images with buildah needs root');
     await run('buildah', ['--version']);
   },
+  npm: () => installNodePackages(cached('npm', npmPackage), [npmPackage]),
   async docker() {
     await once(cached('compose', composePackage), (into) =>
       installCondaPackages(join(into, 'conda'), [composePackage]),

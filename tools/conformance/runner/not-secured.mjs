@@ -42,6 +42,7 @@ export const NOT_SECURED = {
     'deployment/closed-terminal',
     'deployment/docker',
     'deployment/documented-commands',
+    'deployment/image-from-sources',
     'deployment/release-archives',
     'deployment/rolling-upgrade',
     'deployment/services-start-alone',
