@@ -40,6 +40,7 @@ export const NOT_SECURED = {
     'admin/operate-by-machine',
     'deployment/cli-profiles',
     'deployment/closed-terminal',
+    'deployment/development-image',
     'deployment/docker',
     'deployment/documented-commands',
     'deployment/image-from-sources',
