@@ -7,6 +7,9 @@ on:
 permissions:
   contents: read
 
+env:
+  IMAGES: controller-quorum broker admin-gateway zookeeper-shim schema-registry cli dev
+
 jobs:
   # First, so that a wrong tag or changelog fails before the gate starts.
   build:
@@ -27,13 +30,62 @@ jobs:
           if-no-files-found: error
           overwrite: true
 
+  # An archive has the Node and the native packages of the machine that builds it, so each architecture needs a runner.
+  images:
+    needs: build
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      matrix:
+        include:
+          - { arch: x64, os: ubuntu-24.04 }
+          - { arch: arm64, os: ubuntu-24.04-arm }
+    env:
+      ARCH: ${{ matrix.arch }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: npm run release
+      - name: Build the images
+        run: |
+          for image in $IMAGES; do
+            options=(--build-arg "APP=$image")
+            if [ "$image" = dev ]; then options=(--build-arg APP=cli --target dev); fi
+            docker build -f docker/Dockerfile --build-context archives=dist/release "${options[@]}" \
+              --build-arg "VERSION=${GITHUB_REF_NAME#v}" --build-arg "REVISION=$GITHUB_SHA" -t "milena-$image:$ARCH" .
+          done
+      - name: Start each image
+        run: |
+          for image in $IMAGES; do
+            if [ "$image" != dev ]; then docker run --rm "milena-$image:$ARCH" --version; fi
+          done
+          docker run --detach --name dev "milena-dev:$ARCH"
+          for _ in {1..60}; do
+            if [ "$(docker inspect --format '{{.State.Health.Status}}' dev)" = healthy ]; then exit 0; fi
+            sleep 1
+          done
+          docker logs dev
+          exit 1
+      - run: docker images --format '{{.Repository}}:{{.Tag}}' 'milena-*' | xargs docker save --output "$ARCH.tar"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: images-${{ matrix.arch }}
+          path: ${{ matrix.arch }}.tar
+          if-no-files-found: error
+          overwrite: true
+          retention-days: 7
+
   gate:
     needs: build
     uses: ./.github/workflows/ci.yml
 
-  # The only job with write access. It installs no dependencies.
+  # Only the jobs below have credentials, and they install no dependencies.
   publish:
-    needs: gate
+    needs: [images, gate]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:
@@ -53,3 +105,61 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
+
+  publish-images:
+    needs: publish
+    if: vars.IMAGE_REGISTRY != ''
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    env:
+      IMAGE_REGISTRY: ${{ vars.IMAGE_REGISTRY }}
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: images-*
+          merge-multiple: true
+      - run: printenv REGISTRY_PASSWORD | docker login "${IMAGE_REGISTRY%%/*}" --username "$REGISTRY_USERNAME" --password-stdin
+        env:
+          REGISTRY_USERNAME: ${{ secrets.REGISTRY_USERNAME }}
+          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
+      - name: Push the images
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          tags=("$version")
+          if [[ $version != *-* ]]; then tags+=(latest); fi
+          for arch in x64 arm64; do docker load --input "$arch.tar"; done
+          for image in $IMAGES; do
+            name=$IMAGE_REGISTRY/milena-$image
+            for arch in x64 arm64; do
+              docker tag "milena-$image:$arch" "$name:$version-$arch"
+              docker push "$name:$version-$arch"
+            done
+            for tag in "${tags[@]}"; do
+              docker buildx imagetools create --tag "$name:$tag" "$name:$version-x64" "$name:$version-arm64"
+            done
+          done
+
+  publish-npm:
+    needs: publish
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+          registry-url: https://registry.npmjs.org
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+      # The condition of a job cannot read a secret.
+      - name: Publish milena-kafka
+        run: |
+          if [ -z "$NODE_AUTH_TOKEN" ]; then
+            echo '::notice::milena-kafka is not published, because the secret NPM_TOKEN is not set'
+            exit 0
+          fi
+          version=${GITHUB_REF_NAME#v}
+          if [[ $version == *-* ]]; then tag=next; else tag=latest; fi
+          npm publish "./milena-kafka-$version.tgz" --tag "$tag"
+        env:
+          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
