@@ -103,7 +103,8 @@ async function checkCompose(engine, note) {
 /** What the Compose file does not use: a configuration file, `storage format`, and a node in the image of the CLI. */
 async function checkFormattedNodes(engine) {
   const { docker } = engine;
-  const [controller, broker] = [`${PROJECT}-controller`, `${PROJECT}-broker`];
+  const controller = `${PROJECT}-controller`;
+  const broker = `${PROJECT}-broker`;
   const variables = (values) => Object.entries(values).flatMap(([key, value]) => ['--env', `${key}=${value}`]);
   const quorum = variables({
     KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',

@@ -12,7 +12,8 @@ export async function buildJaegerStandIn({ docker }) {
 }
 
 /** The values of the length-delimited field at a path of field numbers in a protobuf message. */
-function valuesAt(message, [wanted, ...below]) {
+function valuesAt(message, path) {
+  const [wanted, ...below] = path;
   if (wanted === undefined) return [Buffer.from(message)];
   const values = [];
   for (const reader = new BinaryReader(message); reader.pos < reader.len;) {

@@ -21,7 +21,7 @@ function recentLogs(state) {
  * Starts `script` with the directories `path` in front of its PATH, waits until it has created the file `started` in
  * its state directory, and returns the result of `connect`. All its processes end and its files are removed on
  * `stop()`, when this process ends, or after `lifetimeMs`.
- * @template {object} Clients
+ * @template {Record<string, unknown>} Clients
  * @param {{ name: string, script: string, path: string[], lifetimeMs: number }} options
  * @param {(started: { state: string, pid: string }) => Promise<Clients>} connect `pid` is a target for nsenter.
  * @returns {Promise<Clients & { stop: () => Promise<void> }>}

@@ -69,7 +69,8 @@ async function startContainer(image, uiPort) {
 }
 
 async function startV1({ binary, help, uiPort }) {
-  const [query, collector] = [await freeAddress(), await freeAddress()];
+  const query = await freeAddress();
+  const collector = await freeAddress();
   const proxy = await startV1Proxy({ port: uiPort, query, collector });
   const child = start(binary, [
     `--query.http-server.host-port=${query}`,

@@ -1,7 +1,13 @@
 // Converts OTLP/JSON to the Batch of jaeger.thrift, in Thrift's binary protocol. Jaeger accepts OTLP only since v1.35.
 
 /** Thrift's type ids. */
-const [BOOL, DOUBLE, I32, I64, STRING, STRUCT, LIST] = [2, 4, 8, 10, 11, 12, 15];
+const BOOL = 2;
+const DOUBLE = 4;
+const I32 = 8;
+const I64 = 10;
+const STRING = 11;
+const STRUCT = 12;
+const LIST = 15;
 /** OTLP's span kinds, by their number. */
 const KINDS = [undefined, 'internal', 'server', 'client', 'producer', 'consumer'];
 const STATUS_ERROR = 2;
