@@ -79,6 +79,7 @@ function clientsOf({ launcher, env }) {
  * when this process ends, or after `lifetimeMs`. The machine's engine retains everything, so a case removes the
  * containers, networks and volumes that it has created.
  * @param {{ lifetimeMs: number }} options
+ * @returns {Promise<ReturnType<typeof clientsOf> & { stop: () => Promise<void> }>}
  */
 export async function startDocker({ lifetimeMs }) {
   if (machineHasEngine()) return { ...clientsOf({ launcher: [], env: {} }), stop: async () => {} };
