@@ -35,7 +35,13 @@ export { inspectedRecords, inspectLog, type InspectedLog } from './recovery/insp
 export { planRecovery, type RecoveryPlan } from './recovery/plan-recovery';
 export { ownLogDirs, recoverQuorum } from './recovery/recover-quorum';
 export { lockLogDir } from './storage/lock-log-dir';
-export { formatStorage, metadataDir, type FirstVoter, type FirstVoters } from './storage/format-storage';
+export {
+  formatStorage,
+  metadataDir,
+  type FirstVoter,
+  type FirstVoters,
+  type FormattedDirectory,
+} from './storage/format-storage';
 export {
   checkMetaProperties,
   ownMetaProperties,

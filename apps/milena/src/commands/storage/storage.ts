@@ -9,7 +9,13 @@ import {
   randomUuid,
   ZERO_UUID,
 } from '@milena/model';
-import { formatStorage, UnusableLogDirectory, type FirstVoter, type FirstVoters } from '@milena/raft-driver';
+import {
+  formatStorage,
+  UnusableLogDirectory,
+  type FirstVoter,
+  type FirstVoters,
+  type FormattedDirectory,
+} from '@milena/raft-driver';
 import { addScramRecord } from '../security/credentials';
 import { bootstrapFeatureRecords } from './bootstrap-feature-records';
 import { loadNodeConfig } from '../load-node-config';
@@ -52,7 +58,7 @@ export async function formatStorageCommand(
 }
 
 /** Formats the log directories of a node. Throws a CommandFailure. */
-export async function formatNode(config: NodeConfig, options: FormatOptions) {
+export async function formatNode(config: NodeConfig, options: FormatOptions): Promise<readonly FormattedDirectory[]> {
   if (config.isDiskless) {
     throw new CommandFailure(
       2,
