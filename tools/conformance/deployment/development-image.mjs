@@ -42,7 +42,7 @@ async function followReadme(engine, note) {
     );
     const page = await engine.run(process.execPath, [
       '-e',
-      "fetch('http://127.0.0.1:8080/').then((r) => console.log(r.status))",
+      "fetch('http://127.0.0.1:8080/', { headers: { accept: 'text/html' } }).then((r) => console.log(r.status))",
     ]);
     expect(page.stdout === '200\n', `the console responded with ${page.stdout}`);
     const tool = ['run', '--rm', '--network', 'demo', 'milena-dev'];
