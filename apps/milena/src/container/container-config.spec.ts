@@ -29,8 +29,25 @@ describe('the configuration of the development image', () => {
     });
   });
 
-  it('listens at an advertised port, also at that of the controller', () => {
-    const { config } = load({ KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:9093', KAFKA_NUM_PARTITIONS: '' });
+  it.each([{}, { KAFKA_LISTENERS: 'PLAINTEXT://:9092' }])(
+    'retains its own listener beside another host port: %j',
+    (more) => {
+      const { config, advertised } = load({ KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:29092', ...more });
+      const ports = config.listeners.clients.map(({ bind }) => bind.port);
+      expect({ advertised, ports, peer: config.listeners.peer?.name }).toEqual({
+        advertised: ['localhost:29092', '172.17.0.2:19092'],
+        ports: [9092, 19092],
+        peer: 'INTERNAL',
+      });
+    },
+  );
+
+  it('with roles listens at an advertised port, also at that of the controller', () => {
+    const { config } = load({
+      KAFKA_PROCESS_ROLES: 'broker,controller',
+      KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:9093',
+      KAFKA_NUM_PARTITIONS: '',
+    });
     expect({ client: config.listeners.peer?.bind, controller: config.quorum.bootstrap }).toEqual({
       client: { host: '', port: 9093 },
       controller: [{ host: 'localhost', port: 9094 }],

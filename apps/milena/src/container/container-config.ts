@@ -27,6 +27,12 @@ const DATA_DIRECTORIES = [
 const OTHER_VARIABLE =
   /^KAFKA_(CREATE_TOPICS|KRAFT_CLUSTER_ID|INITIAL_CONTROLLERS|ENABLE_KRAFT|(CLIENT|INTER_BROKER|CONTROLLER)_(USER|PASSWORD)S?|SECURITY_PROTOCOL|(\w+_)?OPTS|(JMX|LOG4J|TOOLS_LOG4J)_\w+)$/;
 const CONTAINER_PORT = 19092;
+/** With one of these keys, the user has laid out the listeners, and the image adds none for containers. */
+const LISTENER_KEYS = [
+  'listener.security.protocol.map',
+  'inter.broker.listener.name',
+  'security.inter.broker.protocol',
+];
 
 /** The configuration of the node in the development image, as arguments of `loadNodeConfig`. */
 export interface ContainerConfig extends Pick<ContainerSasl, 'scramUsers' | 'login'> {
@@ -76,17 +82,24 @@ function dataDirectory({ mounts }: ContainerMachine): string {
 }
 
 function clientListenerKeys(given: Given, isStandalone: boolean, machine: ContainerMachine): Record<string, string> {
-  if (given.has('listeners') || given.get('process.roles') === 'controller') return {};
   const { PLAINTEXT: port } = SERVICES.broker.ports;
-  // As in Confluent's image, the node listens at the advertised ports.
+  const bound = listenerItems('listeners', given.get('listeners'));
   const advertised = listenerItems('advertised.listeners', given.get('advertised.listeners'));
-  const bound = advertised.map(({ name, endpoint }) => ({ name, endpoint: { ...endpoint, host: '' } }));
-  if (bound.length > 0) return { listeners: listenersText(bound) };
-  if (!isStandalone) return { listeners: `PLAINTEXT://:${port}` };
-  return {
-    listeners: `PLAINTEXT://:${port},INTERNAL://:${CONTAINER_PORT}`,
-    'advertised.listeners': `PLAINTEXT://localhost:${port},INTERNAL://${machine.address}:${CONTAINER_PORT}`,
-  };
+  const isPlain = [...bound, ...advertised].every(
+    ({ name, endpoint }) => name === 'PLAINTEXT' && endpoint.port !== CONTAINER_PORT,
+  );
+  // The registry and other containers get a listener of their own, because they may not reach the host's address.
+  if (isStandalone && isPlain && !LISTENER_KEYS.some((key) => given.has(key))) {
+    const forHost = given.get('advertised.listeners') ?? `PLAINTEXT://localhost:${bound[0]?.endpoint.port ?? port}`;
+    return {
+      listeners: `${given.get('listeners') ?? `PLAINTEXT://:${port}`},INTERNAL://:${CONTAINER_PORT}`,
+      'advertised.listeners': `${forHost},INTERNAL://${machine.address}:${CONTAINER_PORT}`,
+    };
+  }
+  if (bound.length > 0 || given.get('process.roles') === 'controller') return {};
+  // As in Confluent's image, the node listens at the advertised ports.
+  const derived = advertised.map(({ name, endpoint }) => ({ name, endpoint: { ...endpoint, host: '' } }));
+  return { listeners: listenersText(derived) || `PLAINTEXT://:${port}` };
 }
 
 function modeKeys(given: Given, seed: Seed): Record<string, string> {

@@ -1,4 +1,5 @@
-import { accessSync, constants, mkdirSync } from 'node:fs';
+import { accessSync, constants, existsSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { CommandFailure } from '@milena/cli-runtime';
 import type { NodeConfig } from '@milena/config';
 import { readMetaProperties } from '@milena/raft-driver';
@@ -69,11 +70,12 @@ export async function formatContainer(
 function checkWritable(directory: string): void {
   try {
     mkdirSync(directory, { recursive: true });
-    accessSync(directory, constants.W_OK);
+    // A run as another user has left files that are its own.
+    for (const path of [directory, join(directory, '.lock')].filter(existsSync)) accessSync(path, constants.W_OK);
   } catch (cause) {
-    const problem = `user ${process.getuid?.()} cannot write to the log directory ${directory}`;
-    throw new CommandFailure(2, `${problem}; change the owner of the mounted directory, or use a named volume`, {
-      cause,
-    });
+    const { code, path } = cause as NodeJS.ErrnoException;
+    const problem = `user ${process.getuid?.()}:${process.getgid?.()} cannot write to ${path} (${code})`;
+    const advice = `mount a new named volume at ${directory} and use group 0, or change the owner of the files`;
+    throw new CommandFailure(2, `${problem}; ${advice}`, { cause });
   }
 }

@@ -59,10 +59,19 @@ export async function runContainer(variables: NodeJS.ProcessEnv): Promise<void> 
 async function applySeed(prepared: PreparedContainer, signal: AbortSignal): Promise<void> {
   const { config, seed } = prepared;
   if (seed.topics.length > 0)
-    await createSeedTopics(seed.topics, seedTarget(prepared), { withinMs: SEED_WITHIN_MS, signal });
+    await createSeedTopics(seed.topics, seedTarget(prepared), { withinMs: SEED_WITHIN_MS, signal }).catch(explain);
   const registry = config.endpoints.registry?.http;
   if (registry !== undefined) await registerSeedSchemas(seed.schemas, locally(registry), {});
   else if (seed.schemas.length > 0) throw new CommandFailure(2, 'a broker in ZooKeeper mode cannot register schemas');
+}
+
+/** The advice of the CLI for an unreachable broker does not apply to a container's own. */
+function explain(cause: unknown): never {
+  if (!(cause instanceof CommandFailure) || !cause.message.startsWith('cannot connect')) throw cause;
+  const advice = 'the container must reach the advertised address of its inter-broker listener';
+  throw new CommandFailure(1, `failed to write the initial records: ${cause.message.split(';')[0]}; ${advice}`, {
+    cause,
+  });
 }
 
 /** Chooses a listener that this process can use. The brokers' own comes first, because ACLs must allow its user. */

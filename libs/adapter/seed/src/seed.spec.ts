@@ -1,4 +1,7 @@
-import { parseSeed, parseTopicList, partitionOfMessage } from '.';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseSeed, parseTopicList, partitionOfMessage, readSeedFile } from '.';
 
 describe('parseSeed', () => {
   it('converts topics, records and schemas to what requests need', () => {
@@ -57,4 +60,15 @@ describe('parseTopicList', () => {
   it.each(['a:x', 'a:0', ':1', 'a:1:1:compact:x'])('rejects %s', (text) =>
     expect(() => parsed(text)).toThrow(/must be/),
   );
+});
+
+describe('readSeedFile', () => {
+  it('rejects an integer that it would round', async () => {
+    const path = join(mkdtempSync(join(tmpdir(), 'milena-seed-')), 'seed.yaml');
+    writeFileSync(path, 'a: [9007199254740991, 1.5]');
+    expect(await readSeedFile(path)).toEqual({ a: [9007199254740991, 1.5] });
+    writeFileSync(path, 'a: { id: 9007199254740993 }');
+    await expect(readSeedFile(path)).rejects.toThrow('9007199254740993 is too large');
+    rmSync(join(path, '..'), { recursive: true });
+  });
 });

@@ -46,5 +46,12 @@ export function parseSeed(options: unknown): Seed {
 export async function readSeedFile(path: string): Promise<unknown> {
   // Loaded on demand, because most clusters start without a file.
   const { parse } = await import('yaml');
-  return (parse(readFileSync(path, 'utf8')) as unknown) ?? {};
+  return (parse(readFileSync(path, 'utf8'), exactNumber, { intAsBigInt: true }) as unknown) ?? {};
+}
+
+/** A 64-bit id must not be rounded on its way into a record. */
+function exactNumber(_key: unknown, value: unknown): unknown {
+  if (typeof value !== 'bigint') return value;
+  if (Number.isSafeInteger(Number(value))) return Number(value);
+  throw new Error(`the integer ${value} is too large to be exact; put it, or the whole value, in quotes`);
 }
