@@ -1,8 +1,6 @@
-// Follows the manual as an operator would. No systemd and no SSH server run here; see harness/hosts/machines.mjs.
+// Follows the manual as an operator would, on hosts with systemd, sshd and a firewall; see harness/hosts/machines.mjs.
 import { deepStrictEqual } from 'node:assert';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
@@ -10,20 +8,18 @@ import { SERVICE_OF } from '../../build/services.mjs';
 import { buildArchives } from '../harness/archives.mjs';
 import { readAll } from '../harness/clients/kcat.mjs';
 import { startLoad, verifyLoad } from '../harness/clients/load.mjs';
-import { root } from '../harness/cluster.mjs';
-import { expectOwnNetwork } from '../harness/firewall.mjs';
-import { createMachines } from '../harness/hosts/machines.mjs';
-import { createHosts, deniedConnections, onHost } from '../harness/hosts/network.mjs';
-import { codeBlocks } from '../harness/page-commands.mjs';
-import { capture, expect, run as runCommand, until, withDetails } from '../harness/process.mjs';
+import { startDocker } from '../harness/docker.mjs';
+import { defineMachines, UNIT_EVENTS } from '../harness/hosts/machines.mjs';
+import { codeBlocks, readPage } from '../harness/page-commands.mjs';
+import { capture, expect, until, withDetails } from '../harness/process.mjs';
 import { readProperties } from '../harness/properties.mjs';
 import { PRODUCTION_PAGE } from '../harness/rehearsal.mjs';
 
 export const title =
-  'the production page deploys seven hosts in few commands, and no record fails in a rolling restart or a disk replacement';
-export const needs = ['hosts', 'kcat', 'python'];
-export const tier = 'rotation';
-export const timeoutMs = 900_000;
+  'the production page deploys seven hosts with systemd in few commands, and no record fails in a rolling restart, a reboot or a disk replacement';
+export const needs = ['docker', 'systemdImage', 'kcat', 'python'];
+export const tier = 'full';
+export const timeoutMs = 1_200_000;
 export const covers = [
   'docs/operate/production-deployment.md',
   'docs/operate/rolling-upgrade.md',
@@ -33,10 +29,10 @@ export const covers = [
   'tools/release/',
 ];
 
-const topic = 'orders';
+const topic = 'events';
 const partitions = 6;
 const WITHIN_MS = 240_000;
-const page = readFileSync(join(root, 'docs', PRODUCTION_PAGE), 'utf8');
+const page = readPage(PRODUCTION_PAGE);
 const [clusterFile] = codeBlocks(PRODUCTION_PAGE, 'yaml');
 /** @type {{ name: string, roles: string[] }[]} */
 const listedHosts = parse(clusterFile).hosts;
@@ -45,6 +41,11 @@ const steps = page
   .split(/^## /m)
   .filter((section) => /^\d/.test(section))
   .flatMap((section) => [...section.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, commands]) => commands));
+const sectionOf = (heading) => capture(new RegExp(`^## ${heading}\\n([^]*?)^## `, 'm'), page);
+/** The commands in the text of a section, in their order. */
+const inlineCommands = (heading) =>
+  Array.from(sectionOf(heading).matchAll(/`((?:milena|ssh|sh) [^`]*)`/g), ([, command]) => command);
+const unitOf = (role) => `milena-${SERVICE_OF[role]}`;
 
 /** Counts the commands that the operator types once, and those in the loop over the hosts. */
 function countCommands() {
@@ -56,18 +57,10 @@ function countCommands() {
 }
 
 /** The operator's shell, in the directory that has the archives. */
-function createOperator(cwd, machines) {
-  const env = { ...process.env, PATH: `${machines.bin}:${process.env.PATH}`, HOME: cwd, MILENA_PROFILE: undefined };
+function createOperator(machines) {
   const exports = capture(/^(export .*)$/m, steps.join(''));
-  const bashArguments = (script) => ['-euo', 'pipefail', '-c', `${exports}\n${script}`];
-  const run = (script, options = {}) =>
-    runCommand('bash', bashArguments(script), { cwd, env, timeoutMs: WITHIN_MS, ...options });
-  return {
-    run,
-    json: async (command) => JSON.parse((await run(`${command} -o json`)).stdout),
-    /** Starts a command in a process group of its own, as a terminal does. */
-    start: (script) => spawn('bash', bashArguments(script), { cwd, env, detached: true, stdio: ['ignore', 2, 2] }),
-  };
+  const run = (script, options) => machines.run('operator', `${exports}\n${script}`, options);
+  return { run, json: async (command) => JSON.parse((await run(`${command} -o json`)).stdout) };
 }
 
 async function untilHealthy(operator) {
@@ -79,58 +72,87 @@ async function untilHealthy(operator) {
   }).catch((error) => Promise.reject(withDetails(error, report)));
 }
 
-async function deploy({ operator, cwd, note }) {
+/** Mounts an empty directory as the disk of a role, now and at every boot. */
+const mountNewDisk = (role) => `
+  mkdir -p /var/lib/milena/${role}
+  echo "$(mktemp -d /srv/disk.XXXXXX) /var/lib/milena/${role} none bind" > /etc/fstab
+  systemctl daemon-reload
+  mount /var/lib/milena/${role}`;
+
+async function deploy({ operator, machines, note }) {
   const { fixed, perHost } = countCommands();
   expect(fixed <= 5 && perHost <= 3, `the page needs ${fixed} commands, and ${perHost} for each host`);
   note(`${fixed} commands, and ${perHost} for each of ${listedHosts.length} hosts`);
-  writeFileSync(join(cwd, 'cluster.yaml'), clusterFile);
+  await operator.run('cat > cluster.yaml', { input: clusterFile });
   for (const { name, roles } of listedHosts) {
     for (const role of roles.filter((each) => each === 'controller' || each === 'broker'))
-      await operator.run(`ssh root@${name} '${mountNewDisk(role)}'`);
+      await machines.run(name, mountNewDisk(role));
   }
-  await operator.run(steps.slice(0, -1).join(''));
+  await operator.run(steps.slice(0, -1).join(''), { timeoutMs: 600_000 });
   await untilHealthy(operator);
   await operator.run(`milena topic create ${topic} --partitions ${partitions}`);
   const counts = (await partitionsOf(operator)).map(({ replicas }) => replicas.length);
   deepStrictEqual(counts, Array(partitions).fill(3), `a new topic has ${counts} replicas`);
 }
 
-function mountNewDisk(role) {
-  return `mkdir -p /var/lib/milena/${role} && mount --bind "$(mktemp -d /var/lib/disk.XXXXXX)" /var/lib/milena/${role}`;
+/** In a container that does not permit the sandbox, systemd would run the services without it. */
+async function checkSandboxes({ machines }) {
+  const expected = [/^Uid:\t[1-9]/m, /^CapBnd:\t0+$/m, /^NoNewPrivs:\t1$/m, /^Seccomp:\t2$/m, /^\S+ \/ \S+ ro,/m];
+  for (const { name, roles } of listedHosts) {
+    for (const unit of roles.map(unitOf)) {
+      const script = `cat /proc/$(systemctl show --property MainPID --value ${unit})/{status,mounts}`;
+      const { stdout } = await machines.run(name, script);
+      for (const pattern of expected) expect(pattern.test(stdout), `${unit} on ${name} lacks ${pattern}:\n${stdout}`);
+    }
+  }
 }
 
 const partitionsOf = async (operator) => (await operator.json(`milena topic describe ${topic}`))[0].partitions;
 const quorumOf = (operator) => operator.json('milena quorum describe --status');
 
 /** The dry run must put the active controller last. An election between the two commands makes them disagree. */
-async function checkPlan(operator, dryRun) {
-  await until('a plan that ends the controllers with the active one', 30_000, async () => {
-    const controllers = (await operator.json(dryRun)).filter(({ roles }) => roles.includes('controller'));
-    return controllers.at(-1).nodeId === (await quorumOf(operator)).leaderId;
+function checkedPlan(operator, dryRun) {
+  return until('a plan that ends the controllers with the active one', 30_000, async () => {
+    const plan = await operator.json(dryRun);
+    const last = plan.findLast(({ roles }) => roles.includes('controller'));
+    return last.nodeId === (await quorumOf(operator)).leaderId && plan;
   });
 }
 
-/** Runs the rolling restart until a service of `unit` is stopping, and then sends `signal` as a terminal would. */
-async function interrupt({ operator, machines }, { command, unit, signal }) {
-  const child = operator.start(`exec ${command}`);
-  const exited = once(child, 'exit');
-  await until(`${unit} to stop`, WITHIN_MS, () => {
-    expect(child.exitCode === null, `the rolling restart exited with ${child.exitCode}`);
-    return machines.events().some((event) => event.startsWith('stop ') && event.endsWith(` ${unit}`));
-  });
-  process.kill(-Number(child.pid), signal);
-  deepStrictEqual(await exited, [null, signal]);
+/** Kills the active controller, which systemd must start again. */
+async function failOver({ operator, machines }) {
+  const [, commands] = sectionOf('Test a failover').split(/^```.*\n/m);
+  const before = (await machines.events()).length;
+  const { stdout } = await operator.run(`${commands}echo "killed $leader"`);
+  expect(stdout.includes('first record'), `the record was not read after the failover:\n${stdout}`);
+  await operator.run(inlineCommands('Test a failover').join('\n'));
+  await untilHealthy(operator);
+  const { host } = await operator.json(`milena node describe ${capture(/^killed (\d+)$/m, stdout)}`);
+  const unit = `${host} ${unitOf('controller')}`;
+  deepStrictEqual((await machines.events()).slice(before), [`failure ${unit}`, `start ${unit}`]);
 }
 
-async function rollingRestart(context) {
-  const { operator, machines } = context;
+/** Runs the rolling restart until the service of `node` is stopping, and then sends `signal` as a terminal would. */
+async function interrupt(operator, { command, node, signal }) {
+  const stopping = `MESSAGE_ID=${UNIT_EVENTS.stop} UNIT=${unitOf(node.roles[0])}.service`;
+  const { stdout, stderr } = await operator.run(`
+    set -m
+    ${command} >&2 &
+    ssh ${node.host} 'until journalctl --quiet ${stopping} | grep -q .; do sleep 0.2; done'
+    kill -${signal} -$!
+    wait $! || kill -l $?`);
+  expect(stdout.trim() === signal, `SIG${signal} did not end the rolling restart:\n${stderr}`);
+}
+
+async function rollingRestart({ operator, machines }) {
   const [dryRun, command] = codeBlocks('operate/rolling-upgrade.md', 'sh');
-  const before = machines.events().length;
-  await checkPlan(operator, dryRun);
-  await interrupt(context, { command, unit: 'milena-broker', signal: 'SIGINT' });
+  const before = (await machines.events()).length;
+  const plan = await checkedPlan(operator, dryRun);
+  const first = (role) => plan.find(({ roles }) => roles.includes(role));
+  await interrupt(operator, { command, node: first('broker'), signal: 'INT' });
   const again = await operator.run(command, { anyExit: true });
   expect(again.code === 2 && again.stderr.includes('--resume'), `a second run was not rejected: ${again.stderr}`);
-  await interrupt(context, { command: `${command} --resume`, unit: 'milena-admin-gateway', signal: 'SIGKILL' });
+  await interrupt(operator, { command: `${command} --resume`, node: first('gateway'), signal: 'KILL' });
   const restarted = await operator.json(`${command} --resume`);
   const roles = listedHosts.flatMap((host) => host.roles);
   deepStrictEqual(
@@ -138,49 +160,99 @@ async function rollingRestart(context) {
     roles,
   );
   // Each service has restarted once, and has started before the next one stopped.
-  const units = restarted.map(({ host, roles: [role] }) => `${host.split('.')[0]} milena-${SERVICE_OF[role]}`);
+  const units = restarted.map(({ host, roles: [role] }) => `${host} ${unitOf(role)}`);
   expect(new Set(units).size === roles.length, `some services were not restarted: ${units}`);
   deepStrictEqual(
-    machines.events().slice(before),
+    (await machines.events()).slice(before),
     units.flatMap((unit) => [`stop ${unit}`, `start ${unit}`]),
   );
   const displaced = (await partitionsOf(operator)).filter(({ leader, replicas }) => leader !== replicas[0]);
   expect(displaced.length === 0, `partitions without their preferred leader: ${JSON.stringify(displaced)}`);
 }
 
-/** The active controller loses its disk. */
-async function replaceDisk({ operator }) {
+/** Reboots the hosts of the active controller, of a broker and of the stateless services, one at a time. */
+async function reboot({ operator, machines }) {
+  const [checkMachine, checkController, command] = inlineCommands('Reboot a host');
   const { leaderId } = await quorumOf(operator);
   const { host } = await operator.json(`milena node describe ${leaderId}`);
+  const first = (role) => listedHosts.find(({ roles }) => roles.includes(role))?.name;
+  for (const [name, check] of [[host, checkController], [first('broker'), checkMachine], [first('gateway')]]) {
+    const before = (await machines.events()).length;
+    if (check !== undefined) await operator.run(check.replace('HOST', name).replace('ID', leaderId));
+    // ssh exits with 255 if the shutdown closes the connection first.
+    await operator.run(`${command.replace('HOST', name)} || [ $? = 255 ]`);
+    await machines.completeReboot(name);
+    await untilHealthy(operator);
+    const units = listedHosts.filter((each) => each.name === name).flatMap(({ roles }) => roles.map(unitOf));
+    deepStrictEqual(
+      (await machines.events()).slice(before).sort(),
+      units.flatMap((unit) => [`stop ${name} ${unit}`, `start ${name} ${unit}`]).sort(),
+    );
+  }
+}
+
+async function replaceDisk({ operator, machines }, { nodeId, role }) {
+  const { host } = await operator.json(`milena node describe ${nodeId}`);
+  const [install] = inlineCommands('Replace a disk');
+  await machines.run(host, `systemctl stop ${unitOf(role)}; umount /var/lib/milena/${role}; ${mountNewDisk(role)}`);
+  await operator.run(`ssh root@${host} '${install.replace('HOST', host)}'`);
+}
+
+/** The active controller loses its disk. */
+async function replaceControllerDisk(context) {
+  const { operator } = context;
+  const { leaderId } = await quorumOf(operator);
   const voterOf = async () => (await quorumOf(operator)).voters.find(({ id }) => id === leaderId);
   const lost = await voterOf();
-  const section = capture(/^## Replace a disk\n([^]*?)^## /m, page);
-  const install = capture(/`(sh HOST\/install\.sh [^`]*)`/, section).replace('HOST', host);
-  const replace = capture(/`(milena quorum replace-controller ID)`/, section).replace('ID', leaderId);
-  await operator.run(`ssh root@${host} systemctl stop milena-controller-quorum`);
-  await operator.run(`ssh root@${host} 'umount /var/lib/milena/controller && ${mountNewDisk('controller')}'`);
-  await operator.run(`ssh root@${host} '${install}'`);
-  await operator.run(replace);
+  await replaceDisk(context, { nodeId: leaderId, role: 'controller' });
+  const [, replace] = inlineCommands('Replace a disk');
+  await operator.run(replace.replace('ID', leaderId));
   const voter = await voterOf();
   expect(voter !== undefined && voter.directoryId !== lost.directoryId, `the voter is ${JSON.stringify(voter)}`);
 }
 
+/** The leader of a partition loses its disk. It leads again before the records are read, so that its copy is checked. */
+async function replaceBrokerDisk(context) {
+  const { operator } = context;
+  const [nodeId] = (await partitionsOf(operator))[0].replicas;
+  await replaceDisk(context, { nodeId, role: 'broker' });
+  await until(`broker ${nodeId} to rejoin the ISRs`, WITHIN_MS, async () =>
+    (await partitionsOf(operator)).every(({ isr }) => isr.includes(nodeId)),
+  );
+  await operator.run('milena topic elect-leader');
+  await until(`broker ${nodeId} to lead`, WITHIN_MS, async () => (await partitionsOf(operator))[0].leader === nodeId);
+}
+
+const OPERATIONS = {
+  failover: failOver,
+  'rolling restart': rollingRestart,
+  reboots: reboot,
+  "a controller's disk": replaceControllerDisk,
+  "a broker's disk": replaceBrokerDisk,
+};
+
 async function operateUnderLoad(context) {
-  const { operator, clients, cwd, note } = context;
-  const launcher = onHost(clients);
-  const configFile = join(cwd, 'cluster', 'operator', 'admin.kcat.conf');
-  const bootstrap = readProperties(join(cwd, 'cluster', 'operator', 'admin.properties'))['bootstrap.servers'];
+  const { operator, machines, directory, note } = context;
+  const launcher = machines.clientLauncher;
+  const configFile = join(directory, 'admin.kcat.conf');
+  const profile = (await operator.run('cat cluster/operator/admin.properties')).stdout;
+  const bootstrap = capture(/^bootstrap\.servers *= *(.*)$/m, profile);
+  writeFileSync(join(directory, 'ca.crt'), (await operator.run('cat cluster/operator/ca.crt')).stdout);
+  const { stdout: config } = await operator.run('cat cluster/operator/admin.kcat.conf');
+  writeFileSync(configFile, config.replaceAll('/root/cluster/operator', directory));
   const set = readProperties(configFile);
   expect(/^sasl_ssl$/i.test(set['security.protocol']), `clients use ${set['security.protocol']}`);
-  const load = await startLoad({ bootstrap, topic, partitions, rate: 100, set, directory: cwd, launcher });
+  const load = await startLoad({ bootstrap, topic, partitions, rate: 100, set, directory, launcher });
   const moreRecords = (count) => until('more acknowledgements', WITHIN_MS, () => load.rows().length > count + 100);
   await moreRecords(0);
-  for (const [name, work] of Object.entries({ 'rolling restart': rollingRestart, 'disk replacement': replaceDisk })) {
+  for (const [name, work] of Object.entries(OPERATIONS)) {
     const startedMs = performance.now();
     await work(context);
     await untilHealthy(operator);
     note(`${name}: ${((performance.now() - startedMs) / 1000).toFixed(0)} s`);
     await moreRecords(load.rows().length);
+    const denied = await machines.deniedConnections();
+    expect(denied.length === 0, `the page does not list these connections: ${JSON.stringify(denied)}`);
   }
   const rows = await load.stop();
   const failed = rows.filter(({ error }) => error !== undefined);
@@ -192,24 +264,25 @@ async function operateUnderLoad(context) {
 }
 
 export async function run(note) {
-  expectOwnNetwork();
   const directory = mkdtempSync(join(tmpdir(), 'milena-production-'));
-  const cwd = join(directory, 'operator');
-  await buildArchives(cwd);
+  await buildArchives(join(directory, 'archives'), { level: 1 });
   const inPortTable = (role) => (role === 'zookeeper' ? 'shim' : role);
-  const wanted = listedHosts.map(({ name, roles }) => ({ name, roles: roles.map(inPortTable) }));
-  const [clients, ...hosts] = await createHosts([{ name: 'clients', roles: ['clients'] }, ...wanted], directory);
-  mkdirSync(join(directory, 'machines'));
-  const machines = await createMachines(hosts, join(directory, 'machines'));
-  const context = { operator: createOperator(cwd, machines), machines, clients, cwd, note };
+  const hosts = listedHosts.map(({ name, roles }) => ({ name, roles: roles.map(inPortTable) }));
+  const engine = await startDocker({ lifetimeMs: timeoutMs });
+  const machines = defineMachines(engine, hosts, directory);
+  const context = { operator: createOperator(machines), machines, directory, note };
   try {
+    await machines.boot();
+    await machines.upload('operator', join(directory, 'archives'));
     await deploy(context);
+    await checkSandboxes(context);
     await operateUnderLoad(context);
+    const failures = (await machines.events()).filter((event) => event.startsWith('failure '));
+    expect(failures.length === 1, `only the killed controller may fail: ${failures.join(', ')}`);
   } catch (error) {
-    throw withDetails(error, machines.recentLogs());
-  }
-  for (const host of hosts) {
-    const denied = await deniedConnections(host);
-    expect(denied.length === 0, `the page does not list these connections to ${host.name}: ${JSON.stringify(denied)}`);
+    throw withDetails(error, await machines.recentLogs());
+  } finally {
+    await machines.remove();
+    await engine.stop();
   }
 }

@@ -1,4 +1,5 @@
-// No systemd runs here. The case checks the units offline, and compares their filters with a trace of the services.
+// Checks the units offline, and compares their filters with a trace of the services, because a service may ignore the
+// error of a denied system call. deployment/production-hosts runs the units under systemd.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';

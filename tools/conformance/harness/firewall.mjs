@@ -23,7 +23,7 @@ export function inOwnNetwork(command) {
 }
 
 /** Throws unless this process was started with `inOwnNetwork`, so that a case never changes the machine's network. */
-export function expectOwnNetwork() {
+function expectOwnNetwork() {
   if ([undefined, currentNetwork()].includes(process.env[OUTER_NETWORK]))
     throw new Error('the case needs a network namespace of its own');
 }

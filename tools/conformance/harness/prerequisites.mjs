@@ -10,7 +10,6 @@ import { buildConfluentBinding, confluentBindingPackages } from './confluent-bin
 import { unpackDebianPackages } from './debian-packages.mjs';
 import { composePackage, machineHasEngine, ownEngineUnsupported, unpackEngine } from './docker/install.mjs';
 import { checkFirewall } from './firewall.mjs';
-import { checkMachines } from './hosts/machines.mjs';
 import { checkMachine, installKubernetes, kubernetesPackages } from './kubernetes/install.mjs';
 import { hasCgroupsV1 } from './namespaces/namespaces.mjs';
 import { expect, run } from './process.mjs';
@@ -168,7 +167,7 @@ export const recordClient = () => join(cached('record-client', readFileSync(clie
 
 const basePackages = {
   minimal: 'libatomic1,tini,netcat-openbsd',
-  systemd: 'libatomic1,tini,systemd,dbus,openssh-server,procps',
+  systemd: 'libatomic1,tini,systemd,dbus,openssh-server,procps,sudo,nftables',
 };
 const baseImageOptions = (variant) => ['--variant=apt', `--include=${basePackages[variant]}`, 'bookworm'];
 /**
@@ -447,7 +446,6 @@ const providers = {
   mount: async () => (await mountSmallDisk(1)).remove(),
   xfs: async () => (await mountXfsVolume()).remove(),
   firewall: checkFirewall,
-  hosts: checkMachines,
   slowDisk: async () => limitReads([], 1).remove(),
   failingDisk: () =>
     once(join(failingDisk(), '..'), async (into) => {
@@ -475,6 +473,8 @@ export function unsupported(needs) {
   if (withoutSlowDisk !== undefined) return `slowDisk: ${withoutSlowDisk}`;
   const withoutEngine = needs.includes('docker') && !machineHasEngine() ? ownEngineUnsupported() : undefined;
   if (withoutEngine !== undefined) return `docker: ${withoutEngine}`;
+  if (needs.includes('systemdImage') && !(process.getuid?.() === 0 && hasCgroupsV1()))
+    return 'systemdImage: the harness for hosts with systemd needs root and cgroups v1';
   if (!needs.includes('kubernetes') || hasCgroupsV1()) return undefined;
   return 'kubernetes: the harness needs cgroups v1 with one hierarchy for each controller, which this machine lacks';
 }

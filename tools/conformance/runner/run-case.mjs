@@ -40,8 +40,7 @@ export async function runCase({ file, kind, timeoutMs, needs }, rounds) {
   const outputs = [openSync(stdout, 'a'), openSync(stderr, 'a')];
   const args = [join(import.meta.dirname, 'case-process.mjs'), file, kind, ...(rounds ? [`${rounds}`] : [])];
   const node = [process.execPath, WITHOUT_KAFKAJS_WARNING, ...args];
-  const isIsolated = needs.includes('firewall') || needs.includes('hosts');
-  const { command, env } = isIsolated ? inOwnNetwork(node) : { command: node, env: {} };
+  const { command, env } = needs.includes('firewall') ? inOwnNetwork(node) : { command: node, env: {} };
   const child = spawn(command[0], command.slice(1), {
     stdio: ['ignore', ...outputs],
     env: { ...process.env, ...NO_CLUSTER_SELECTED, ...env, TMPDIR: directory, CONFORMANCE_CASE: directory },

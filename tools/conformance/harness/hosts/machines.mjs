@@ -1,92 +1,125 @@
-// Turns the hosts of network.mjs into machines on which root can install software. Each has a host name and its own
-// /etc, /opt, /root, /run, /var/lib and /var/log, which are directories of the case. Stand-ins replace SSH and systemd.
-import { spawn } from 'node:child_process';
-import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, run, until } from '../process.mjs';
-import { onHost } from './network.mjs';
+// Machines as containers in which systemd is process 1. Each runs sshd and the firewall of network.mjs.
+import { writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { until } from '../process.mjs';
+import { deniedConnections, firewallOf, OPERATOR_ADDRESS } from './network.mjs';
 
-const LOG_TAIL_CHARACTERS = 1_500;
+/** The gateway of the machines' network. Clients run outside the containers, and so connect from this address. */
+const CLIENTS = { roles: ['clients'], address: '10.77.0.1' };
+const WITHIN_MS = 240_000;
 
-/** Runs in the directory of a machine. The sleeping process holds the namespaces until the runner ends the case. */
-const BOOT = `
-  hostname "$1"
-  mkdir etc etc-work opt root run run/shared lib log
-  mkdir -p run/systemd/system
-  cp /etc/hosts etc/hosts
-  mount -t overlay overlay -o "lowerdir=/etc,upperdir=$PWD/etc,workdir=$PWD/etc-work" /etc
-  mount --bind ../shared run/shared
-  mount --bind opt /opt
-  mount --bind lib /var/lib
-  mount --bind log /var/log
-  mount --rbind run /run
-  mount --bind root /root
-  echo $$ > pid
-  exec sleep infinity`;
+/** What systemd needs to build the sandbox of a unit, and nft to load the firewall. */
+const FOR_SYSTEMD = [
+  ...['--cap-add', 'SYS_ADMIN', '--cap-add', 'NET_ADMIN', '--env', 'container=docker'],
+  ...['--security-opt', 'seccomp=unconfined', '--security-opt', 'apparmor=unconfined'],
+  ...['--tmpfs', '/run', '--tmpfs', '/run/lock', '--volume', '/sys/fs/cgroup/systemd:/sys/fs/cgroup/systemd'],
+];
 
-/** The programs on the operator's PATH. As with SSH, a command gets none of the caller's variables but the runner's. */
-const operatorPrograms = (directory) => ({
-  ssh: `
-    pid=$(cat "${directory}/\${1#root@}/pid") || exit 255
-    shift
-    exec nsenter --target "$pid" --net --mount --uts env -i --chdir=/root HOME=/root \\
-      PATH=/run/shared/bin:/usr/sbin:/usr/bin:/sbin:/bin "CONFORMANCE_CASE=$CONFORMANCE_CASE" sh -c "$*"`,
-  // Hard links, because the archives are large.
-  scp: `
-    [ "$1" = -r ]
-    to=\${*: -1}
-    to=\${to#root@}
-    cp -rlf "\${@:2:$#-2}" "${directory}/\${to%:}/root/"`,
-});
-
-/** Throws if this machine cannot create hosts and machines. That needs root. */
-export async function checkMachines() {
-  const script =
-    'ip link add lan type bridge; nft list ruleset; systemd-sysusers --version; systemd-tmpfiles --version';
-  await run('unshare', ['--net', '--mount', '--uts', 'sh', '-ec', script]);
-}
-
-function writePrograms(directory, scripts) {
-  mkdirSync(directory, { recursive: true });
-  for (const [name, script] of Object.entries(scripts)) writeFileSync(join(directory, name), script, { mode: 0o755 });
-}
-
-async function boot(host, directory) {
-  const cwd = join(directory, host.name);
-  mkdirSync(cwd);
-  const [shortName] = host.name.split('.');
-  const [program, ...args] = onHost(host, 'unshare', '--mount', '--uts', 'sh', '-ec', BOOT, 'sh', shortName);
-  const child = spawn(program, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'] });
-  child.unref();
-  await until(`${host.name} to boot`, 60_000, () => {
-    expect(child.exitCode === null, `failed to create the namespaces of ${host.name}`);
-    return existsSync(join(cwd, 'pid'));
-  });
-}
+/** The MESSAGE_ID with which systemd logs each event of a unit. */
+export const UNIT_EVENTS = {
+  start: '39f53479d3a045ac8e11786248231fbf',
+  stop: 'de5b426a63be47a7b6ac3eaac82e2f6f',
+  failure: 'd9b373ed55a64feb8242e02dbe79a49c',
+};
 
 /**
- * Boots a machine on each host.
- * @param {import('./network.mjs').Host[]} hosts
- * @param {string} directory An empty directory for the files of all machines.
+ * Returns the machines, which `boot` creates and `remove` removes. The operator has a machine too, named `operator`.
+ * @param {Awaited<ReturnType<typeof import('../docker.mjs').startDocker>>} engine
+ * @param {{ name: string, roles: string[] }[]} wanted The roles are those of the table of ports.
+ * @param {string} directory A temporary directory with a unique name.
  */
-export async function createMachines(hosts, directory) {
-  const bin = join(directory, 'bin');
-  const programs = Object.entries(operatorPrograms(directory));
-  writePrograms(bin, Object.fromEntries(programs.map(([name, script]) => [name, `#!/bin/bash -e${script}\n`])));
-  const systemctl = readFileSync(join(import.meta.dirname, 'systemctl.sh'), 'utf8');
-  writePrograms(join(directory, 'shared', 'bin'), { systemctl, sudo: '#!/bin/sh\nexec "$@"\n' });
-  const events = join(directory, 'shared', 'events');
-  writeFileSync(events, '');
-  for (const host of hosts) await boot(host, directory);
+export function defineMachines(engine, wanted, directory) {
+  const { docker } = engine;
+  const hosts = wanted.map((host, index) => ({ ...host, address: `10.77.0.${index + 2}` }));
+  const everyMachine = [...hosts, { name: 'operator', address: OPERATOR_ADDRESS }];
+  const network = basename(directory);
+  const containerOf = (name) => `${network}-${name}`;
+  const hostsFile = join(directory, 'hosts');
+
+  /** @type {(name: string, script: string, options?: import('../process.mjs').RunOptions) => ReturnType<typeof docker>} */
+  function run(name, script, options) {
+    const args = ['exec', '--interactive', '--workdir', '/root', containerOf(name), 'bash', '-euo', 'pipefail', '-c'];
+    return docker([...args, script], { timeoutMs: WITHIN_MS, ...options });
+  }
+
+  const untilBooted = (name) =>
+    until(`${name} to boot`, WITHIN_MS, async () => {
+      const { stdout } = await run(name, 'systemctl is-system-running --wait', { anyExit: true });
+      // A unit that needs hardware may fail in a container.
+      return /^(running|degraded)$/m.test(stdout);
+    });
+
+  async function boot() {
+    const image = await engine.loadBaseImage('systemd');
+    await docker(['network', 'create', '--subnet', '10.77.0.0/24', '--gateway', CLIENTS.address, network]);
+    const names = hosts.flatMap(({ name, address }) => ['--add-host', `${name}:${address}`]);
+    for (const { name, address } of everyMachine) {
+      const identity = ['--name', containerOf(name), '--hostname', name.split('.')[0], '--ip', address];
+      const options = [...identity, '--network', network, ...names, ...FOR_SYSTEMD];
+      await docker(['run', '--detach', ...options, image, '/lib/systemd/systemd']);
+      await untilBooted(name);
+    }
+    const { stdout: key } = await run('operator', 'ssh-keygen -qt ed25519 -N "" -f .ssh/id_ed25519; cat .ssh/*.pub');
+    for (const host of hosts) {
+      await run(host.name, 'cat > .ssh/authorized_keys', { input: key });
+      const input = firewallOf(host, [CLIENTS, ...hosts]);
+      await run(host.name, 'cat > /etc/nftables.conf; systemctl enable --now nftables', { input });
+      await run('operator', `ssh-keyscan -t ed25519 ${host.name} >> .ssh/known_hosts`);
+    }
+    writeFileSync(hostsFile, (await run('operator', 'cat /etc/hosts')).stdout);
+  }
+
+  async function eventsOf({ name }) {
+    const matches = Object.values(UNIT_EVENTS).map((id) => `MESSAGE_ID=${id}`);
+    const { stdout } = await run(name, `journalctl --merge --output json ${matches.join(' ')}`);
+    const entries = stdout.split('\n').flatMap((line) => (line.includes('"UNIT":"milena-') ? [JSON.parse(line)] : []));
+    return entries.map(({ MESSAGE_ID: id, UNIT: unit, __REALTIME_TIMESTAMP: timeUs }) => {
+      const event = Object.keys(UNIT_EVENTS).find((each) => UNIT_EVENTS[each] === id);
+      return { timeUs, text: `${event} ${name} ${basename(unit, '.service')}` };
+    });
+  }
+
+  const onEachHost = (action) => Promise.all(hosts.map(action));
+  const withHostNames = ['unshare', '--mount', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"', hostsFile];
+
   return {
-    /** The directory that has the operator's `ssh` and `scp`. */
-    bin,
-    /** The starts and stops of all services in their order, such as `stop broker-1 milena-broker`. */
-    events: () => readFileSync(events, 'utf8').split('\n').slice(0, -1),
-    /** The end of the output of every service. */
-    recentLogs: () =>
-      globSync('*/log/*.journal', { cwd: directory })
-        .map((file) => `${file}:\n${readFileSync(join(directory, file), 'utf8').slice(-LOG_TAIL_CHARACTERS)}`)
-        .join('\n'),
+    boot,
+    /** Runs a bash script as root in /root of a machine. */
+    run,
+    /** Copies the contents of a directory to /root of a machine. */
+    upload: (name, from) => docker(['cp', `${from}/.`, `${containerOf(name)}:/root`], { timeoutMs: WITHIN_MS }),
+    /** The command line that runs the program after it as a client of the hosts. */
+    clientLauncher: [...engine.launcher, ...withHostNames],
+    /** Completes a reboot, which only stops a container. The kernel, and so the page cache and the boot id, remain. */
+    async completeReboot(name) {
+      await docker(['wait', containerOf(name)], { timeoutMs: WITHIN_MS });
+      await docker(['start', containerOf(name)]);
+      await untilBooted(name);
+    },
+    /** The events of Milena's units on all hosts in their order, such as `stop broker-1.example.com milena-broker`. */
+    events: async () =>
+      (await onEachHost(eventsOf))
+        .flat()
+        .sort((left, right) => left.timeUs - right.timeUs)
+        .map(({ text }) => text),
+    /** The connections that the firewalls have denied since each host has booted, as `{ from, to, port }`. */
+    async deniedConnections() {
+      const deniedBy = async (host) => {
+        const denied = await deniedConnections(host, (_, command) => run(host.name, command.join(' ')));
+        return denied.map((connection) => ({ ...connection, to: host.name }));
+      };
+      return (await onEachHost(deniedBy)).flat();
+    },
+    /** The end of the journal of every host. */
+    async recentLogs() {
+      const command = 'journalctl --merge --unit "milena-*" --lines 8';
+      return (await onEachHost(({ name }) => run(name, command, { anyExit: true })))
+        .map(({ stdout }) => stdout)
+        .join('\n');
+    },
+    async remove() {
+      await docker(['rm', '--force', ...everyMachine.map(({ name }) => containerOf(name))], { anyExit: true });
+      await docker(['network', 'rm', network], { anyExit: true });
+    },
   };
 }

@@ -57,7 +57,8 @@ function prepareNft(host, script) {
 
 const addressesOf = (hosts) => `{ ${hosts.map(({ address }) => address).join(', ')} }`;
 
-function firewallOf(host, hosts) {
+/** The nft rules that open SSH and the ports of the manual on `host`, each only for those of `hosts` that use it. */
+export function firewallOf(host, hosts) {
   const sources = [...hosts, { roles: ['operator'], address: OPERATOR_ADDRESS }];
   const open = readPortTable()
     .filter(({ roles }) => roles.some((role) => host.roles.includes(role)))
@@ -70,6 +71,7 @@ function firewallOf(host, hosts) {
     chain input {
       type filter hook input priority 0;
       iif lo accept
+      tcp dport 22 ip saddr ${OPERATOR_ADDRESS} accept
       ${open.join('\n')}
       tcp flags & (syn | ack) == syn add @denied { ip saddr . tcp dport } drop
     }
@@ -110,8 +112,8 @@ export async function createHosts(wanted, directory) {
 }
 
 /** The connections that the firewall of `host` has denied, as `{ from, port }`. */
-export async function deniedConnections(host) {
-  const { stdout } = await runOn(host, ['nft', 'list', 'set', 'ip', 'firewall', 'denied']);
+export async function deniedConnections(host, runOnHost = runOn) {
+  const { stdout } = await runOnHost(host, ['nft', 'list', 'set', 'ip', 'firewall', 'denied']);
   return [...stdout.matchAll(/(\d+\.\d+\.\d+\.\d+) \. (\d+)/g)].map(([, from, port]) => ({ from, port }));
 }
 
