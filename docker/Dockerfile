@@ -43,6 +43,10 @@ ENV MILENA_STATE_FILE=/dev/shm/milena-state NODE_ENV=production \
     PATH=/opt/milena/bin:/opt/kafka/bin:/usr/local/bin:/usr/bin:/bin
 WORKDIR /home/appuser
 USER 1000:0
+# Node stores the code that one start has compiled, and every container then starts with it.
+RUN KAFKA_LOG_DIRS=/tmp/first-start milena dev-container >/dev/null & \
+    until grep -qsx ready "$MILENA_STATE_FILE"; do kill -0 $! || exit 1; sleep 0.1; done; \
+    kill $! && wait $! && rm -r /tmp/first-start "$MILENA_STATE_FILE"
 EXPOSE 9092
 HEALTHCHECK --interval=1s --timeout=5s --start-period=120s CMD ["grep", "-qx", "ready", "/dev/shm/milena-state"]
 ENTRYPOINT ["tini", "-s", "--"]

@@ -5,7 +5,7 @@ echo 'appuser:x:1000:0::/home/appuser:/bin/bash' >>/etc/passwd
 # Those images run as user 1000 or 1001. A named volume gets the owner of the directory on which it is mounted.
 install -d -o 1000 -g 0 -m 0775 /home/appuser /var/lib/kafka /var/lib/kafka/data /var/lib/zookeeper \
   /bitnami /bitnami/kafka /bitnami/kafka/data /tmp/kraft-combined-logs /tmp/kafka-logs \
-  /etc/kafka /etc/kafka/docker /etc/kafka/secrets /etc/confluent/docker
+  /etc/kafka /etc/kafka/docker /etc/kafka/secrets /etc/confluent/docker /opt/milena/lib/milena/.compile-cache
 
 mkdir -p /opt/kafka/bin /opt/bitnami/kafka /opt/bitnami/scripts/kafka
 ln -s /opt/kafka/bin /opt/bitnami/kafka/bin
