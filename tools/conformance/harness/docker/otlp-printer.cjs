@@ -5,10 +5,12 @@ const { buffer } = require('node:stream/consumers');
 
 const FRAME_HEADER_BYTES = 5;
 
-createServer(async (request, response) => {
+async function print(request, response) {
   console.log((await buffer(request)).subarray(FRAME_HEADER_BYTES).toString('base64'));
   response.writeHead(200, { 'content-type': 'application/grpc' });
   response.addTrailers({ 'grpc-status': '0' });
   response.end(Buffer.alloc(FRAME_HEADER_BYTES));
-}).listen(4317);
+}
+
+createServer((request, response) => void print(request, response)).listen(4317);
 process.on('SIGTERM', () => process.exit());
