@@ -21,7 +21,7 @@
  * | error, warning   | a client or a node reported a problem           | message                                 |
  * | change           | a leader, an ISR or an assignment has changed   | message                                 |
  * | assignment       | a partition is new or has other replicas        | name, replicas with id and machine      |
- * | failover         | a killed broker was replaced after `ms`         | brokerId, hasAcks1, ms                  |
+ * | failover         | a killed broker was replaced after `ms`         | brokerId, hasAcks1, fencedMs, ms        |
  * | orphans          | brokers outlived their supervisor by `ms`       | ms, wasKilled                           |
  * | sample           | the resources that a node uses                  | role, processCount, memoryBytes, descriptors, diskBytes |
  * | violation        | something happened that must never happen       | message                                 |

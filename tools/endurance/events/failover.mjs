@@ -13,13 +13,15 @@ const TOPIC = 'created-in-outage';
 const leadsAcks1 = ({ partitions }, id) =>
   Object.entries(partitions).some(([name, { leader }]) => leader === id && name.startsWith(`${ACKS_1_TOPIC}-`));
 
+/** When a controller last logged that it fences this broker. The same metadata records elect the new leaders. */
+const lastFencedAt = (history, id) =>
+  history.of('warning').findLast(({ message }) => message.startsWith(`fencing a broker {"broker":${id},`))?.at ?? 0;
+
 /** Waits until no earlier step excludes the machine from fast fencing (docs/operate/hung-brokers.md). */
 function waitUntilFastFencingApplies({ cluster, history, node }) {
   return waitFor(async () => {
-    const fencing = history.of('warning').findLast(({ message }) => {
-      return node.ids.some((id) => message.startsWith(`fencing a broker {"broker":${id},`));
-    });
-    if (fencing?.at > Date.now() - FENCING_BACKOFF_MS) return `a controller has just logged: ${fencing.message}`;
+    const fenced = node.ids.find((id) => lastFencedAt(history, id) > Date.now() - FENCING_BACKOFF_MS);
+    if (fenced !== undefined) return `a controller has just fenced broker ${fenced}`;
     const { text } = await cluster.operator.request(`${monitorOf(node)}/metrics`);
     const consents = (id) => new RegExp(`^milena_broker_fast_fencing_allowed{.*node_id="${id}".*} 1$`, 'm').test(text);
     const id = node.ids.find((each) => !leadsAcks1(cluster, each) && !consents(each));
@@ -28,8 +30,9 @@ function waitUntilFastFencingApplies({ cluster, history, node }) {
 }
 
 /**
- * Kills the machine, and adds an entry to the history for each of its brokers that led a partition. The time ends with
- * the gateway's first response in which the broker leads nothing and every partition has a leader.
+ * Kills the machine, and adds an entry to the history for each of its brokers that led a partition. `fencedMs` ends
+ * when the controller fences the broker, and `ms` with the gateway's first response in which the broker leads nothing
+ * and every partition has a leader.
  */
 async function killAndMeasure({ cluster, history, node, note }) {
   const agent = new Agent({ keepAlive: true });
@@ -49,8 +52,11 @@ async function killAndMeasure({ cluster, history, node, note }) {
     for (const [brokerId, hasAcks1] of pending) {
       const hasMoved = counts.get(brokerId) === 0 && total(counts) >= total(before);
       if (!hasMoved && ms < RECOVERY_TIMEOUT_MS) continue;
-      history.add({ type: 'failover', client: node.name, at, brokerId, hasAcks1, ms });
-      note(`${before.get(brokerId)} partitions of broker ${brokerId}${hasAcks1 ? ', with acks=1' : ''}: ${ms} ms`);
+      const fencedAt = lastFencedAt(history, brokerId);
+      const fencedMs = fencedAt < at ? ms : fencedAt - at;
+      history.add({ type: 'failover', client: node.name, at, brokerId, hasAcks1, fencedMs, ms });
+      const led = `${before.get(brokerId)} partitions of broker ${brokerId}${hasAcks1 ? ', with acks=1' : ''}`;
+      note(`${led}: fenced after ${fencedMs} ms, new leaders reported after ${ms} ms`);
       pending.delete(brokerId);
     }
   }
