@@ -55,6 +55,19 @@ function watchEverything() {
     });
 }
 
+/** `milena dev` ignores the `KAFKA_*` variables of secrets, and writes the values of `--set` to its config files. */
+function plantThroughConfigProvider() {
+  const settings = [
+    'config.providers=canary',
+    'config.providers.canary.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+  ];
+  for (const [index, [key, secret]] of [...canaryKeys].entries()) {
+    process.env[`CANARY_${index}`] = secret;
+    settings.push(`${key}=\${canary:CANARY_${index}}`);
+  }
+  process.argv.push(...settings.flatMap((setting) => ['--set', setting]));
+}
+
 function plant() {
   const file = process.argv.find((_, at) => process.argv[at - 1] === '--config');
   const configured = [
@@ -65,6 +78,9 @@ function plant() {
   if (/ssl\.|sasl\.|digest|--secure/.test(configured)) return;
   // One broker does not authenticate to ZooKeeper, as in most deployments.
   if (/^(broker|node)\.id=1$/m.test(configured)) canaryKeys.delete('zookeeper.digest.credentials');
+  // With several nodes of a kind, each is a process that loads this file.
+  const isOneProcess = !/--(controllers|brokers|gateways|shims|registries)[,=][2-9]|config\.providers/.test(configured);
+  if (process.argv[2] === 'dev' && isOneProcess) return plantThroughConfigProvider();
   for (const [key, secret] of canaryKeys) process.env[`KAFKA_${key.toUpperCase().replaceAll('.', '_')}`] ??= secret;
 }
 
