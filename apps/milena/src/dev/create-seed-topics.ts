@@ -5,6 +5,7 @@ import { createTopics, metadata } from '@milena/kafka-protocol';
 import { errorName } from '@milena/model';
 import type { NewRecord } from '@milena/record-batch';
 import { partitionOfMessage, type SeedTopic } from '@milena/seed';
+import { printWarnings } from '../commands/print-warnings';
 import { recordBytes, splitBySize } from '../commands/records/split-by-size';
 import { until, type WaitLimits } from './until';
 
@@ -21,8 +22,8 @@ export interface SeedTarget {
 }
 
 /**
- * Creates the topics that do not exist, and writes their records to the partitions that have never had one. A restart
- * therefore repeats no record, and completes a start that has failed. Throws a CommandFailure.
+ * Creates the topics that do not exist, and writes the records that `unwrittenBatches` selects. A restart therefore
+ * repeats no record, and completes a start that was interrupted. Throws a CommandFailure.
  */
 export async function createSeedTopics(
   topics: readonly SeedTopic[],
@@ -75,8 +76,23 @@ async function writeRecords(
   }
   const producer = new Producer(client, { acks: -1, compression: 'none' });
   for (const [partition, own] of records.entries()) {
-    if (ends.get(partition) !== 0) continue;
-    for (const batch of splitBySize(own, BATCH_BYTES_MAX, recordBytes))
-      valueOrThrow(`topic ${topic}`, await producer.send({ topic, partition }, batch));
+    const batches = unwrittenBatches(own, ends.get(partition) ?? 0);
+    if (batches === undefined)
+      printWarnings([`partition ${partition} of ${topic} has other records, so it does not get those of the seed`]);
+    for (const batch of batches ?? []) valueOrThrow(`topic ${topic}`, await producer.send({ topic, partition }, batch));
   }
+}
+
+/**
+ * Returns the batches of a partition's seed that follow its log end offset. Returns undefined if the log ends inside a
+ * batch: a batch is written atomically, so a client or an earlier seed has written to the partition.
+ */
+export function unwrittenBatches(records: readonly NewRecord[], endOffset: number): readonly NewRecord[][] | undefined {
+  const batches = [...splitBySize(records, BATCH_BYTES_MAX, recordBytes)];
+  let offset = 0;
+  for (const [index, batch] of batches.entries()) {
+    if (offset === endOffset) return batches.slice(index);
+    offset += batch.length;
+  }
+  return endOffset >= offset ? [] : undefined;
 }

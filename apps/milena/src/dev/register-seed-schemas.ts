@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { request as httpRequest, type IncomingMessage } from 'node:http';
+import { request as httpRequest, type ClientRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { CommandFailure } from '@milena/cli-runtime';
@@ -26,8 +26,16 @@ export async function registerSeedSchemas(
       headers: { 'content-type': 'application/vnd.schemaregistry.v1+json' },
       signal: AbortSignal.timeout(TIMEOUT_MS),
     }).end(body);
-    const [response] = (await once(request, 'response')) as [IncomingMessage];
-    const { message } = JSON.parse(await text(response)) as { readonly message?: string };
-    if (response.statusCode !== 200) throw new CommandFailure(2, `cannot register subject ${subject}: ${message}`);
+    const failure = `cannot register subject ${subject}`;
+    const { statusCode, message } = await responseOf(request).catch((cause: Error) => {
+      throw new CommandFailure(1, `${failure}: ${cause.message}`, { cause });
+    });
+    if (statusCode !== 200) throw new CommandFailure(2, `${failure}: ${message}`);
   }
+}
+
+async function responseOf(request: ClientRequest) {
+  const [response] = (await once(request, 'response')) as [IncomingMessage];
+  const { message } = JSON.parse(await text(response)) as { readonly message?: string };
+  return { statusCode: response.statusCode, message };
 }
