@@ -6,6 +6,7 @@ import { endpointText } from '@milena/model';
 import { parseSeed } from '@milena/seed';
 import { loadNodeConfig } from '../commands/load-node-config';
 import { containerConfig } from './container-config';
+import { isOnlyBootstrapServer } from './prepare-container';
 
 const PUBLISHED = join(__dirname, '..', '..', 'test', 'published-configurations');
 const variablesOf = (name: string) => parseEnv(readFileSync(join(PUBLISHED, name), 'utf8'));
@@ -126,4 +127,23 @@ describe('SASL in the development image', () => {
     [{ KAFKA_OPTS: '-Djava.security.auth.login.config=/jaas' }, 'JAAS file /jaas: expected'],
     [{ KAFKA_CLIENT_USERS: 'a,b', KAFKA_CLIENT_PASSWORDS: '1' }, 'must have as many items'],
   ])('rejects %j', (variables, message) => expect(() => load(variables, { jaas: 'A {' })).toThrow(message));
+});
+
+describe('a dynamic controller', () => {
+  it.each([
+    ['controller-1:9093', true],
+    ['localhost:9093', true],
+    ['controller-0:9093', false],
+    ['localhost:9094', false],
+    ['controller-1:9093,controller-2:9093', false],
+  ])('with the bootstrap servers %s founds a quorum: %s', (servers, expected) => {
+    const { config } = load({
+      KAFKA_NODE_ID: '1',
+      KAFKA_PROCESS_ROLES: 'controller',
+      KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
+      KAFKA_LISTENERS: 'CONTROLLER://:9093',
+      KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: servers,
+    });
+    expect(isOnlyBootstrapServer(config, 'controller-1')).toBe(expected);
+  });
 });

@@ -1,4 +1,5 @@
 import { accessSync, constants, existsSync, mkdirSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { CommandFailure } from '@milena/cli-runtime';
 import type { NodeConfig } from '@milena/config';
@@ -53,18 +54,28 @@ export async function formatContainer(
   for (const directory of [config.metadataDir, ...config.dataDirs]) checkWritable(directory);
   if (config.zookeeper !== undefined || config.quorum.autoFormat) return;
   const stored = readMetaProperties(storagePlatform().disk, config.metadataDir)?.clusterId;
-  const { voters, bootstrap } = config.quorum;
   const initialControllers = variables['KAFKA_INITIAL_CONTROLLERS'] || undefined;
-  const isDynamic = config.roles.controller && voters.length === 0;
+  const isDynamic = config.roles.controller && config.quorum.voters.length === 0;
   await formatNode(config, {
     clusterId: variables['CLUSTER_ID'] || variables['KAFKA_KRAFT_CLUSTER_ID'] || (stored ?? DEFAULT_CLUSTER_ID),
     feature: [],
     ignoreFormatted: true,
     ...(isDynamic && initialControllers !== undefined && { initialControllers }),
-    ...(isDynamic && initialControllers === undefined && bootstrap.length === 1 && { standalone: true }),
+    ...(isDynamic &&
+      initialControllers === undefined &&
+      isOnlyBootstrapServer(config, hostname()) && { standalone: true }),
     ...options,
     addScram: [...(config.roles.controller ? scramUsers : []), ...(options.addScram ?? [])],
   });
+}
+
+/** Whether a controller's only bootstrap server is itself. One that joins another controller must not found a quorum. */
+export function isOnlyBootstrapServer({ quorum, listeners }: NodeConfig, ownHostname: string): boolean {
+  const [server, ...others] = quorum.bootstrap;
+  if (server === undefined || others.length > 0 || listeners.controller === undefined) return false;
+  const { bind, advertised } = listeners.controller;
+  const own = [advertised, ...[bind.host, ownHostname, 'localhost', '127.0.0.1'].map((host) => ({ ...bind, host }))];
+  return own.some(({ host, port }) => host === server.host && port === server.port);
 }
 
 function checkWritable(directory: string): void {

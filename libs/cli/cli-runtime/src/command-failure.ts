@@ -20,6 +20,13 @@ export class CommandFailure extends Error {
   }
 }
 
+/** The failure of a connection whose SASL credentials or mechanism the broker rejects. */
+export class AuthenticationFailure extends CommandFailure {
+  constructor(message: string) {
+    super(1, message);
+  }
+}
+
 /** The resource types on which a broker can deny a command. */
 export type DeniedResourceType = 'TOPIC' | 'GROUP' | 'CLUSTER';
 

@@ -1,4 +1,4 @@
-export { CommandFailure, DenialFailure, type DeniedResourceType } from './command-failure';
+export { AuthenticationFailure, CommandFailure, DenialFailure, type DeniedResourceType } from './command-failure';
 export { DEFAULT_CONTROLLER, type ConnectionFlags, type GatewayOptions } from './connection/connection-flags';
 export {
   addConnectionOptions,

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { CommandFailure } from '@milena/cli-runtime';
+import { AuthenticationFailure, CommandFailure, DenialFailure } from '@milena/cli-runtime';
 import { withCluster } from '@milena/cli-runtime/kafka';
 import { isSeeding } from '../container-state';
 import type { ToolArguments, ToolContext } from './kafka-tool';
@@ -43,10 +43,8 @@ export async function retried(withinMs: number, attempt: () => Promise<void>): P
     try {
       return await attempt();
     } catch (error) {
-      const isFinal =
-        !(error instanceof CommandFailure) ||
-        error.exitCode === 2 ||
-        /SASL|AUTH/.test(error.message.split(';')[0] ?? '');
+      const isRejected = error instanceof AuthenticationFailure || error instanceof DenialFailure;
+      const isFinal = isRejected || !(error instanceof CommandFailure) || error.exitCode === 2;
       if (isFinal || performance.now() > deadlineMs) throw error;
     }
     await delay(RETRY_MS);

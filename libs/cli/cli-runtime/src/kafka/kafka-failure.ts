@@ -1,5 +1,5 @@
 import { errorInfo, errorName, type ErrorName, type Result } from '@milena/model';
-import { CommandFailure, DenialFailure, type FailureExitCode } from '../command-failure';
+import { AuthenticationFailure, CommandFailure, DenialFailure, type FailureExitCode } from '../command-failure';
 
 /** The next step to suggest when a connection fails, by the text of the failure. */
 const CONNECTION_HINTS: readonly (readonly [RegExp, string])[] = [
@@ -13,6 +13,12 @@ const NOT_FOUND: readonly ErrorName[] = [
   'GROUP_ID_NOT_FOUND',
   'RESOURCE_NOT_FOUND',
   'VOTER_NOT_FOUND',
+];
+
+const AUTHENTICATION_ERRORS: readonly ErrorName[] = [
+  'SASL_AUTHENTICATION_FAILED',
+  'UNSUPPORTED_SASL_MECHANISM',
+  'ILLEGAL_SASL_STATE',
 ];
 
 /** The next step to suggest for errors whose message does not make it obvious. */
@@ -49,6 +55,7 @@ export function valueOrThrow<Value>(subject: string, result: Result<Value>): Val
 /** Converts a Kafka error to a CommandFailure. `subject` names the resource of the request. */
 export function kafkaFailure(subject: string, name: ErrorName, message?: string | null): CommandFailure {
   const text = `${subject}: ${name}: ${withHint(name, message || errorInfo(name).text)}`;
+  if (AUTHENTICATION_ERRORS.includes(name)) return new AuthenticationFailure(text);
   const denied = (['TOPIC', 'GROUP', 'CLUSTER'] as const).find((type) => name === `${type}_AUTHORIZATION_FAILED`);
   return denied === undefined ? new CommandFailure(exitCodeOf(name), text) : new DenialFailure(denied, text);
 }
