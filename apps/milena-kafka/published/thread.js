@@ -2,7 +2,7 @@
 // code has run, so it lacks the functions that V8 compiles lazily.
 const { createHash } = require('node:crypto');
 const { mkdirSync, readFileSync, writeFileSync } = require('node:fs');
-const { dirname, join } = require('node:path');
+const { join } = require('node:path');
 const { Script } = require('node:vm');
 
 const HASH_BYTES = 32;
@@ -10,7 +10,8 @@ const HASH_BYTES = 32;
 const WRITE_CACHE_AFTER_MS = 400;
 
 const filename = join(__dirname, 'server.js');
-const cacheFile = join(__dirname, '..', '.cache', 'milena-kafka', `${process.versions.v8}-${process.arch}`);
+const cacheDirectory = process.env.MILENA_KAFKA_CACHE_DIR ?? join(__dirname, '..', '.cache', 'milena-kafka');
+const cacheFile = join(cacheDirectory, `${process.versions.v8}-${process.arch}`);
 const source = readFileSync(filename);
 /** Validates the cache. V8 checks only the length of the source, and crashes on a corrupt cache. */
 const hashOf = (code) => createHash('sha256').update(source).update(code).digest();
@@ -27,7 +28,7 @@ function readCache() {
 
 function writeCache(script) {
   try {
-    mkdirSync(dirname(cacheFile), { recursive: true });
+    mkdirSync(cacheDirectory, { recursive: true });
     const code = script.createCachedData();
     writeFileSync(cacheFile, Buffer.concat([hashOf(code), code]));
   } catch {

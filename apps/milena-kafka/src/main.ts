@@ -1,3 +1,4 @@
+import { createRequire } from 'node:module';
 import { parseArgs } from 'node:util';
 import { MILENA_VERSION } from '@milena/model';
 import { readSeedFile } from '@milena/seed';
@@ -16,6 +17,7 @@ Options:
   --schema-registry     Also run a schema registry, on port 8081; on a free port with --port 0
   --kafka-defaults      Use Kafka's default group timing instead of the development defaults
   --log LEVEL           debug, info, warn or error (default: warn)
+  --control             Start no cluster, and serve the control protocol on stdin and stdout
   --version             Print the version
 
 Example:
@@ -31,6 +33,7 @@ const FLAGS = {
   set: { ...TEXT, multiple: true },
   'kafka-defaults': { type: 'boolean' },
   'schema-registry': { type: 'boolean' },
+  control: { type: 'boolean' },
   version: { type: 'boolean' },
   help: { type: 'boolean', short: 'h' },
 } as const;
@@ -39,6 +42,11 @@ async function main(): Promise<void> {
   const { values: flags } = parseArgs({ options: FLAGS });
   if (flags.help === true) return void process.stdout.write(USAGE);
   if (flags.version === true) return console.log(MILENA_VERSION);
+  if (flags.control === true) {
+    if (Object.keys(flags).length > 1)
+      throw new Error('--control takes no other option; pass them to the method start');
+    return void createRequire(__filename)('./thread.js');
+  }
   const seed = (flags.seed === undefined ? {} : await readSeedFile(flags.seed)) as KafkaOptions;
   const dataDir = flags['data-dir'] ?? seed.dataDir;
   const developmentDefaults = flags['kafka-defaults'] !== true && seed.developmentDefaults !== false;

@@ -1,7 +1,8 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { root } from '../harness/cluster.mjs';
 import { npm, withPackage } from '../harness/package/install.mjs';
+import { codeBlocks, readPage } from '../harness/page-commands.mjs';
 import { olderNodes } from '../harness/prerequisites.mjs';
 import { capture, expect, run as runCommand } from '../harness/process.mjs';
 
@@ -15,6 +16,7 @@ export const covers = [
   'tools/package/',
   'tools/build/license-files.mjs',
   'docs/examples/',
+  'docs/reference/control-protocol.md',
   'tools/conformance/harness/package/',
 ];
 
@@ -56,6 +58,15 @@ function checkWithoutAwsSdk(project) {
     expect(!/@aws-sdk|@smithy/.test(readFileSync(join(installed, name), 'utf8')), `${name} refers to the AWS SDK`);
 }
 
+/** The control protocol behaves as its page says, and the page's example runs. */
+async function checkControlProtocol(node, cwd, note) {
+  const page = 'reference/control-protocol.md';
+  await runTests(node, 'control', { cwd, env: { PAGE: readPage(page) } }, note);
+  const PATH = [dirname(node), join(cwd, 'node_modules', '.bin'), process.env.PATH].join(delimiter);
+  const { stdout } = await runCommand('python3', ['-c', codeBlocks(page, 'python')[0]], { cwd, env: { PATH } });
+  expect(/^bootstrap.servers: \S+:\d+\nlog start offset: 1\n$/.test(stdout), `the example of ${page} says ${stdout}`);
+}
+
 export const run = (note, { rounds = 20 }) =>
   withPackage(async ({ directory, project: cwd, tarball, unpackedSize, added, installMs }) => {
     note(`${added} package, ${(unpackedSize / 1e6).toFixed(1)} MB unpacked, installed in ${Math.round(installMs)} ms`);
@@ -67,6 +78,7 @@ export const run = (note, { rounds = 20 }) =>
     for (const node of [...olderNodes(), process.execPath]) {
       const { stdout } = await runCommand(node, ['example.js'], { cwd });
       expect(stdout === 'A paid\n', `the example says ${stdout}`);
+      await checkControlProtocol(node, cwd, note);
       const passed = await Promise.all(
         ['handle', 'faults', 'registry'].map((file) => runTests(node, file, { cwd }, note)),
       );

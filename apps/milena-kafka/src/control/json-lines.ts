@@ -1,19 +1,28 @@
-import type { Socket } from 'node:net';
-import { createInterface } from 'node:readline';
+import type { Readable, Writable } from 'node:stream';
 import { isAnyArrayBuffer } from 'node:util/types';
+
+/** Version of docs/reference/control-protocol.md. It changes only if an existing client would break. */
+export const PROTOCOL_VERSION = 1;
+
+/** The first line that the server sends. */
+export interface Greeting {
+  readonly protocol: number;
+  /** Version of Milena. */
+  readonly version: string;
+}
 
 /** A control request from a test to the server: a method of one of its clusters, or `start` to create a cluster. */
 export interface Call {
   readonly id: number;
-  readonly cluster: number;
+  readonly cluster?: number;
   readonly method: string;
-  readonly args: readonly unknown[];
+  readonly params?: object | undefined;
 }
 
-/** The result of a control call: a value or an error message. */
+/** The response to a control request: a result or an error message. `id` is null if the request had no valid one. */
 export interface Reply {
-  readonly id: number;
-  readonly value?: unknown;
+  readonly id: number | null;
+  readonly result?: unknown;
   readonly error?: string;
 }
 
@@ -39,22 +48,23 @@ function toBytes(_key: string, value: { readonly $bytes?: unknown } | null): unk
 }
 
 /** Sends a message as one line of JSON, with binary values encoded as base64. */
-export function sendLine(socket: Socket, message: Call | Reply): void {
+export function sendLine(output: Writable, message: Greeting | Call | Reply): void {
   // JSON.stringify does not escape U+2028 and U+2029, but Node 24's readline treats them as line breaks.
   const line = JSON.stringify(message, withBytes).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029');
-  socket.write(`${line}\n`);
+  output.write(`${line}\n`);
 }
 
-/** Calls `take` for each message sent with `sendLine`. */
-export function readLines<Line extends Call | Reply>(socket: Socket, take: (line: Line) => void): void {
-  createInterface({ input: socket })
-    .on('line', (line) => {
-      try {
-        take(JSON.parse(line, toBytes) as Line);
-      } catch {
-        // A partial line, from a process that was killed.
-        socket.destroy();
-      }
-    })
-    .on('error', () => socket.destroy());
+/** Parses a line that was written as by `sendLine`. Throws if it is not JSON. */
+export const parseLine = (line: string): unknown => JSON.parse(line, toBytes);
+
+/** Calls `take` for each complete line. Only a line feed ends a line, unlike in readline. */
+export function readLines(input: Readable, take: (line: string) => void): void {
+  let incomplete = '';
+  input.setEncoding('utf8').on('data', (chunk: string) => {
+    const [first = '', ...others] = chunk.split('\n');
+    const lines = [incomplete + first, ...others];
+    incomplete = lines.pop() ?? '';
+    for (const line of lines) take(line);
+  });
+  input.resume();
 }

@@ -1,8 +1,7 @@
-import { DEFAULT_TIMEOUT, milliseconds } from '../api/duration';
 import type { Kafka } from '../api/kafka';
 import type { KafkaOptions } from '../api/options';
 import type { ControlClient } from '../control/control-client';
-import type { Commands } from '../server/commands';
+import type { ServedCluster } from '../server/commands';
 import { disposers } from './disposers';
 import type { Remote } from './remote';
 import { remoteFaults } from './remote-faults';
@@ -23,11 +22,13 @@ export async function openKafka(
   options: KafkaOptions,
   onStopped: () => unknown,
 ): Promise<OpenKafka> {
-  const started = await client.call({ cluster: 0, method: 'start', args: [options] });
-  const { cluster, ...addresses } = started as { readonly cluster: number } & ReturnType<Commands['addresses']>;
+  const started = await client.call({ method: 'start', params: options });
+  const { cluster, ...addresses } = started as { readonly cluster: number } & ServedCluster['addresses'];
   let stopping: Promise<void> | undefined;
-  const remote = (async (method, ...args) =>
-    method === 'undo' && stopping !== undefined ? undefined : await client.call({ cluster, method, args })) as Remote;
+  const remote = (async (method, params) =>
+    method === 'fault.undo' && stopping !== undefined
+      ? undefined
+      : await client.call({ cluster, method, params })) as Remote;
   const others = new Set<Kafka>();
   async function stopAll(): Promise<void> {
     await Promise.all([...others].map((other) => other.stop()));
@@ -43,13 +44,12 @@ export async function openKafka(
     ...addresses,
     bootstrapServers: addresses.brokers.join(','),
     faults: remoteFaults(remote),
-    clock: { advance: async (by) => remote('advance', milliseconds(by)), now: () => remote('now') },
-    createTopics: (topics) => remote('createTopics', topics),
-    produce: (topic, messages) => remote('produce', topic, [messages].flat()),
+    clock: { advance: (by) => remote('clock.advance', { by }), now: () => remote('clock.now') },
+    createTopics: (topics) => remote('createTopics', { topics }),
+    produce: (topic, messages) => remote('produce', { topic, messages: [messages].flat() }),
     messages: waitForMessages.bind(undefined, remote) as Kafka['messages'],
-    offsets: (topic, of = {}) => remote('offsets', topic, of),
-    waitForGroup: async (group, { timeout = DEFAULT_TIMEOUT, ...condition } = {}) =>
-      await remote('waitForGroup', group, condition, milliseconds(timeout)),
+    offsets: (topic, of) => remote('offsets', { ...of, topic }),
+    waitForGroup: (group, condition) => remote('waitForGroup', { ...condition, group }),
     reset: () => remote('reset'),
     finishReset: () => remote('finishReset'),
     fresh: fresh as Kafka['fresh'],

@@ -1,4 +1,3 @@
-import { DEFAULT_TIMEOUT, milliseconds } from '../api/duration';
 import type { Fault, Faults, RequestFault } from '../api/faults';
 import { disposers } from './disposers';
 import type { Remote } from './remote';
@@ -6,7 +5,7 @@ import type { Remote } from './remote';
 /** Implements `kafka.faults` with calls to the server. */
 export function remoteFaults(remote: Remote): Faults {
   function fault(id: number): Fault {
-    const undo = (): Promise<void> => remote('undo', id);
+    const undo = (): Promise<void> => remote('fault.undo', { fault: id });
     // A synchronous `using` cannot await the undo; a failure shows up in the next call.
     return {
       undo,
@@ -16,18 +15,17 @@ export function remoteFaults(remote: Remote): Faults {
   }
   const ofRequests = (id: number): RequestFault => ({
     ...fault(id),
-    hit: async (times = 1, { timeout = DEFAULT_TIMEOUT } = {}) => remote('hit', id, times, milliseconds(timeout)),
+    hit: (times, options) => remote('fault.hit', { ...options, fault: id, times }),
   });
   return {
-    error: async (api, error, scope = {}) => ofRequests(await remote('disturb', api, { error: String(error) }, scope)),
-    delay: async (api, by, scope = {}) =>
-      ofRequests(await remote('disturb', api, { delayMs: milliseconds(by) }, scope)),
-    dropResponse: async (api, scope = {}) => ofRequests(await remote('disturb', api, { dropsResponse: true }, scope)),
-    closeConnections: (scope = {}) => remote('closeConnections', scope),
-    killBroker: async (broker = 1) => fault(await remote('killBroker', broker)),
-    restartBroker: (broker = 1) => remote('restartBroker', broker),
-    moveLeader: (topic, options = {}) => remote('moveLeader', topic, options),
-    expireMember: (group, options = {}) => remote('expireMembers', group, options),
-    fillDisk: async (broker) => fault(await remote('fillDisk', broker ?? null)),
+    error: async (api, error, scope) => ofRequests(await remote('faults.error', { ...scope, api, error })),
+    delay: async (api, by, scope) => ofRequests(await remote('faults.delay', { ...scope, api, by })),
+    dropResponse: async (api, scope) => ofRequests(await remote('faults.dropResponse', { ...scope, api })),
+    closeConnections: (scope) => remote('faults.closeConnections', scope),
+    killBroker: async (broker) => fault(await remote('faults.killBroker', { broker })),
+    restartBroker: (broker) => remote('faults.restartBroker', { broker }),
+    moveLeader: (topic, options) => remote('faults.moveLeader', { ...options, topic }),
+    expireMember: (group, options) => remote('faults.expireMember', { ...options, group }),
+    fillDisk: async (broker) => fault(await remote('faults.fillDisk', { broker })),
   };
 }

@@ -33,7 +33,7 @@ export async function waitForMessages(
   const next: number[] = [];
   let leftMs = milliseconds(timeout);
   for (let waitMs = 0; ;) {
-    const { messages, decodings, missing, ...read } = await remote('read', topic, { next, leftMs: waitMs }, raw);
+    const { messages, decodings, missing, ...read } = await remote('read', { topic, from: next, timeout: waitMs, raw });
     leftMs -= waitMs - read.leftMs;
     for (const [index, message] of messages.entries()) {
       all.push(raw ? message : presentMessage(message, decodings?.[index]));
@@ -48,6 +48,6 @@ export async function waitForMessages(
       const wanted = typeof until === 'function' ? `messages that satisfy ${String(until)}` : `${until} messages`;
       throw new Error(`waited ${milliseconds(timeout)} ms for ${wanted}; ${missing ?? describeMessages(topic, all)}`);
     }
-    waitMs = leftMs;
+    waitMs = Math.ceil(leftMs);
   }
 }

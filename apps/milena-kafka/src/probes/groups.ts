@@ -2,7 +2,6 @@ import { unlessMalformed } from '@milena/bytes';
 import { consumerAssignment } from '@milena/kafka-protocol';
 import { OFFSETS_TOPIC } from '@milena/metadata';
 import { topicPartitionName, type TopicPartition } from '@milena/model';
-import { checkPropertyNames } from '@milena/seed';
 import type { Group, GroupCondition, GroupMember } from '../api/kafka';
 import type { Cluster } from '../cluster/cluster';
 import { committedBy, coordinatorOf, offsetAt } from './offsets';
@@ -110,7 +109,6 @@ export function waitForGroup(
   condition: GroupCondition,
   timeoutMs: number,
 ): Promise<Group> {
-  checkPropertyNames(condition, ['members', 'lag'], 'the group condition');
   async function look(): Promise<Group | string> {
     const { state, members } = await describeGroup(cluster, groupId);
     const positions = await positionsOf(cluster, groupId, members);

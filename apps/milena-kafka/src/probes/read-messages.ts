@@ -19,7 +19,7 @@ const FETCH = { maxWaitMs: 0, minBytes: 0, isolationLevel: 1 } as const;
 const PAGE_BYTES = 2 ** 20;
 
 /** A reader's state: the next offset of each partition, and the remaining time to wait. */
-export interface Reading {
+interface Reading {
   readonly next: readonly number[];
   readonly leftMs: number;
 }

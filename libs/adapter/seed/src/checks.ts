@@ -12,7 +12,7 @@ export function checkPropertyNames<Name extends string>(
   if (unknown === undefined) return;
   const nearest = nearestKey(unknown, known);
   throw new Error(
-    `unknown property ${unknown} in ${of}; ${nearest === undefined ? `valid properties are ${known.join(', ')}` : `did you mean ${nearest}?`}`,
+    `unknown property ${unknown} in ${of}; ${nearest === undefined ? `valid properties are ${known.join(', ') || 'none'}` : `did you mean ${nearest}?`}`,
   );
 }
 
