@@ -1,7 +1,7 @@
 // `npm run package`: makes the npm package milena-kafka in dist/milena-kafka, or in the directory that is named. It publishes nothing.
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { build } from 'esbuild';
+import { build, transform } from 'esbuild';
 import typescript from 'typescript';
 import { root } from '../build/input-hash.mjs';
 import { writeLicenseFiles } from '../build/license-files.mjs';
@@ -30,6 +30,19 @@ const withoutSideEffects = {
   },
 };
 
+/** The services load node-forge from node_modules. The package bundles the part of it that writes certificates. */
+const withBundledForge = {
+  name: 'with-bundled-forge',
+  setup({ onLoad }) {
+    const parts = ['x509', 'sha1', 'sha256', 'forge'].map((name) => `require('node-forge/lib/${name}')`);
+    onLoad({ filter: /load-forge\.ts$/ }, () => ({ contents: `export const loadForge = () => (${parts.join()});` }));
+  },
+};
+
+/** For the bundles that consist mostly of third-party code. Names stay, for stack traces. */
+const compact = async (text) =>
+  (await transform(text, { target: 'node20', minifySyntax: true, minifyWhitespace: true, lineLimit: 200 })).code;
+
 if (elsewhere === undefined) rmSync(directory, { recursive: true, force: true });
 const { metafile } = await build({
   absWorkingDir: root,
@@ -38,6 +51,7 @@ const { metafile } = await build({
     main: `${app}/src/main.ts`,
     server: `${app}/src/server/main.ts`,
     'schema-registry': `${app}/src/schema-registry/main.ts`,
+    tls: `${app}/src/security/tls-main.ts`,
   },
   outdir: directory,
   bundle: true,
@@ -45,13 +59,14 @@ const { metafile } = await build({
   target: 'node20',
   conditions: ['@milena/source'],
   alias: { '@node-rs/crc32': './libs/adapter/platform-node/src/portable/crc32c.ts' },
-  plugins: [withoutSideEffects],
+  plugins: [withoutSideEffects, withBundledForge],
   // Names and line breaks stay, so that a stack trace remains readable.
   minifySyntax: true,
   metafile: true,
   logLevel: 'warning',
 });
 write('main.js', `#!/usr/bin/env node\n${read(directory, 'main.js')}`);
+write('tls.js', await compact(read(directory, 'tls.js')));
 for (const name of declared)
   write(`${name}.d.ts`, typescript.transpileDeclaration(read(app, 'src', `${name}.ts`), {}).outputText);
 cpSync(join(app, 'published'), directory, { recursive: true, filter: (path) => !path.endsWith('manifest.json') });
@@ -60,7 +75,7 @@ write('package.json', JSON.stringify({ version, ...JSON.parse(read(app, 'publish
 const metafiles = [metafile];
 if (needsSchemaWorker(metafile)) {
   const worker = await buildSchemaWorker();
-  write(SCHEMA_WORKER_FILE, worker.text);
+  write(SCHEMA_WORKER_FILE, await compact(worker.text));
   metafiles.push(worker.metafile);
 }
 writeLicenseFiles(directory, metafiles);

@@ -1,4 +1,4 @@
-export type { Fault, Faults, RequestFault, RequestScope, Scope } from './api/faults';
+export type { Chaos, ChaosReport, Fault, Faults, RequestFault, RequestScope, Scope } from './api/faults';
 export type {
   DecodedMessage,
   DecodedMessagesOptions,
@@ -7,12 +7,16 @@ export type {
   GroupMember,
   Kafka,
   KafkaClock,
+  KafkajsConfig,
   KafkaWithSchemaRegistry,
   Message,
   MessagesOptions,
   PartitionOffsets,
 } from './api/kafka';
 export type {
+  AclOperation,
+  AclOptions,
+  ChaosOptions,
   Config,
   Content,
   Duration,
@@ -21,6 +25,7 @@ export type {
   NewMessage,
   NewSchema,
   SchemaRegistryOptions,
+  TlsOptions,
   TopicOptions,
   Topics,
   WithSchemaRegistry,

@@ -1,8 +1,11 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { MILENA_VERSION } from '@milena/model';
 import { readSeedFile } from '@milena/seed';
-import type { KafkaWithSchemaRegistry } from './api/kafka';
+import type { Kafka, KafkaWithSchemaRegistry } from './api/kafka';
 import type { KafkaOptions } from './api/options';
 import { startKafka } from './start-kafka';
 
@@ -77,10 +80,30 @@ async function main(): Promise<void> {
   console.log(
     `Kafka is ready at ${kafka.bootstrapServers}${registryAt}; records are kept in ${dataDir ?? 'memory'}. Ctrl-C stops it. (milena-kafka ${MILENA_VERSION})`,
   );
+  if (seed.tls || seed.users)
+    console.log(`Client properties for librdkafka and kcat -F: ${writeClientFiles(kafka, seed)}`);
   if (developmentDefaults)
     console.log(
       'Development defaults: groups rebalance without delay, and a disconnected member is removed at once (disable with --kafka-defaults).',
     );
+}
+
+/** Writes a properties file for each user, and the PEM files that it names. Returns the directory, which is removed at exit. */
+function writeClientFiles(kafka: Kafka, { users = [] }: KafkaOptions): string {
+  const directory = mkdtempSync(join(tmpdir(), 'milena-kafka-'));
+  process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
+  const names: readonly string[] = Array.isArray(users) ? users : Object.keys(users);
+  for (const user of names.length > 0 ? names : [undefined]) {
+    const path = join(directory, user ?? 'client');
+    const lines = Object.entries(kafka.clientConfig(user)).map(([key, value]) => {
+      const content = /^ssl\.(\w+)\.pem$/.exec(key)?.[1];
+      if (content === undefined) return `${key}=${value}\n`;
+      writeFileSync(`${path}.${content}.pem`, value);
+      return `ssl.${content}.location=${path}.${content}.pem\n`;
+    });
+    writeFileSync(`${path}.properties`, lines.join(''));
+  }
+  return directory;
 }
 
 function fail(error: Error): void {

@@ -1,5 +1,6 @@
 import type { Kafka, KafkaWithSchemaRegistry } from './api/kafka';
 import type { KafkaOptions, WithSchemaRegistry } from './api/options';
+import { hasTestFailed } from './handle/has-test-failed';
 import type { OpenKafka } from './handle/open-kafka';
 import { startKafka } from './start-kafka';
 
@@ -26,7 +27,12 @@ export function useKafka(options: KafkaOptions = {}, hooks: Hooks = globalThis a
     // The previous test's consumers may have been disconnected by a hook that ran after our `afterEach`.
     if ((running += 1) === 1) await kafka?.finishReset();
   });
-  hooks.afterEach(async () => {
+  // The hook declares no parameter: Jest would wait for it to be called, and Vitest would read fixture names from it.
+  hooks.afterEach(async function () {
+    // eslint-disable-next-line prefer-rest-params
+    const hasFailed = hasTestFailed(arguments[0] as Parameters<typeof hasTestFailed>[0]);
+    const report = options.chaos ? await kafka?.chaos.report() : undefined;
+    if (report !== undefined && hasFailed) console.error(report.text);
     running = Math.max(0, running - 1);
     if (running === 0) await kafka?.reset();
   });

@@ -1,10 +1,10 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { root } from '../harness/cluster.mjs';
-import { npm, withPackage } from '../harness/package/install.mjs';
+import { npm, runTests, withPackage } from '../harness/package/install.mjs';
 import { codeBlocks, readPage } from '../harness/page-commands.mjs';
 import { olderNodes } from '../harness/prerequisites.mjs';
-import { capture, expect, run as runCommand } from '../harness/process.mjs';
+import { expect, run as runCommand } from '../harness/process.mjs';
 
 export const title =
   'the packed milena-kafka installs and runs on three Node versions, with fault injection and the examples';
@@ -23,15 +23,6 @@ export const covers = [
 /** About 0.7 MB of this is tiered storage, backup and mirror topics: the package cannot enable them, but imports them. */
 const unpackedBytesMax = 6.7e6;
 const examples = join(root, 'docs', 'examples');
-
-async function runTests(node, file, options, note) {
-  const args = ['--expose-gc', '--test-reporter=tap', `${file}.test.mjs`];
-  const { code, stdout, stderr } = await runCommand(node, args, { ...options, timeoutMs: 400_000, anyExit: true });
-  const failures = stdout.match(/not ok[^]*?\n *\.\.\./g)?.join('\n') ?? stdout.slice(-1_000);
-  expect(code === 0, `${node} ${file}: exit ${code}\n${failures}\n${stderr}`);
-  for (const [, measured] of stdout.matchAll(/# measured: (.*)/g)) note(measured);
-  return Number(capture(/# pass (\d+)/, stdout));
-}
 
 /**
  * The installed package has the licence, the third-party notices and the version of the repository.
@@ -80,7 +71,7 @@ export const run = (note, { rounds = 20 }) =>
       expect(stdout === 'A paid\n', `the example says ${stdout}`);
       await checkControlProtocol(node, cwd, note);
       const passed = await Promise.all(
-        ['handle', 'faults', 'registry'].map((file) => runTests(node, file, { cwd }, note)),
+        ['handle', 'faults', 'registry', 'security', 'chaos'].map((file) => runTests(node, file, { cwd }, note)),
       );
       note(`${(await runCommand(node, ['-v'])).stdout.trim()}: the example, and ${passed.join(' + ')} tests`);
     }

@@ -55,11 +55,11 @@ export interface Faults {
    */
   closeConnections(scope?: Scope): Promise<number>;
   /**
-   * Kills a broker (default: broker 1) like `kill -9`, and resolves when leadership has moved to the other brokers.
+   * Kills a broker (default: the first) like `kill -9`, and resolves when leadership has moved to the other brokers.
    * Undoing the fault restarts the broker.
    */
   killBroker(broker?: number): Promise<Fault>;
-  /** Kills a broker (default: broker 1) if it is running, starts it, and waits until it has caught up. */
+  /** Kills a broker (default: the first) if it is running, starts it, and waits until it has caught up. */
   restartBroker(broker?: number): Promise<void>;
   /**
    * Moves the leadership of a partition (default: partition 0) to broker `to`, or to any other ISR member. Resolves to
@@ -76,4 +76,24 @@ export interface Faults {
    * unaffected.
    */
   fillDisk(broker?: number): Promise<Fault>;
+}
+
+/** What chaos mode has injected since the start or the last `reset`. */
+export interface ChaosReport {
+  readonly seed: number;
+  /** One sentence for each of the first 1,000 faults. */
+  readonly events: readonly string[];
+  /** The seed, how to repeat it, and the events, for a person to read. */
+  readonly text: string;
+}
+
+/** Controls chaos mode. */
+export interface Chaos {
+  /** Injects no more faults until the next `reset`. Resolves when every broker that chaos mode has killed is back. */
+  stop(): Promise<void>;
+  /**
+   * Returns the seed and the injected faults. Rejects without the option `chaos`. If no report was requested, stopping
+   * the cluster prints it to stderr.
+   */
+  report(): Promise<ChaosReport>;
 }

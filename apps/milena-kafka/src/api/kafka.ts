@@ -1,4 +1,4 @@
-import type { Faults } from './faults';
+import type { Chaos, Faults } from './faults';
 import type { Duration, KafkaOptions, MessageInput, Topics, WithSchemaRegistry } from './options';
 
 /** A record as a `read_committed` consumer receives it. */
@@ -73,6 +73,15 @@ export interface GroupCondition {
   readonly lag?: number;
 }
 
+/** The options of kafkajs's `Kafka` constructor that select a cluster and a user. Certificates and keys are PEM. */
+export interface KafkajsConfig {
+  readonly brokers: string[];
+  readonly ssl?: { readonly ca: string; readonly cert?: string; readonly key?: string };
+  readonly sasl?: { readonly username: string; readonly password: string } & (
+    { readonly mechanism: 'plain' } | { readonly mechanism: 'scram-sha-256' } | { readonly mechanism: 'scram-sha-512' }
+  );
+}
+
 /** Controls the brokers' clock. The clock of the test and its clients is not affected. */
 export interface KafkaClock {
   /**
@@ -90,14 +99,23 @@ export interface KafkaClock {
  * actual state.
  */
 export interface Kafka extends AsyncDisposable {
-  /** The `host:port` addresses of the brokers, in order of broker id, starting with broker 1. */
+  /** The `host:port` addresses of the brokers, in order of broker id. */
   readonly brokers: string[];
   /** The broker addresses as a comma-separated list, for `bootstrap.servers`. */
   readonly bootstrapServers: string;
   /** Injects faults: request errors, delays, broker failures and more. */
   readonly faults: Faults;
+  /** Stops the faults of the option `chaos`, and reports them. */
+  readonly chaos: Chaos;
   /** Reads and advances the brokers' clock. */
   readonly clock: KafkaClock;
+  /**
+   * Returns librdkafka's properties with which `user` connects: `bootstrap.servers`, `security.protocol`, and the
+   * CA, certificate or SASL credentials. Default: the first of `users`. Throws if `users` lacks the user.
+   */
+  clientConfig(user?: string): Record<string, string>;
+  /** Returns what `clientConfig` does, as options of kafkajs. */
+  kafkajsConfig(user?: string): KafkajsConfig;
   /** Creates topics, and resolves when they accept writes. */
   createTopics(topics: Topics): Promise<void>;
   /** Writes records to a topic, creating the topic if needed. Resolves to the partition and offset of each record. */
@@ -114,7 +132,8 @@ export interface Kafka extends AsyncDisposable {
   /** Waits until a group is not rebalancing and meets the condition. Rejects after `timeout` (default: 4 s). */
   waitForGroup(group: string, condition?: GroupCondition & { readonly timeout?: Duration }): Promise<Group>;
   /**
-   * Restores the initial state of the cluster. Undoes faults, resets the clock and aborts open transactions. The
+   * Restores the initial state of the cluster. Undoes faults, resets the clock, aborts open transactions, restores
+   * `users` and `acls`, and starts chaos mode from its beginning. The
    * initial topics get their initial configuration and messages back, but their offsets keep increasing. All other
    * topics, and groups without members, are deleted. Clients stay connected, and moved leaders are not moved back.
    * A schema registry gets its initial subjects and settings back, but every schema id continues to resolve.

@@ -7,11 +7,9 @@ import { DEFAULT_LOG_CONFIG, openLogDirectory, type LogDirectory } from '@milena
 import { endpointText } from '@milena/model';
 import type { Disk, DiskSpace, Platform } from '@milena/platform';
 import { deriveScramKeys } from '@milena/platform-node/portable';
-import { HOST } from '../control/json-lines';
 import { CONTROLLER, createNodeBase, type NodeStart, type ClusterEnvironment } from './node-base';
 import { NodeIncarnation } from './node-incarnation';
 import type { RequestFaults } from './request-faults';
-import { clientListenerName, createSaslAuthentication, SASL_LISTENER } from './sasl-listener';
 import { serverConfig } from './server-config';
 
 const CONNECTIONS_MAX = 10_000;
@@ -40,11 +38,11 @@ export class BrokerNode {
     private readonly faults: RequestFaults,
   ) {
     const { port = 0 } = around.options;
-    this.#port = port === 0 ? 0 : port + id - 1;
+    this.#port = port === 0 ? 0 : port + id - around.addresses.firstBrokerId;
   }
 
   get address(): string {
-    return endpointText({ host: HOST, port: this.#port });
+    return endpointText({ host: this.around.addresses.advertisedHost, port: this.#port });
   }
 
   /** Starts the broker and resolves when it is ready. Does nothing if it is already running. */
@@ -53,7 +51,7 @@ export class BrokerNode {
     const { around, id: nodeId } = this;
     const incarnation = new NodeIncarnation();
     this.#end = async () => incarnation.end();
-    const server = serverConfig(around.options, nodeId);
+    const server = serverConfig(around.options, around.security, nodeId);
     const start: NodeStart = {
       nodeId,
       server,
@@ -91,12 +89,12 @@ export class BrokerNode {
   }
 
   #createListener({ logger, meter }: Platform, { server, incarnation }: NodeStart): KafkaListener {
-    const { activity } = this.around;
-    const name = clientListenerName(server);
+    const { activity, addresses, clientListener } = this.around;
+    const name = clientListener.protocol;
     const limits = admissionLimits(withoutDynamicConfigs(server), CONNECTIONS_MAX);
     const listener = new KafkaListener({
       name,
-      host: HOST,
+      host: addresses.host,
       port: this.#port,
       logger,
       meter,
@@ -113,13 +111,13 @@ export class BrokerNode {
           activity.notifyWaiters();
         }
       },
-      handshake: undefined,
+      handshake: clientListener.tls?.handshake,
     });
     return listener;
   }
 
   async #createServer(base: Base, { nodeId, server, incarnation }: NodeStart): Promise<BrokerServer> {
-    const { time, clusterId } = this.around;
+    const { time, clusterId, addresses, clientListener } = this.around;
     const platform = { ...base.platform, clock: time, timers: incarnation.timers(time) };
     // Disable retention until the topic's own configuration is known.
     const config = { ...DEFAULT_LOG_CONFIG, retentionMs: undefined, retentionBytes: undefined };
@@ -127,12 +125,12 @@ export class BrokerNode {
     if (!logs.ok) throw new Error(logs.error.message);
     this.logs = logs.value;
     const channel = () => createActiveControllerChannel({ ...base, bootstrap: [CONTROLLER] });
-    const logins = createSaslAuthentication(server, platform.logger);
-    const address = { host: HOST, port: this.#port };
+    const { protocol, sasl } = clientListener;
+    const address = { host: addresses.advertisedHost, port: this.#port };
     const listeners = [
-      // With SASL this listener has no socket: only the in-memory requests of the probes use it.
+      // With TLS or SASL this listener has no socket: only the in-memory requests of the probes use it.
       { name: 'PLAINTEXT', ...address, securityProtocol: 'PLAINTEXT' },
-      ...(logins === undefined ? [] : [{ name: SASL_LISTENER, ...address, securityProtocol: SASL_LISTENER } as const]),
+      ...(protocol === 'PLAINTEXT' ? [] : [{ name: protocol, ...address, securityProtocol: protocol }]),
       { name: 'INTERNAL', ...base.serviceHost.endpoint, securityProtocol: 'PLAINTEXT' },
     ] as const;
     const rack = server.string('broker.rack');
@@ -160,9 +158,9 @@ export class BrokerNode {
       requestHandler: (context) =>
         createApiHandler(context, {
           deriveScramKeys,
-          logins: (name) => (name === SASL_LISTENER ? logins : undefined),
+          logins: (name) => (name === protocol ? sasl : undefined),
           logging: undefined,
-          audit() {},
+          audit: (event) => platform.logger.info('audit event', { ...event }),
           admitChange: () => true,
         }),
       registrar: undefined,

@@ -4,12 +4,15 @@ import type { BrokerServer } from '@milena/broker-server';
 import type { ControllerServer } from '@milena/controller-server';
 import type { MetadataImage } from '@milena/metadata';
 import { randomUuid, type TopicPartition } from '@milena/model';
-import { limitOpenFiles, type Disk, type DiskLock } from '@milena/platform';
+import { limitOpenFiles, type Disk, type DiskLock, type Logger } from '@milena/platform';
 import { createMemoryDisk, createMemoryNetwork } from '@milena/platform/memory';
 import { claimedDisk, claimDirectory } from '@milena/platform-node/portable';
 import { readMetaProperties } from '@milena/raft-driver';
 import type { KafkaOptions } from '../api/options';
+import { createClientListener, type ClientListener } from '../security/client-listener';
+import { parseSecurity, type SecurityOptions } from '../security/security-options';
 import { Activity } from './activity';
+import { addressesOf, type Addresses } from './addresses';
 import { BrokerNode } from './broker-node';
 import { NodeIncarnation } from './node-incarnation';
 import { MovableTime } from './movable-time';
@@ -17,6 +20,7 @@ import { CONTROLLER_ID, type ClusterEnvironment } from './node-base';
 import { RequestFaults } from './request-faults';
 import { serverConfig } from './server-config';
 import { startController } from './start-controller';
+import { stderrLogger } from './stderr-logger';
 import { withMovableTime } from './with-movable-time';
 
 const MEMORY_BYTES_MAX = 2 ** 30;
@@ -33,28 +37,52 @@ export class Cluster {
   readonly time = new MovableTime(() => this.activity.notifyWaiters());
   readonly requestFaults = new RequestFaults(this.trueTime, this.activity);
   readonly brokers: BrokerNode[] = [];
+  readonly addresses: Addresses;
+  readonly security: SecurityOptions;
+  readonly logger: Logger;
   readonly #controllerIncarnation = new NodeIncarnation();
   #controller: ControllerServer | undefined;
   #claim: DiskLock | undefined;
+  #lastExclusiveWork: Promise<unknown> = Promise.resolve();
 
-  constructor(private readonly options: KafkaOptions) {}
+  /** Throws if an option for addresses or security is invalid. */
+  constructor(private readonly options: KafkaOptions) {
+    this.addresses = addressesOf(options);
+    this.security = parseSecurity(options);
+    this.logger = stderrLogger(options.log, { node: 'cluster' });
+  }
 
-  async start(): Promise<void> {
-    const { options, time, trueTime, activity } = this;
+  /** Starts the nodes. Resolves to the security of their client listener. */
+  async start(): Promise<ClientListener> {
+    const { options, addresses, security, logger, time, trueTime, activity } = this;
     const { brokers = 1, dataDir } = options;
-    const server = serverConfig(options, CONTROLLER_ID);
+    const server = serverConfig(options, security, CONTROLLER_ID);
+    const { advertisedHost, firstBrokerId } = addresses;
+    const clientListener = await createClientListener(security, { server, advertisedHost, logger });
     const root = dataDir === undefined ? '/data' : await this.#lockDataDirectory(dataDir, brokers);
     const incarnation = this.#controllerIncarnation;
     const disk = incarnation.disk(this.#newDisk(), {});
     const clusterId = readMetaProperties(disk, `${root}/node-${CONTROLLER_ID}`)?.clusterId ?? randomUuid(randomBytes);
     const network = createMemoryNetwork({ clock: trueTime, timers: trueTime, latencyMs: { min: 0, max: 0 } });
-    const around: ClusterEnvironment = { options, clusterId, network, time, trueTime, activity, root };
+    const around: ClusterEnvironment = {
+      options,
+      addresses,
+      security,
+      clientListener,
+      clusterId,
+      network,
+      time,
+      trueTime,
+      activity,
+      root,
+    };
     this.#controller = await startController(around, { nodeId: CONTROLLER_ID, server, incarnation, disk });
-    for (let id = 1; id <= brokers; id += 1) {
+    for (let id = firstBrokerId; id < firstBrokerId + brokers; id += 1) {
       this.brokers.push(new BrokerNode(id, this.#newDisk(), around, this.requestFaults));
       await this.broker(id).start();
     }
     await this.untilSettled();
+    return clientListener;
   }
 
   /** The running brokers. */
@@ -74,9 +102,20 @@ export class Cluster {
   }
 
   broker(id: number): BrokerNode {
-    const broker = this.brokers[id - 1];
-    if (broker === undefined) throw new Error(`broker ${id} does not exist; valid ids are 1 to ${this.brokers.length}`);
-    return broker;
+    const broker = this.brokers.find((each) => each.id === id);
+    if (broker !== undefined) return broker;
+    throw new Error(`broker ${id} does not exist; valid ids are ${this.brokers[0]?.id} to ${this.brokers.at(-1)?.id}`);
+  }
+
+  /**
+   * In chaos mode, runs `work` after all work that was passed earlier, so that the handle's methods never meet a restart
+   * or a leader move. `work` must not wait for a client, or call this method.
+   */
+  async exclusively<Value>(work: () => Value | Promise<Value>): Promise<Value> {
+    if (!this.options.chaos) return work();
+    const result = this.#lastExclusiveWork.then(work);
+    this.#lastExclusiveWork = result.catch(() => undefined);
+    return result;
   }
 
   /** Kills a broker and has it fenced at once. A real controller might have to wait for its session to expire. */
@@ -90,7 +129,7 @@ export class Cluster {
   /** Returns the leader of a partition. Throws if the partition does not exist or has no running leader. */
   leaderOf({ topic, partition }: TopicPartition): BrokerServer {
     const state = this.image().topicByName(topic)?.partition(partition);
-    const server = state && this.brokers[state.leader - 1]?.server;
+    const server = this.brokers.find(({ id }) => id === state?.leader)?.server;
     if (server !== undefined) return server;
     throw new Error(
       `${state === undefined ? 'there is no' : 'no running broker leads'} partition ${partition} of ${topic}`,
@@ -131,7 +170,12 @@ export class Cluster {
     const root = resolve(dataDir).replaceAll(sep, '/');
     this.#claim = await claimDirectory(root);
     if (this.#claim === undefined) throw new Error(`dataDir ${root} is in use by another Kafka`);
-    if (claimedDisk.exists(`${root}/node-${brokers + 1}`))
+    const { firstBrokerId } = this.addresses;
+    const possible = Array.from({ length: CONTROLLER_ID }, (_, id) => id);
+    const stored = possible.filter((id) => claimedDisk.exists(`${root}/node-${id}`));
+    if ((stored[0] ?? firstBrokerId) !== firstBrokerId)
+      throw new Error(`dataDir ${root} was written with firstBrokerId ${stored[0]}`);
+    if (stored.length > brokers)
       throw new Error(
         `dataDir ${root} contains the data of more than ${brokers} broker(s); increase the brokers option`,
       );

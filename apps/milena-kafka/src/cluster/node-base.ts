@@ -6,7 +6,10 @@ import { createMemoryStateStores, type MemoryNetwork } from '@milena/platform/me
 import { createNodeCompressor, createNodeRandom, PORTABLE_CODECS } from '@milena/platform-node/portable';
 import { createRaftDriver, formatStorage, ownMetaProperties } from '@milena/raft-driver';
 import type { KafkaOptions } from '../api/options';
+import type { ClientListener } from '../security/client-listener';
+import type { SecurityOptions } from '../security/security-options';
 import type { Activity } from './activity';
+import type { Addresses } from './addresses';
 import type { NodeIncarnation } from './node-incarnation';
 import type { MovableTime } from './movable-time';
 import { stderrLogger } from './stderr-logger';
@@ -19,6 +22,9 @@ export const CONTROLLER = { host: `node-${CONTROLLER_ID}`, port: 9093 };
 /** The environment shared by all nodes of a cluster. */
 export interface ClusterEnvironment {
   readonly options: KafkaOptions;
+  readonly addresses: Addresses;
+  readonly security: SecurityOptions;
+  readonly clientListener: ClientListener;
   readonly clusterId: Uuid;
   readonly network: MemoryNetwork;
   /**

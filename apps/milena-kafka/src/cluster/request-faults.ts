@@ -1,7 +1,14 @@
 import type { BrokerContext } from '@milena/broker-server';
 import { ByteReader, MalformedInput } from '@milena/bytes';
 import { nearestKey } from '@milena/config-schema';
-import { includesVersion, KAFKA_APIS, readRequestHeader, errorResponseOf, type Frame } from '@milena/kafka-protocol';
+import {
+  includesVersion,
+  KAFKA_APIS,
+  readRequestHeader,
+  errorResponseOf,
+  type Api,
+  type Frame,
+} from '@milena/kafka-protocol';
 import { isErrorName, type ErrorName } from '@milena/model';
 import type { Timers } from '@milena/platform';
 import { checkPropertyNames, checkIntegerInRange } from '@milena/seed';
@@ -25,6 +32,19 @@ interface Sender extends Names {
   readonly clientId: string | null;
   readonly broker: number;
 }
+
+/** A decoded client request. */
+export interface InterceptedRequest extends ClientRequest {
+  readonly api: Api;
+  readonly apiVersion: number;
+  readonly body: Readonly<Record<string, unknown>>;
+  readonly sender: Sender;
+  /** Encodes the response that has `error` for everything in the request. */
+  errorResponse(error: ErrorName): Frame;
+}
+
+/** Passes a request to the broker. Resolves to its response, or to undefined if there is none. */
+export type Process = () => Promise<Frame | undefined>;
 
 interface Rule {
   readonly api: string;
@@ -53,6 +73,8 @@ function matchesScope({ clientId, topic, group, broker }: Scope, sender: Sender)
  * applies.
  */
 export class RequestFaults {
+  /** Gets the requests that no fault keeps from the broker. */
+  chaos: { intercept(request: InterceptedRequest, process: Process): Promise<Frame | undefined> } | undefined;
   readonly #rules = new Set<Rule>();
   readonly #connections = new Map<AbortSignal, Sender & Pick<ClientRequest, 'close'>>();
 
@@ -84,39 +106,36 @@ export class RequestFaults {
     return meant.length;
   }
 
-  /**
-   * Applies the matching fault, if any, and returns the response as a FrameHandler does. `carryOut` passes the request
-   * to the broker.
-   */
-  async apply(from: ClientRequest, carryOut: () => Promise<Frame | undefined>): Promise<Frame | undefined> {
+  /** Applies the matching fault, if any, and returns the response as a FrameHandler does. */
+  async apply(from: ClientRequest, process: Process): Promise<Frame | undefined> {
     const reader = new ByteReader(from.frame);
     const header = headerOf(reader);
-    if (header === undefined) return carryOut();
+    if (header === undefined) return process();
     const { apiKey, apiVersion, correlationId, clientId } = header;
     const api = APIS.get(apiKey);
-    if (api === undefined || !includesVersion(api.versions, apiVersion)) return carryOut();
+    if (api === undefined || !includesVersion(api.versions, apiVersion)) return process();
     const request = api.decodeRequest(reader, apiVersion);
     const sender = { ...namesIn(request, from.broker.image()), clientId, broker: from.broker.nodeId };
     this.#remember(from, sender);
+    const errorResponse = (error: ErrorName): Frame =>
+      api.encodeResponse(apiVersion, correlationId, errorResponseOf(api, apiVersion, request, error));
+    const carryOut = () =>
+      this.chaos?.intercept({ ...from, api, apiVersion, body: request, sender, errorResponse }, process) ?? process();
     // An idle consumer's fetch is nearly always waiting already when a fault is added. A fetch has no side effects, so
     // match it again after it completes.
     const isLookedAtAfter = api.name === 'Fetch' && this.#ruleFor(api.name, sender) === undefined;
     const fetched = isLookedAtAfter ? await carryOut() : undefined;
     const rule = from.closed.aborted && isLookedAtAfter ? undefined : this.#ruleFor(api.name, sender);
-    if (rule === undefined) return fetched ?? carryOut();
+    if (rule === undefined) return isLookedAtAfter ? fetched : carryOut();
     rule.hits += 1;
     this.activity.notifyWaiters();
     const { effect } = rule;
     if ('error' in effect) {
       // With acks=0 there is no response: closing the connection is the only way to report an error.
       if (request['acks'] === 0) return void from.close();
-      return api.encodeResponse(
-        apiVersion,
-        correlationId,
-        errorResponseOf(api, apiVersion, request, effect.error as ErrorName),
-      );
+      return errorResponse(effect.error as ErrorName);
     }
-    const response = fetched ?? (await carryOut());
+    const response = isLookedAtAfter ? fetched : await carryOut();
     if ('dropsResponse' in effect) return void from.close();
     if (this.#rules.has(rule)) await this.#hold(rule, effect.delayMs);
     return response;

@@ -7,6 +7,11 @@ import {
   type ServerConfig,
 } from '@milena/config-schema';
 import type { Config, KafkaOptions } from '../api/options';
+import { PASSWORD_MECHANISMS } from '../security/client-listener';
+import type { SecurityOptions } from '../security/security-options';
+
+/** The principal of the handle's own requests, which is a super user. No client can authenticate with this type. */
+export const PROBE_PRINCIPAL = 'Test:milena-kafka';
 
 /** The development defaults, plus short intervals so that KIP-848 group members also learn of changes quickly. */
 const FAST_GROUP_DEFAULTS = {
@@ -23,7 +28,6 @@ function smallCluster(brokers: number): Config {
   return {
     ...Object.fromEntries(internal.map((topic) => [`${topic}.num.partitions`, brokers])),
     ...Object.fromEntries(internal.map((topic) => [`${topic}.replication.factor`, replicationFactor])),
-    'default.replication.factor': replicationFactor,
     'transaction.state.log.min.isr': 1,
     'share.coordinator.state.topic.min.isr': 1,
     'auto.leader.rebalance.enable': false,
@@ -47,17 +51,25 @@ function entriesOf(config: Config): readonly ConfigEntry[] {
 }
 
 /** Builds the configuration of a node. Throws an error that lists all configuration problems. */
-export function serverConfig(options: KafkaOptions, nodeId: number): ServerConfig {
+export function serverConfig(options: KafkaOptions, security: SecurityOptions, nodeId: number): ServerConfig {
   const { brokers = 1, config = {}, env = {}, developmentDefaults = true } = options;
   const own = Object.keys(config).filter(isDeploymentKey);
   if (own.length > 0)
-    throw new Error(`config: ${own.join(', ')} cannot be set here; see the options brokers, port and dataDir`);
+    throw new Error(
+      `config: ${own.join(', ')} cannot be set here; see the options firstBrokerId, port, host, advertisedHost, dataDir, tls and acls`,
+    );
+  const hasPasswords = security.users.size > 0 && !security.hasClientCertificates;
   const variables = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, String(value)]));
   const entries = [
     ...entriesOf({ ...smallCluster(brokers), ...(developmentDefaults && FAST_GROUP_DEFAULTS) }),
     ...environmentEntries(withoutForeignVariables(variables)),
     ...entriesOf({
+      ...(hasPasswords && { 'sasl.enabled.mechanisms': PASSWORD_MECHANISMS.join(',') }),
       ...config,
+      ...(security.acls !== undefined && {
+        'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+        'super.users': [config['super.users'] ?? [], PROBE_PRINCIPAL].flat().join(';'),
+      }),
       'process.roles': 'broker,controller',
       'node.id': nodeId,
       'controller.listener.names': 'CONTROLLER',

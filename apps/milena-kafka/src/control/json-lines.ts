@@ -32,7 +32,13 @@ export interface ServerAddress {
   readonly token: string;
 }
 
-/** The only address that the server and its brokers listen on. */
+/** The part of the result of `start` that has librdkafka's properties: those of the default client, and of each user. */
+export interface ClientConfigs {
+  readonly clientConfig: Readonly<Record<string, string>>;
+  readonly userConfigs: Readonly<Record<string, Readonly<Record<string, string>>>>;
+}
+
+/** The address of the server's control port, and the default for the brokers. */
 export const HOST = '127.0.0.1';
 
 function withBytes(this: Readonly<Record<string, unknown>>, key: string, value: unknown): unknown {

@@ -1,13 +1,11 @@
+import type { GroupMember } from '../api/kafka';
 import type { Cluster } from '../cluster/cluster';
 import { describeGroup } from '../probes/groups';
 import { coordinatorOf } from '../probes/offsets';
 
 const LEAVE_GROUP_MEMBER_EPOCH = -1;
 
-/**
- * Leaves the group on behalf of the matching members, which see the same errors as after a session timeout. Resolves to
- * their number. Throws if no member matches.
- */
+/** Removes the matching members of a group. Resolves to their number. Throws if no member matches. */
 export async function expireMembers(
   cluster: Cluster,
   groupId: string,
@@ -19,6 +17,16 @@ export async function expireMembers(
     throw new Error(
       `group ${groupId} has no such member; client ids of its members: ${all.map(({ clientId }) => clientId).join(', ') || 'none'}`,
     );
+  await removeMembers(cluster, { groupId, isClassic }, members);
+  return members.length;
+}
+
+/** Leaves the group on behalf of these members, which see the same errors as after a session timeout. */
+export async function removeMembers(
+  cluster: Cluster,
+  { groupId, isClassic }: { readonly groupId: string; readonly isClassic: boolean },
+  members: readonly GroupMember[],
+): Promise<void> {
   const coordinator = coordinatorOf(cluster, groupId);
   for (const { memberId, clientId } of members) {
     const { error } = await (isClassic
@@ -33,5 +41,4 @@ export async function expireMembers(
         }));
     if (error !== 'NONE') throw new Error(`cannot remove member ${memberId} from group ${groupId}: ${error}`);
   }
-  return members.length;
 }

@@ -2,6 +2,7 @@ import type { Kafka } from '../api/kafka';
 import type { KafkaOptions } from '../api/options';
 import type { ControlClient } from '../control/control-client';
 import type { ServedCluster } from '../server/commands';
+import { clientConfigOf, kafkajsConfigOf } from './client-config';
 import { disposers } from './disposers';
 import type { Remote } from './remote';
 import { remoteFaults } from './remote-faults';
@@ -22,17 +23,24 @@ export async function openKafka(
   options: KafkaOptions,
   onStopped: () => unknown,
 ): Promise<OpenKafka> {
-  const started = await client.call({ method: 'start', params: options });
-  const { cluster, ...addresses } = started as { readonly cluster: number } & ServedCluster['addresses'];
+  const started = await client.call({ method: 'start', params: withChaosSeed(options) });
+  const { cluster, clientConfig, userConfigs, ...addresses } = started as {
+    readonly cluster: number;
+  } & ServedCluster['addresses'];
   let stopping: Promise<void> | undefined;
   const remote = (async (method, params) =>
     method === 'fault.undo' && stopping !== undefined
       ? undefined
       : await client.call({ cluster, method, params })) as Remote;
+  let isChaosReported = false;
+  const configOf = (user?: string) => clientConfigOf({ clientConfig, userConfigs }, user);
   const others = new Set<Kafka>();
   async function stopAll(): Promise<void> {
     await Promise.all([...others].map((other) => other.stop()));
-    if (!client.isClosed) await remote('stop');
+    if (client.isClosed) return;
+    // A test without hooks cannot tell the handle that it has failed.
+    if (options.chaos && !isChaosReported) console.error((await remote('chaos.report')).text);
+    await remote('stop');
   }
   const stop = (): Promise<void> => (stopping ??= stopAll().finally(onStopped));
   async function fresh(given: KafkaOptions = {}): Promise<Kafka> {
@@ -43,7 +51,16 @@ export async function openKafka(
   return {
     ...addresses,
     bootstrapServers: addresses.brokers.join(','),
+    clientConfig: configOf,
+    kafkajsConfig: (user) => kafkajsConfigOf(configOf(user)),
     faults: remoteFaults(remote),
+    chaos: {
+      stop: () => remote('chaos.stop'),
+      report() {
+        isChaosReported = true;
+        return remote('chaos.report');
+      },
+    },
     clock: { advance: (by) => remote('clock.advance', { by }), now: () => remote('clock.now') },
     createTopics: (topics) => remote('createTopics', { topics }),
     produce: (topic, messages) => remote('produce', { topic, messages: [messages].flat() }),
@@ -56,4 +73,12 @@ export async function openKafka(
     stop,
     ...disposers('asyncDispose', stop),
   };
+}
+
+/** Takes the chaos seed from the environment, unless the options have one. The server's thread has no environment. */
+function withChaosSeed(options: KafkaOptions): KafkaOptions {
+  const text = process.env['MILENA_KAFKA_CHAOS_SEED'];
+  if (!text || !options.chaos) return options;
+  if (!/^\d+$/.test(text)) throw new Error(`MILENA_KAFKA_CHAOS_SEED must be an integer from 0, got ${text}`);
+  return { ...options, chaos: { seed: Number(text), ...(options.chaos !== true && options.chaos) } };
 }

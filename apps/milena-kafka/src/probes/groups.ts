@@ -119,5 +119,8 @@ export function waitForGroup(
     const who = members.map(({ clientId, partitions }) => `\n  ${clientId} ${JSON.stringify(partitions)}`).join('');
     return `group ${groupId} does not match ${JSON.stringify(condition)}: it is ${state} with a lag of ${group.lag} and ${members.length} members${who}${isOnlyLagging ? COMMIT_HINT : ''}`;
   }
-  return cluster.activity.until<Group>(() => look().catch((error: Error) => error.message), timeoutMs);
+  return cluster.activity.until<Group>(
+    () => cluster.exclusively(look).catch((error: Error) => error.message),
+    timeoutMs,
+  );
 }

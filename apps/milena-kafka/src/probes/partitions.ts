@@ -28,7 +28,14 @@ export function noSuchTopic(cluster: Cluster, topic: string): string {
 export async function createEmptyTopics(cluster: Cluster, wanted: readonly SeedTopic[]) {
   for (const { name, replicationFactor } of wanted.filter((topic) => topic.replicationFactor > 0))
     checkIntegerInRange(`replicationFactor of ${name}`, replicationFactor, [1, cluster.brokers.length]);
-  const topics = wanted.map((topic) => ({ ...topic, assignments: [] }));
+  // Clients get Kafka's default of 1. The topics of a test are replicated, so that their leaders can move.
+  const isConfigured = cluster.anyServer.context.config.server.isGiven('default.replication.factor');
+  const byDefault = isConfigured ? -1 : Math.min(3, cluster.brokers.length);
+  const topics = wanted.map(({ replicationFactor, ...topic }) => ({
+    ...topic,
+    replicationFactor: replicationFactor > 0 ? replicationFactor : byDefault,
+    assignments: [],
+  }));
   const response = await sendDirectRequest(cluster.anyServer, createTopics, { topics, ...TIMEOUT });
   await cluster.untilSettled();
   return response.topics;

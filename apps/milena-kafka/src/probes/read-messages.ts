@@ -68,19 +68,19 @@ async function readPage(cluster: Cluster, topic: string, next: Reading['next']) 
         if (record.offset >= from) messages.push({ partition: at.partition, ...record, headers });
       }
       bytes += batch.bytes.length;
-      if (bytes >= PAGE_BYTES && messages.length > 0) return { messages, hasMore: true };
+      if (bytes >= PAGE_BYTES && messages.length > 0) return { messages, hasMore: true, missing: undefined };
     }
   }
-  return { messages, hasMore: false };
+  const missing = partitionsOf(cluster, topic).length === 0 ? noSuchTopic(cluster, topic) : undefined;
+  return { messages, hasMore: false, missing };
 }
 
 /** Returns the next page of new messages, waiting for at least one. The page is empty if the timeout expires. */
 export async function readMessages(cluster: Cluster, topic: string, { next, leftMs }: Reading) {
   const endMs = cluster.trueTime.monotonicMs() + leftMs;
   // Errors during a leader change are retried, and thrown only when the timeout expires.
-  const look = () => readPage(cluster, topic, next).catch((error: Error) => error);
+  const look = () => cluster.exclusively(() => readPage(cluster, topic, next)).catch((error: Error) => error);
   const page = await cluster.activity.watch(look, (seen) => 'messages' in seen && seen.messages.length > 0, leftMs);
   if (!('messages' in page)) throw page;
-  const missing = partitionsOf(cluster, topic).length === 0 ? noSuchTopic(cluster, topic) : undefined;
-  return { ...page, missing, leftMs: endMs - cluster.trueTime.monotonicMs() };
+  return { ...page, leftMs: endMs - cluster.trueTime.monotonicMs() };
 }

@@ -2,6 +2,7 @@ import type { BrokerServer } from '@milena/broker-server';
 import { joinFrame, type Api, type RequestInputOf, type ResponseOf } from '@milena/kafka-protocol';
 import { errorName } from '@milena/model';
 import { ONLY_TURN } from '@milena/platform';
+import { PROBE_PRINCIPAL } from '../cluster/server-config';
 
 /** The `timeoutMs` field for requests that have one. */
 export const TIMEOUT = { timeoutMs: 30_000 } as const;
@@ -20,7 +21,7 @@ export async function sendDirectRequest<A extends Api>(
     id: 0,
     listenerName: 'PLAINTEXT',
     remoteAddress: '127.0.0.1:0',
-    principal: 'User:ANONYMOUS',
+    principal: PROBE_PRINCIPAL,
     closed: new AbortController().signal,
     markAuthenticated() {},
     closeAfterResponse() {},

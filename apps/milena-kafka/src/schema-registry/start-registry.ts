@@ -9,6 +9,7 @@ import { Access } from '@milena/security';
 import { parseSchemas, type SeedSchema } from '@milena/seed';
 import type { Message } from '../api/kafka';
 import type { KafkaOptions } from '../api/options';
+import { addressesOf } from '../cluster/addresses';
 import { stderrLogger } from '../cluster/stderr-logger';
 import { decodeMessages, type Decoding } from './decode-messages';
 import { LocalSchemaLog } from './local-schema-log';
@@ -60,8 +61,8 @@ export async function startRegistry(engine: SchemaEngine, options: KafkaOptions,
   });
   for (const schema of parseSchemas(own)) await register(handleRest, schema);
   const initial = versionRecordsOf(log.view.state, Object.keys(own.subjects ?? {}));
-  const { url, close } = await serveRest(handleRest, own.port ?? 0);
-  const source = createRestSchemaSource({ url, timeoutMs: LOOKUP_TIMEOUT_MS });
+  const { url, localUrl, close } = await serveRest(handleRest, addressesOf(options), own.port ?? 0);
+  const source = createRestSchemaSource({ url: localUrl, timeoutMs: LOOKUP_TIMEOUT_MS });
   if (!source.ok) throw new Error(`the URL of the schema registry ${source.error.message}`);
   return {
     url,

@@ -4,6 +4,18 @@ import { parseSchemas, type SeedSchema } from './seed-schemas';
 import { parseTopics, type SeedTopic } from './seed-topics';
 
 const BROKERS_MAX = 9;
+const PACKAGE_OPTIONS = [
+  'port',
+  'host',
+  'advertisedHost',
+  'firstBrokerId',
+  'dataDir',
+  'tls',
+  'users',
+  'acls',
+  'chaos',
+  'log',
+] as const;
 
 /** The options of a development cluster that mean the same wherever it runs. */
 export interface Seed {
@@ -23,7 +35,7 @@ export interface Seed {
 export function parseSeed(options: unknown): Seed {
   checkPropertyNames(
     options,
-    ['topics', 'brokers', 'port', 'dataDir', 'config', 'env', 'developmentDefaults', 'schemaRegistry', 'log'],
+    ['topics', 'brokers', 'config', 'env', 'developmentDefaults', 'schemaRegistry', ...PACKAGE_OPTIONS],
     'the cluster options',
   );
   const { brokers, log = 'warn' } = options;
@@ -38,7 +50,7 @@ export function parseSeed(options: unknown): Seed {
     config: textsOf('config', options.config),
     env: textsOf('env', options.env),
     developmentDefaults: options.developmentDefaults !== false,
-    packageOptions: (['port', 'dataDir', 'log'] as const).filter((name) => options[name] !== undefined),
+    packageOptions: PACKAGE_OPTIONS.filter((name) => options[name] !== undefined),
   };
 }
 

@@ -57,7 +57,8 @@ function peerOf(socket: TLSSocket, { clientAuth, principalOf, wallMs }: Handshak
     return clientAuth === 'required' ? 'the client sent no certificate' : { principal: undefined, uris: [] };
   if (!socket.authorized) return untrustedReason(socket);
   // A resumed session reuses the verification result of its first handshake, so check the expiry again.
-  if (shown.validToDate.getTime() < wallMs()) return 'the client certificate is not trusted: CERT_HAS_EXPIRED';
+  // Node 20, on which milena-kafka runs, has no validToDate.
+  if (Date.parse(shown.validTo) < wallMs()) return 'the client certificate is not trusted: CERT_HAS_EXPIRED';
   const { subject, uris } = peerCertificate(shown);
   if (subject === undefined) return 'the client certificate is not valid DER';
   const principal = principalOf(subject);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { root } from '../cluster.mjs';
-import { run } from '../process.mjs';
+import { capture, expect, run } from '../process.mjs';
 
 /** Sets the log level, because npm would otherwise inherit it from `npm run --silent` and print nothing. */
 const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=warn'];
@@ -30,4 +30,14 @@ export async function withPackage(use) {
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
+}
+
+/** Runs a test file of the project with `node`, and notes what it has measured. Resolves to the number of passed tests. */
+export async function runTests(node, file, options, note) {
+  const args = ['--expose-gc', '--test-reporter=tap', `${file}.test.mjs`];
+  const { code, stdout, stderr } = await run(node, args, { timeoutMs: 400_000, ...options, anyExit: true });
+  const failures = stdout.match(/not ok[^]*?\n *\.\.\./g)?.join('\n') ?? stdout.slice(-1_000);
+  expect(code === 0, `${node} ${file}: exit ${code}\n${failures}\n${stderr}`);
+  for (const [, measured] of stdout.matchAll(/# measured: (.*)/g)) note(measured);
+  return Number(capture(/# pass (\d+)/, stdout));
 }

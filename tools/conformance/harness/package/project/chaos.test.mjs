@@ -1,0 +1,52 @@
+// Tests the controls of chaos mode. chaos-services.test.mjs tests that it finds bugs.
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { startKafka } from 'milena-kafka';
+import { useKafka } from 'milena-kafka/node-test';
+import { producerOf, valuesOf } from './clients.mjs';
+
+const VALUES = Array.from({ length: 12 }, (_, index) => `${index}`);
+
+describe('chaos mode', () => {
+  const kafka = useKafka({ topics: ['orders'], chaos: { seed: 3 } });
+
+  async function eventsOf(t, cluster) {
+    const producer = await producerOf(t, cluster);
+    for (const value of VALUES) await producer.write(value);
+    return (await cluster.chaos.report()).events;
+  }
+
+  test('repeats the faults of a seed after a reset, and has others for another seed', async (t) => {
+    const first = await eventsOf(t, kafka);
+    assert.match(first[0], /^Produce request \d+ of client kafkajs for topic orders: /);
+    await kafka.reset();
+    assert.deepEqual(await eventsOf(t, kafka), first);
+    assert.notDeepEqual(await eventsOf(t, await kafka.fresh({ topics: ['orders'], chaos: { seed: 4 } })), first);
+  });
+
+  test('injects nothing once it is stopped', async (t) => {
+    await kafka.chaos.stop();
+    assert.deepEqual(await eventsOf(t, kafka), []);
+    assert.deepEqual(valuesOf(await kafka.messages('orders')), VALUES);
+  });
+
+  test('leaves the methods of the handle working while it restarts the broker', async (t) => {
+    let events = [];
+    for (let seed = 1; !events.some((event) => event.includes('restarted')); seed += 1) {
+      const other = await kafka.fresh({ topics: ['orders'], chaos: { seed } });
+      let isWriting = true;
+      const writing = eventsOf(t, other).finally(() => (isWriting = false));
+      while (isWriting) {
+        await other.produce('other', 'x');
+        await Promise.all([other.messages('other'), other.offsets('other', { group: 'billing' })]);
+      }
+      events = await writing;
+    }
+  });
+
+  test('rejects an invalid seed, and has no report without the option', async () => {
+    await assert.rejects(startKafka({ chaos: { seed: -1 } }), /chaos seed must be an integer from 0/);
+    await assert.rejects(startKafka({ chaos: { sed: 1 } }), /did you mean seed/);
+    await assert.rejects((await kafka.fresh()).chaos.report(), /without the option chaos/);
+  });
+});
