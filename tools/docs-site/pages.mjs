@@ -8,6 +8,8 @@ const RENAMED = new Map([
   [HOME, 'index.md'],
   [INDEX, 'contents.md'],
   ['README.md', 'about.md'],
+  ['apps/milena-kafka/published/README.md', 'reference/milena-kafka.md'],
+  ['apps/milena-kafka/published/tests-worth-having.md', 'develop/tests-worth-having.md'],
 ]);
 
 /**

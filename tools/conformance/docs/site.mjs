@@ -17,7 +17,7 @@ const REPOSITORY_URL = 'https://git.example/milena/blob/main';
 const SITE = join(root, 'dist/docs-site');
 const SCREENS = { desktop: { width: 1440, height: 900 }, phone: { width: 400, height: 800 } };
 
-/** What an operator searches for, and the start of a link that must be among the first three results. */
+/** What an operator or a developer searches for, and the start of a link that must be among the first three results. */
 const SEARCHES = {
   'disk full': 'operate/troubleshooting.html#a-disk-is-full',
   'under-replicated': 'operate/troubleshooting.html#under-replicated-partitions',
@@ -35,6 +35,13 @@ const SEARCHES = {
   kafka_server_replicamanager_partitioncount: 'reference/metrics.html#kafka_server_replicamanager_partitioncount',
   TopicAuthorizationException: 'operate/troubleshooting.html#kafka-client-errors',
   BROKER_FENCED: 'operate/cluster-health.html#BROKER_FENCED',
+  pytest: 'get-started/testing-with-python.html',
+  'java junit': 'get-started/development-image.html#java-and-junit',
+  'create topics at startup': 'get-started/development-image.html#create-topics-at-startup',
+  'host.docker.internal': 'get-started/install.html#connect-from-a-container-host',
+  'delete all data': 'get-started/install.html#delete-all-data',
+  mac: 'get-started/install.html#mac-and-windows',
+  waitForGroup: 'reference/milena-kafka.html',
 };
 
 /** One page of each kind, for both themes and the screenshots. */

@@ -20,7 +20,8 @@ const FAULTS: Readonly<Record<string, readonly ChaosFault[]>> = {
   Produce: ['lost response', 'lost response', 'timeout after the write', 'leader move', 'slow response', 'restart'],
   Fetch: ['rebalance', 'rebalance', 'rebalance', 'leader move', 'slow response', 'restart'],
   OffsetCommit: [...OF_COORDINATOR, 'rebalance', 'rebalance'],
-  JoinGroup: ['coordinator move', 'slow response'],
+  // No coordinator move: one that is only an error would retain the pending member id, which a real move forgets.
+  JoinGroup: ['slow response'],
   SyncGroup: ['slow response'],
   InitProducerId: ['slow response'],
   AddPartitionsToTxn: OF_COORDINATOR,

@@ -1,10 +1,8 @@
 // The entry point of tls.js, a bundle of its own that the server loads when a cluster first needs TLS.
 import type { Logger } from '@milena/platform';
-import { createCertificateAuthority, createHandshake, issueCertificate, KeyStores } from '@milena/tls';
+import { createCertificateAuthority, createHandshake, issueCertificate, KeyStores, type KeyPair } from '@milena/tls';
 
 const DAYS = 365;
-
-type KeyPair = Awaited<ReturnType<typeof issueCertificate>>;
 
 /** An RSA key takes about 0.1 s, so the clusters of one server share the CA and every certificate that they can. */
 const authority = createCertificateAuthority({ name: 'milena-kafka CA', days: DAYS });

@@ -1,4 +1,4 @@
-export { issueCertificate, createCertificateAuthority } from './certificates';
+export { issueCertificate, createCertificateAuthority, type KeyPair } from './certificates';
 export { clientOptions } from './client-options';
 export { exportPem, type PemSettings } from './export-pem';
 export { createHandshake, type Handshake, type TlsConnection } from './handshake';
