@@ -35,7 +35,7 @@ const SEARCHES = {
   kafka_server_replicamanager_partitioncount: 'reference/metrics.html#kafka_server_replicamanager_partitioncount',
   TopicAuthorizationException: 'operate/troubleshooting.html#kafka-client-errors',
   BROKER_FENCED: 'operate/cluster-health.html#BROKER_FENCED',
-  pytest: 'get-started/testing-with-python.html',
+  pytest: 'get-started/testing-with-pytest.html',
   'java junit': 'get-started/development-image.html#java-and-junit',
   'create topics at startup': 'get-started/development-image.html#create-topics-at-startup',
   'host.docker.internal': 'get-started/install.html#connect-from-a-container-host',
