@@ -38,3 +38,19 @@ export function lz4FrameBound(frame: Buffer): number | undefined {
   }
   return undefined;
 }
+
+/** Removes the block checksums of a frame that `lz4FrameBound` accepts, for a decoder that ignores the header checksum. */
+export function withoutBlockChecksums(frame: Buffer): Buffer {
+  const flags = frame.readUInt8(4);
+  if ((flags & FLAG.blockChecksum) === 0) return frame;
+  const plain = Buffer.from(frame);
+  plain.writeUInt8(flags & ~FLAG.blockChecksum, 4);
+  let position = (flags & FLAG.contentSize) === 0 ? 7 : 15;
+  let length = position;
+  while (frame.readUInt32LE(position) !== 0) {
+    const end = position + 4 + (frame.readUInt32LE(position) % UNCOMPRESSED_BLOCK_FLAG);
+    length += frame.copy(plain, length, position, end);
+    position = end + 4;
+  }
+  return plain.subarray(0, length + frame.copy(plain, length, position));
+}

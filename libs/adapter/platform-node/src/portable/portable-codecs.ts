@@ -1,7 +1,7 @@
 import zlib from 'node:zlib';
 import { lz4Codec, snappyCodec, type BlockLibrary } from '../compression/block-codecs';
 import type { Codecs } from '../compression/codec';
-import { lz4BlockBytes, lz4FrameBound } from '../compression/lz4-frame';
+import { lz4BlockBytes, lz4FrameBound, withoutBlockChecksums } from '../compression/lz4-frame';
 import { gzipCodec, zstdCodec } from '../compression/zlib-codecs';
 
 type Work = (bytes: Buffer) => Buffer;
@@ -28,8 +28,10 @@ export const PORTABLE_CODECS: Codecs = {
   },
   async lz4() {
     const { compress, decompress } = (await import('lz4js')).default;
-    // Without an explicit size, lz4js allocates as much as the frame header claims.
-    const open: Work = (frame) => Buffer.from(decompress(frame, (lz4FrameBound(frame) ?? 0) + lz4BlockBytes(frame)));
+    // Without an explicit size, lz4js allocates as much as the frame header claims. It also looks for the
+    // checksum of a block before the block, instead of after it.
+    const open: Work = (frame) =>
+      Buffer.from(decompress(withoutBlockChecksums(frame), (lz4FrameBound(frame) ?? 0) + lz4BlockBytes(frame)));
     return lz4Codec(inPlace(open, (bytes) => Buffer.from(compress(bytes))));
   },
 };

@@ -38,6 +38,13 @@ describe.each(['snappy', 'lz4', 'zstd'] as const)('portable %s', (codec) => {
   });
 });
 
+it('portable lz4 reads a frame with block checksums, which aiokafka writes', async () => {
+  const block = ['0c000000', '2f61620200ae506261626162', '35431b2a'].join('');
+  const frame = Buffer.from(`04224d187040ad${block}${block}00000000`, 'hex');
+  for (const compressor of [native, portable])
+    expect(String(await compressor.decompress('lz4', frame, 100_000))).toBe('ab'.repeat(200));
+});
+
 it('the portable CRC is Castagnoli', () => {
   expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283);
 });
