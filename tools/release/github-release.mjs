@@ -1,7 +1,7 @@
 // The steps of .github/workflows/release.yml; RELEASING.md describes the process. Every command first checks that TAG matches
 // the version in package.json and that CHANGELOG.md has a section for that version.
 //   github-release.mjs check TAG     only checks, and prints the release notes
-//   github-release.mjs build TAG     writes the archives, the milena-kafka tarball, the SBOMs and SHA256SUMS to dist/release;
+//   github-release.mjs build TAG     writes the archives, milena-kafka's tarball and wheel, the SBOMs and SHA256SUMS to dist/release;
 //                                    needs the dependencies, so run it through tools/runtime/exec.mjs
 //   github-release.mjs publish TAG   creates the GitHub release from dist/release; needs `gh` and GH_TOKEN
 import { execFileSync } from 'node:child_process';
@@ -45,6 +45,7 @@ function build() {
   mkdirSync(directory, { recursive: true });
   run(process.execPath, 'tools/package/package.mjs');
   run('npm', 'pack', './dist/milena-kafka', '--pack-destination', directory, '--loglevel=warn');
+  run(process.execPath, 'tools/package/python-wheel.mjs', directory);
   writeFileSync(join(directory, `milena-${version}.cdx.json`), run(process.execPath, 'tools/check/sbom.mjs'));
   // Last, because its SHA256SUMS covers all files in the directory.
   process.stdout.write(run(process.execPath, 'tools/release/release.mjs'));

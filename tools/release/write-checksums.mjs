@@ -7,7 +7,7 @@ import { join } from 'node:path';
  * @param {string} directory
  */
 export function writeChecksums(directory) {
-  const names = readdirSync(directory).filter((name) => name.startsWith('milena-'));
+  const names = readdirSync(directory).filter((name) => /^milena[-_]/.test(name));
   const hashOf = (name) =>
     createHash('sha256')
       .update(readFileSync(join(directory, name)))
