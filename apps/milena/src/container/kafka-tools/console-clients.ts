@@ -52,8 +52,12 @@ function keySeparator(given: ToolArguments, switchName: string): string | undefi
 async function topicWords(given: ToolArguments, configOption: string, context: ToolContext) {
   const name = given.required('topic');
   const connection = await connected(toolConnection(given, configOption), context);
-  await withCluster(connection, ({ any }) =>
-    any.request(metadata, { topics: [{ name }], allowAutoTopicCreation: true }),
+  const body = { topics: [{ name }], allowAutoTopicCreation: true };
+  await withCluster(connection, (cluster) =>
+    cluster.retry(
+      `topic ${name}`,
+      async () => (await cluster.any.request(metadata, body)).topics[0] ?? { errorCode: -1 },
+    ),
   );
   return [...connection.words, '--', name];
 }

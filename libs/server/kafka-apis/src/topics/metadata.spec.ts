@@ -167,9 +167,11 @@ describe('Metadata for a topic that does not exist', () => {
     partitions: [],
   };
 
-  it.each([0, 3, 4, 13])('creates it and returns its leader, version %i', async (version) => {
+  it.each([0, 3, 4, 13])('creates it, but reports it as unknown in the first response, version %i', async (version) => {
     const broker = new FakeBroker({ 'num.partitions': '3', 'default.replication.factor': '2' });
     creating(broker);
+    expect((await broker.call(metadata, version, send)).topics).toMatchObject([unknown]);
+    await broker.passTime(0);
     const { topics } = await broker.call(metadata, version, send);
     expect(topics[0]).toMatchObject({ errorCode: 0, name: 'fresh', partitions: [{ leaderId: 1 }] });
     expect(broker.controllerCalls).toHaveLength(1);
@@ -196,6 +198,7 @@ describe('Metadata for a topic that does not exist', () => {
   it('returns a retriable error if no controller is reachable', async () => {
     const broker = new FakeBroker();
     expect((await broker.call(metadata, 12, send)).topics).toMatchObject([unknown]);
+    await broker.passTime(0);
     expect(broker.controllerCalls).toMatchObject([{ timeoutMs: 1000 }]);
     expect(broker.logger.lines).toMatchObject([
       { level: 'warn', message: 'failed to auto-create topics; retrying when a client requests them again' },
@@ -207,8 +210,10 @@ describe('Metadata for a topic that does not exist', () => {
     broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'controller_mutation_rate', value: 2 }]);
     creating(broker);
     const response = await broker.call(metadata, 12, { topics: [{ name: 'first' }, { name: 'fresh' }] });
-    expect(response).toMatchObject({ throttleTimeMs: 0, topics: [{ errorCode: 0 }, unknown] });
-    expect((await broker.call(metadata, 12, send)).topics).toMatchObject([unknown]);
+    expect(response.throttleTimeMs).toBe(0);
+    await broker.passTime(0);
+    const again = await broker.call(metadata, 12, { topics: [{ name: 'first' }, { name: 'fresh' }] });
+    expect(again).toMatchObject({ throttleTimeMs: 0, topics: [{ errorCode: 0 }, unknown] });
     expect(broker.controllerCalls).toHaveLength(1);
     await broker.passTime(500);
     await broker.call(metadata, 12, send);

@@ -16,16 +16,16 @@ const TOPIC_IDS_SINCE = 12;
 
 /**
  * Metadata: lists brokers, and topics with their leaders. Null topics means all; an empty list means none (all in
- * version 0). A missing topic is auto-created if both client and broker allow it, and the response waits briefly for
- * it. Duplicate topics are described once.
+ * version 0). A missing topic is auto-created if both client and broker allow it. As in Kafka, the request that starts
+ * the creation gets UNKNOWN_TOPIC_OR_PARTITION. Duplicate topics are described once.
  */
 export const metadataApi: ApiHandler<typeof metadata> = {
   api: metadata,
   async handle(request, context) {
     const { broker, connection, apiVersion, access } = context;
     const requested = requestedTopics(request, apiVersion);
-    const forbidden = requested === null ? new Set() : await createMissing(request, requested, context);
     const image = broker.image();
+    const forbidden = requested === null ? new Set() : await createMissing(request, requested, context);
     const views = new PartitionViews(image, connection.listenerName);
     const withOperations = (topic: TopicResponse): TopicResponse =>
       request.includeTopicAuthorizedOperations
@@ -69,7 +69,7 @@ function requestedTopics({ topics }: MetadataRequest, version: number): readonly
   return topics.map((topic) => (topic.topicId === ZERO_UUID ? topic : { ...topic, name: null }));
 }
 
-/** Auto-creates the missing topics. Resolves to the names of the topics that the caller is not authorized to create. */
+/** Starts creating the missing topics. Resolves to the names of those that the caller is not authorized to create. */
 async function createMissing(
   request: MetadataRequest,
   requested: readonly RequestedTopic[],
@@ -85,7 +85,7 @@ async function createMissing(
     if (access.denial('DESCRIBE', 'TOPIC', name) ?? access.topicDenial('CREATE', name)) forbidden.add(name);
     else allowed.push(name);
   });
-  if (allowed.length > 0) await topicAutoCreation.create(allowed, context);
+  if (allowed.length > 0) topicAutoCreation.beginWithDefaults(allowed, context);
   return forbidden;
 }
 

@@ -5,8 +5,8 @@ import { isInternalTopic } from '@milena/metadata';
 import type { BrokerContext } from '../broker-context';
 import type { ClientThrottle, ThrottledClient } from '../client-quotas/client-throttle';
 
-/** How long a Metadata request waits for auto-created topics. If creation takes longer, the client retries. */
-const WAIT_MS = 1_000;
+/** Timeout of an attempt to create topics. After it, the client's next request starts another attempt. */
+const TIMEOUT_MS = 1_000;
 /**
  * Maximum number of topic creations in flight, and of cached creation errors. Further topics wait for the client's next
  * request.
@@ -28,15 +28,15 @@ export interface WantedTopic {
  * Streams.
  */
 export interface TopicAutoCreation {
-  /** Tries to create the topics. Resolves when all attempts have succeeded, failed or timed out. */
-  create(names: readonly string[], client: ThrottledClient): Promise<void>;
+  /** Starts creating topics with this broker's defaults. Skips invalid names and internal topics. */
+  beginWithDefaults(names: readonly string[], client: ThrottledClient): void;
   /** Starts creating the topics that are not already being created. Returns a few errors of earlier attempts. */
   begin(topics: readonly WantedTopic[], client: ThrottledClient): readonly string[];
 }
 
 /** Creates a broker's `TopicAutoCreation`. Concurrent requests for the same topic cause one creation. */
 export function createTopicAutoCreation(broker: BrokerContext, throttle: ClientThrottle): TopicAutoCreation {
-  const inFlight = new Map<string, Promise<void>>();
+  const inFlight = new Set<string>();
   /** The last creation error of each topic, until the next attempt. */
   const rejections = new Map<string, string>();
 
@@ -49,7 +49,7 @@ export function createTopicAutoCreation(broker: BrokerContext, throttle: ClientT
   async function attempt(topics: readonly WantedTopic[], principal: string): Promise<void> {
     const names = topics.map(({ name }) => name);
     const wanted = topics.map((topic) => ({ ...topic, assignments: [] }));
-    const request = { principal, topics: wanted, validateOnly: false, timeoutMs: WAIT_MS };
+    const request = { principal, topics: wanted, validateOnly: false, timeoutMs: TIMEOUT_MS };
     const created = await changeMetadata({ broker, trace: undefined }, createTopicsRpc, request);
     if (!created.ok) {
       broker.platform.logger.warn('failed to auto-create topics; retrying when a client requests them again', {
@@ -71,12 +71,12 @@ export function createTopicAutoCreation(broker: BrokerContext, throttle: ClientT
       else remember(topic.name, 'controller_mutation_rate is exceeded');
     }
     if (fresh.length === 0) return;
-    const attempted = attempt(fresh, client.connection.principal);
-    for (const { name } of fresh) inFlight.set(name, attempted);
+    for (const { name } of fresh) inFlight.add(name);
+    void attempt(fresh, client.connection.principal);
   }
 
   return {
-    async create(names, client) {
+    beginWithDefaults(names, client) {
       const { server } = broker.config;
       const numbers = {
         partitions: server.number('num.partitions'),
@@ -86,8 +86,6 @@ export function createTopicAutoCreation(broker: BrokerContext, throttle: ClientT
       const wanted = [...new Set(names)].filter(isCreatable);
       const topics = wanted.map((name) => ({ name, ...numbers, configs: [] }));
       begin(topics, client);
-      await Promise.all(new Set(wanted.flatMap((name) => inFlight.get(name) ?? [])));
-      for (const name of wanted) rejections.delete(name);
     },
     begin(topics, client) {
       const failures = topics.flatMap(({ name }) => {
