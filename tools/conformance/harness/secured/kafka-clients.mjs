@@ -54,9 +54,14 @@ export function kafkajsClient({ address, ca, pem, mechanism, user: username, pas
 
 async function kafkajs(login) {
   const { topic } = login;
-  const kafka = kafkajsClient(login);
-  const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
-  const consumer = kafka.consumer({ groupId: `js-${Date.now()}`, maxWaitTimeInMs: 50, retry: { retries: 8 } });
+  const producer = kafkajsClient(login).producer({ createPartitioner: Partitioners.DefaultPartitioner });
+  // The client's own retries must outlast the creation of __consumer_offsets.
+  const retry = { retries: 8 };
+  const consumer = kafkajsClient(login, { retry }).consumer({
+    groupId: `js-${Date.now()}`,
+    maxWaitTimeInMs: 50,
+    retry,
+  });
   try {
     await producer.connect();
     const [{ baseOffset }] = await producer.send({ topic, messages: [{ value: 'kafkajs' }] });

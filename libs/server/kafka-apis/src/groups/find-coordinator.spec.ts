@@ -1,9 +1,12 @@
 import { findCoordinator } from '@milena/kafka-protocol';
-import { errorCode, failure, success } from '@milena/model';
+import { OFFSETS_TOPIC, TRANSACTION_TOPIC } from '@milena/metadata';
+import { errorCode, failure, success, type Uuid } from '@milena/model';
 import { FakeBroker } from '../testing/fake-broker';
 
-function broker(nodeId = 2) {
+function broker(nodeId = 2, topics = [OFFSETS_TOPIC, TRANSACTION_TOPIC]) {
   const fake = new FakeBroker();
+  for (const [index, name] of topics.entries())
+    fake.commit([{ type: 'TopicRecord', name, topicId: `${index}`.padEnd(22, 'A') as Uuid }]);
   const requested: string[] = [];
   fake.groups = {
     locate: (groupId) => {
@@ -21,6 +24,13 @@ describe('FindCoordinator', () => {
     for (const version of [0, 1, 3]) {
       expect(await fake.call(findCoordinator, version, { key: 'g' })).toMatchObject(expected);
     }
+  });
+
+  it('returns a retriable error to the request that starts the creation of the offsets topic', async () => {
+    const { fake, requested } = broker(2, [TRANSACTION_TOPIC]);
+    const response = await fake.call(findCoordinator, 3, { key: 'g' });
+    expect(response.errorCode).toBe(errorCode('COORDINATOR_NOT_AVAILABLE'));
+    expect(requested).toEqual(['g']);
   });
 
   it('returns one result per distinct group from version 4 on', async () => {

@@ -1,4 +1,5 @@
 import { findCoordinator, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import { OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTION_TOPIC } from '@milena/metadata';
 import { errorCode, failure, isUuid, NO_NODE, success, type Result } from '@milena/model';
 import type { BrokerContext } from '../broker-context';
 import type { ApiHandler, RequestContext } from '../api-handler';
@@ -16,7 +17,10 @@ const BATCHES_SINCE = 4;
 
 type Coordinator = Omit<ResponseInputOf<typeof findCoordinator>, 'coordinators' | 'throttleTimeMs'>;
 
-/** FindCoordinator: finds the broker that coordinates a group, a transactional id or a share partition. */
+/**
+ * FindCoordinator: finds the broker that coordinates a group, a transactional id or a share partition. As in Kafka, the
+ * request that starts the creation of the coordinators' topic gets COORDINATOR_NOT_AVAILABLE.
+ */
 export const findCoordinatorApi: ApiHandler<typeof findCoordinator> = {
   api: findCoordinator,
   async handle(request, context) {
@@ -40,9 +44,15 @@ async function locate(
   key: string,
   { apiVersion, broker, connection }: RequestContext,
 ): Promise<Result<ClientEndpoint>> {
-  const coordinators = coordinatorsOf(keyType, key, broker);
-  if (coordinators === undefined || (keyType === SHARE_PARTITION && apiVersion < SHARES_SINCE)) {
+  const kind = coordinatorsOf(keyType, key, broker);
+  if (kind === undefined || (keyType === SHARE_PARTITION && apiVersion < SHARES_SINCE)) {
     return failure('INVALID_REQUEST', `invalid coordinator key type ${keyType} or key '${key}'`);
+  }
+  const { coordinators, topic } = kind;
+  if (broker.image().topicByName(topic) === undefined) {
+    // The lookup creates the topic.
+    void coordinators.locate(key);
+    return failure('COORDINATOR_NOT_AVAILABLE', `The coordinator is not available. ${topic} does not exist yet.`);
   }
   const located = await coordinators.locate(key);
   if (!located.ok) return located;
@@ -55,9 +65,10 @@ async function locate(
 }
 
 function coordinatorsOf(keyType: number, key: string, { groups, transactions, shares }: BrokerContext) {
-  if (keyType === GROUP) return groups;
-  if (keyType === TRANSACTION) return transactions;
-  return keyType === SHARE_PARTITION && isSharePartitionKey(key) ? shares.states : undefined;
+  if (keyType === GROUP) return { coordinators: groups, topic: OFFSETS_TOPIC };
+  if (keyType === TRANSACTION) return { coordinators: transactions, topic: TRANSACTION_TOPIC };
+  if (keyType !== SHARE_PARTITION || !isSharePartitionKey(key)) return undefined;
+  return { coordinators: shares.states, topic: SHARE_STATE_TOPIC };
 }
 
 /** Whether a key has the share partition format `GROUP:TOPIC-ID:PARTITION`. The group id may contain colons. */
