@@ -112,11 +112,14 @@ async function measure(api, { title, frame }, fixture, address) {
 
 /** The most expensive request of each API that a listener advertises, out of the first `requestsMax` of that API. */
 async function measureListener(fixture, address, requestsMax) {
-  const { apiVersions, KAFKA_APIS } = fixture.protocol;
+  const { apiVersions, getTelemetrySubscriptions, pushTelemetry, KAFKA_APIS } = fixture.protocol;
   const connection = await kafkaConnection(address);
   const { apiKeys } = await connection.call(apiVersions, { clientSoftwareName: NAME, clientSoftwareVersion: '1' });
   connection.close();
   const apis = apiKeys.map(({ apiKey }) => KAFKA_APIS.find(({ key }) => key === apiKey));
+  // A broker also serves the APIs for client metrics while it does not advertise them.
+  if (address === fixture.cluster.bootstrap)
+    apis.push(...[getTelemetrySubscriptions, pushTelemetry].filter((api) => !apis.includes(api)));
   // Other requests need the topic.
   apis.sort((left, right) => Number(left.name === 'DeleteTopics') - Number(right.name === 'DeleteTopics'));
   const rows = [];

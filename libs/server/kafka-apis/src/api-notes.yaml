@@ -162,8 +162,8 @@ served:
       entity must be an IP address, not a host name
   GetTelemetrySubscriptions:
     notes: >-
-      Client metrics (KIP-714), for subscriptions created with `kafka-client-metrics.sh`. Kafka advertises this API only with a
-      plugin that receives the metrics
+      Client metrics (KIP-714), for subscriptions created with `kafka-client-metrics.sh`. Advertised only while a subscription
+      exists, so clients that started before the first one may need a restart. Kafka advertises it only with a plugin
   PushTelemetry:
     notes: >-
       The receiving broker exports each client's latest gauges and sums as `milena_client_metric` at `/metrics`, up to 20,000 values

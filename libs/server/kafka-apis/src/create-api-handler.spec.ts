@@ -81,9 +81,19 @@ describe('ApiVersions', () => {
 
   it.each([0, 1, 2, 3, 4, 5])('lists every supported API, version %i', async (version) => {
     const request = { clientSoftwareName: 'librdkafka', clientSoftwareVersion: '2.0.2' };
-    const { errorCode: error, apiKeys } = await new FakeBroker().call(apiVersions, version, request);
+    const broker = new FakeBroker();
+    broker.commit([
+      { type: 'ConfigRecord', resourceType: 'CLIENT_METRICS', resourceName: 'all', name: 'metrics', value: '*' },
+    ]);
+    const { errorCode: error, apiKeys } = await broker.call(apiVersions, version, request);
     expect(error).toBe(0);
     expect(apiKeys.map(({ apiKey }) => apiKey).sort()).toEqual(KAFKA_APIS.map(({ key }) => key).sort());
+  });
+
+  it('omits the APIs for client metrics while there is no subscription', async () => {
+    const { apiKeys } = await new FakeBroker().call(apiVersions, 0, {});
+    const omitted = KAFKA_APIS.filter(({ key }) => !apiKeys.some(({ apiKey }) => apiKey === key));
+    expect(omitted.map(({ name }) => name)).toEqual(['GetTelemetrySubscriptions', 'PushTelemetry']);
   });
 
   it('advertises Produce from version 0, because librdkafka otherwise disables compression', async () => {

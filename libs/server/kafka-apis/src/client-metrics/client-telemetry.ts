@@ -76,6 +76,11 @@ export class ClientTelemetry {
     return this.broker.config.server.number('telemetry.max.bytes');
   }
 
+  /** Whether the cluster has a client metrics subscription. */
+  get hasSubscriptions(): boolean {
+    return this.#subscriptions.all(this.#nowMs()).length > 0;
+  }
+
   /** Records the software name and version that a client sent in ApiVersions. */
   recordSoftware(connection: ClientConnection, name: string, version: string): void {
     this.#software.set(connection.closed, { name, version });

@@ -46,13 +46,18 @@ export class MetricSubscriptions {
 
   constructor(private readonly image: () => MetadataImage) {}
 
-  /** Combines all subscriptions that match a client: the union of their metrics, at the shortest of their intervals. */
-  of(client: TelemetryClient, nowMs: number): MetricSubscription {
+  /** All configured subscriptions. */
+  all(nowMs: number): readonly ConfiguredSubscription[] {
     if (nowMs - this.#lookedUpMs >= LOOKED_UP_EVERY_MS) {
       this.#configured = configuredSubscriptions(this.image());
       this.#lookedUpMs = nowMs;
     }
-    const matching = this.#configured.filter(({ patterns }) =>
+    return this.#configured;
+  }
+
+  /** Combines all subscriptions that match a client: the union of their metrics, at the shortest of their intervals. */
+  of(client: TelemetryClient, nowMs: number): MetricSubscription {
+    const matching = this.all(nowMs).filter(({ patterns }) =>
       patterns.every(({ name, pattern }) => pattern.matches(client[name])),
     );
     const named = new Set(matching.flatMap(({ metrics }) => metrics));

@@ -1,4 +1,11 @@
-import { apiVersions, type Frame, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import {
+  apiVersions,
+  getTelemetrySubscriptions,
+  pushTelemetry,
+  type Frame,
+  type RequestOf,
+  type ResponseInputOf,
+} from '@milena/kafka-protocol';
 import { SUPPORTED_FEATURES, type SupportedFeature } from '@milena/metadata';
 import { errorCode, NO_NODE, type ErrorName } from '@milena/model';
 import type { NodeContext } from '../broker-context';
@@ -10,10 +17,12 @@ type Request = RequestOf<typeof apiVersions>;
 const NAMED_SINCE = 3;
 /** What KIP-511 allows as a client's software name and version. */
 const SOFTWARE_WORD = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
+const TELEMETRY_APIS: readonly number[] = [getTelemetrySubscriptions.key, pushTelemetry.key];
 
 /**
  * ApiVersions: lists the APIs that have a handler, the features that this broker supports, and the finalized features
- * of the cluster (KIP-584).
+ * of the cluster (KIP-584). Kafka lists the APIs for client metrics (KIP-714) only if a plugin receives them; Milena
+ * only if a subscription exists.
  */
 export const apiVersionsApi: ApiHandler<typeof apiVersions> = {
   api: apiVersions,
@@ -24,7 +33,8 @@ export const apiVersionsApi: ApiHandler<typeof apiVersions> = {
     const response = apiVersionsResponse(request, context, broker.image().broker(broker.nodeId)?.features ?? []);
     if (response.errorCode === 0)
       clientTelemetry.recordSoftware(connection, request.clientSoftwareName, request.clientSoftwareVersion);
-    return response;
+    if (clientTelemetry.hasSubscriptions) return response;
+    return { ...response, apiKeys: response.apiKeys.filter(({ apiKey }) => !TELEMETRY_APIS.includes(apiKey)) };
   },
 };
 
