@@ -5,6 +5,7 @@ import { QUOTA_ENTITY_TYPES, type QuotaEntity, type QuotaEntityType } from '@mil
 import { failure, success, type Result } from '@milena/model';
 import type { NodeApiHandler } from '../api-handler';
 import { errorFields } from '../error-fields';
+import { inKafkaOrder } from './in-kafka-order';
 
 type Entry = RequestOf<typeof alterClientQuotas>['entries'][number];
 
@@ -35,7 +36,8 @@ export const alterClientQuotasApi: NodeApiHandler<typeof alterClientQuotas> = {
     for (const [index, { entity }] of entries.entries()) {
       const rejected = named[index]?.ok === false ? named[index] : undefined;
       const outcome = rejected ?? decided?.next().value ?? response ?? success(null);
-      results.set(JSON.stringify(entity), { ...errorFields(outcome), entity });
+      const ordered = inKafkaOrder(entity);
+      results.set(JSON.stringify(ordered), { ...errorFields(outcome), entity: ordered });
     }
     return { throttleTimeMs: 0, entries: [...results.values()] };
   },

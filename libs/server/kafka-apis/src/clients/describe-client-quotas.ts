@@ -3,6 +3,7 @@ import { QUOTA_ENTITY_TYPES, type QuotaEntity } from '@milena/metadata';
 import { success } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { errorFields } from '../error-fields';
+import { inKafkaOrder } from './in-kafka-order';
 import { quotaFilter } from './quota-filter';
 
 /** DescribeClientQuotas: served from this broker's metadata image. */
@@ -13,7 +14,7 @@ export const describeClientQuotasApi: ApiHandler<typeof describeClientQuotas> = 
     if (!filter.ok) return { throttleTimeMs: 0, ...errorFields(filter), entries: null };
     const quotas = [...broker.image().clientQuotas()].filter(({ entity }) => filter.value(entity));
     const entries = quotas.map(({ entity, limits }) => ({
-      entity: entityComponents(entity),
+      entity: inKafkaOrder(entityComponents(entity)),
       values: [...limits].map(([key, value]) => ({ key, value })),
     }));
     return { throttleTimeMs: 0, ...errorFields(success(null)), entries };

@@ -46,9 +46,8 @@ async function invalidRequests(alter, user, limit) {
 async function described(broker, { alice, app }) {
   const describe = async (whom, Components, Strict = false) => {
     const response = await broker.request('DescribeClientQuotas', 1, { Components, Strict });
-    // Sorted, because the order of Java's maps is arbitrary.
     const entries = response.Entries?.map(({ Entity, Values }) => {
-      const names = Entity.map(({ Type, Name }) => `${Type}=${Name}`).sort();
+      const names = Entity.map(({ Type, Name }) => `${Type}=${Name}`);
       return { Name: names.join(), Values: Object.fromEntries(Values.map(({ Key, Value }) => [Key, Value])) };
     });
     broker.record(`described: ${whom}`, { ...response, Entries: entries ?? null });
