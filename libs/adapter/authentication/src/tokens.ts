@@ -40,10 +40,12 @@ export async function createTokenCheck(keys: ServerConfig, logger: Logger): Prom
     [customFetch]: createJwksFetcher(logger),
   });
   const claim = keys.string('sasl.oauthbearer.sub.claim.name');
+  const audience = [...keys.list('sasl.oauthbearer.expected.audience')];
+  const acceptsAnyAudience = audience.length === 0 && keys.boolean('sasl.oauthbearer.allow.unverified.audience');
   const demands = {
     algorithms: ALGORITHMS,
     issuer: [keys.string('sasl.oauthbearer.expected.issuer') ?? []].flat(),
-    audience: [...keys.list('sasl.oauthbearer.expected.audience')],
+    ...(!acceptsAnyAudience && { audience }),
     clockTolerance: keys.number('sasl.oauthbearer.clock.skew.seconds'),
     requiredClaims: ['exp'],
   };

@@ -33,6 +33,7 @@ describe('security validation of a configuration', () => {
     `${TWO_PORTS},ZOOKEEPER_SECURE:SSL listener.name.zookeeper_secure.ssl.client.auth=required`,
     `${LOCAL} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN`,
     `${LOCAL} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=OAUTHBEARER ${ISSUER}`,
+    `${LOCAL} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=OAUTHBEARER ${ISSUER.replace('expected.audience=b', 'allow.unverified.audience=true')}`,
     `${PUBLISHED} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN,OAUTHBEARER ${ISSUER} ${CLEARTEXT}`,
     `${PUBLISHED} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN listener.name.out.${CLEARTEXT}`,
     'authorizer.class.name=kafka.security.authorizer.AclAuthorizer',

@@ -163,8 +163,11 @@ export function* saslFindings({ name, keys }: ListenerSecurity): Iterable<Findin
   for (const mechanism of mechanisms) yield* loginModuleFindings(name, mechanism, keys(mechanism));
   if (!mechanisms.includes('OAUTHBEARER')) return;
   const tokens = keys('OAUTHBEARER');
-  for (const needed of ['sasl.oauthbearer.expected.issuer', 'sasl.oauthbearer.expected.audience'] as const)
-    if (!tokens.text(needed)) yield [needed, `is required for OAUTHBEARER on the listener ${name}`];
+  const required = `is required for OAUTHBEARER on the listener ${name}`;
+  if (!tokens.text('sasl.oauthbearer.expected.issuer')) yield ['sasl.oauthbearer.expected.issuer', required];
+  const waiver = 'sasl.oauthbearer.allow.unverified.audience';
+  if (tokens.list('sasl.oauthbearer.expected.audience').length === 0 && !tokens.boolean(waiver))
+    yield ['sasl.oauthbearer.expected.audience', `${required}, unless ${waiver} is true`];
   const url = tokens.string('sasl.oauthbearer.jwks.endpoint.url') ?? '';
   // Node 20.8, on which milena-kafka runs, has no URL.parse.
   const { protocol, hostname } = URL.canParse(url) ? new URL(url) : { protocol: '', hostname: '' };

@@ -31,7 +31,6 @@ export const SECURITY_IDLE_KEYS = idleKeys(
     'sasl.login.retry.backoff.ms': { type: 'long', default: '100' },
     'sasl.mechanism.controller.protocol': { type: 'string', default: 'GSSAPI' },
     'sasl.mechanism.inter.broker.protocol': { type: 'string', default: 'GSSAPI', update: 'per-broker' },
-    'sasl.oauthbearer.allow.unverified.audience': { type: 'boolean', default: 'false' },
     'sasl.oauthbearer.allow.unverified.issuer': { type: 'boolean', default: 'false' },
     'sasl.oauthbearer.assertion.algorithm': { type: 'string', default: 'RS256' },
     'sasl.oauthbearer.assertion.claim.aud': { type: 'string' },

@@ -97,6 +97,12 @@ export const SECURITY_KEYS = {
     syntax: parseJaasConfig,
     doc: 'JAAS configuration whose `user_NAME="PASSWORD"` options define the users for SASL/PLAIN (in addition to users with SCRAM credentials) and for DIGEST-MD5 on the ZOOKEEPER listener. Milena reads the options but does not load the login module class.',
   },
+  'sasl.oauthbearer.allow.unverified.audience': {
+    ...STATIC_CONFIG,
+    type: 'boolean',
+    default: 'false',
+    doc: 'Whether `sasl.oauthbearer.expected.audience` may be empty. The node then accepts OAuth tokens with any `aud` claim or none, including those that the issuer made for other services.',
+  },
   'sasl.oauthbearer.clock.skew.seconds': {
     ...STATIC_CONFIG,
     type: 'int',
@@ -107,7 +113,7 @@ export const SECURITY_KEYS = {
     ...STATIC_CONFIG,
     type: 'list',
     default: '',
-    doc: 'Comma-separated audiences, of which the `aud` claim of an OAuth token must contain at least one. Required for OAUTHBEARER.',
+    doc: 'Comma-separated audiences, of which the `aud` claim of an OAuth token must contain at least one. Required for OAUTHBEARER, unless `sasl.oauthbearer.allow.unverified.audience` is true.',
   },
   'sasl.oauthbearer.expected.issuer': {
     ...STATIC_CONFIG,
