@@ -22,10 +22,13 @@ describe('validateTopicConfig', () => {
   });
 
   it.each([
-    [[['retention.ms', '-2']], 'retention.ms must be an integer of -1 or more, in milliseconds (got "-2")'],
-    [[['retention.msec', '1']], 'unknown topic config retention.msec, did you mean retention.ms?'],
-    [[['constructor', '1']], 'unknown topic config constructor'],
-    [[['__proto__', '1']], 'unknown topic config __proto__'],
+    [
+      [['retention.ms', '-2']],
+      'Invalid value -2 for configuration retention.ms: retention.ms must be an integer of -1 or more, in milliseconds (got "-2")',
+    ],
+    [[['retention.msec', '1']], 'Unknown topic config name: retention.msec, did you mean retention.ms?'],
+    [[['constructor', '1']], 'Unknown topic config name: constructor'],
+    [[['__proto__', '1']], 'Unknown topic config name: __proto__'],
     [
       [
         ['min.compaction.lag.ms', '10'],

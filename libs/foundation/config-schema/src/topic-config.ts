@@ -11,6 +11,10 @@ import { TypedConfig, type ServerConfig, type TopicConfig } from './typed-config
 
 type TopicKey = keyof typeof TOPIC_KEYS;
 
+const UNKNOWN_NAME = 'Unknown topic config name';
+/** How much of an invalid value an error message repeats. */
+const VALUE_CHARS_MAX = 100;
+
 const definitions = Object.entries<KeyDefinition>(TOPIC_KEYS) as readonly (readonly [TopicKey, KeyDefinition])[];
 
 /** The parsed defaults, computed once because topic configurations are resolved very often. */
@@ -20,7 +24,7 @@ const DEFAULTS = Object.fromEntries(
 
 /**
  * Validates the configs with which a topic is created or altered. Fails with INVALID_CONFIG, listing every invalid
- * config and its valid values. A null value (Kafka's "use the default") is accepted for every known config.
+ * config and its valid values after Kafka's words. A null value (Kafka's "use the default") is accepted for every known config.
  */
 export function validateTopicConfig(entries: Iterable<readonly [key: string, text: string | null]>): Result<void> {
   const messages: string[] = [];
@@ -28,10 +32,13 @@ export function validateTopicConfig(entries: Iterable<readonly [key: string, tex
   for (const [key, text] of entries) {
     const definition = topicKey(key);
     if (definition === undefined)
-      messages.push(messages.length === 0 ? unknownTopicKey(key) : `unknown topic config ${key}`);
+      messages.push(messages.length === 0 ? unknownTopicKey(key) : `${UNKNOWN_NAME}: ${key}`);
     else if (text !== null) {
       const parsed = parseValue(definition, text);
-      if (!parsed.ok) messages.push(`${key} ${parsed.message}`);
+      if (!parsed.ok)
+        messages.push(
+          `Invalid value ${text.slice(0, VALUE_CHARS_MAX)} for configuration ${key}: ${key} ${parsed.message}`,
+        );
       else if (typeof parsed.value === 'number') lags.set(key, parsed.value);
     }
   }
@@ -125,9 +132,7 @@ function unknownTopicKey(key: string): string {
   const shared = definitions.map(([name]) => sharedEndsLength(key, name));
   const [likeliest = ''] = definitions[shared.indexOf(Math.max(...shared))] ?? [];
   const nearest = nearestKey(key, [likeliest]);
-  return nearest === undefined
-    ? `unknown topic config ${key}`
-    : `unknown topic config ${key}, did you mean ${nearest}?`;
+  return nearest === undefined ? `${UNKNOWN_NAME}: ${key}` : `${UNKNOWN_NAME}: ${key}, did you mean ${nearest}?`;
 }
 
 /** Length of the common prefix plus that of the common suffix. */

@@ -68,7 +68,7 @@ function topicRules(image: MetadataImage, name: string, server: ServerConfig): R
       const error = topicTieringError(image, { name, entries }, server) ?? schemasTopicError({ name, entries }, server);
       if (error !== undefined) return { ok: false, error };
       if (image.topicByName(name) !== undefined) return checked;
-      return failure('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic '${name}'`);
+      return failure('UNKNOWN_TOPIC_OR_PARTITION', `The topic '${name}' does not exist.`);
     },
     isList: (key) => topicKey(key)?.type === 'list',
     inherited: (key) =>

@@ -14,6 +14,7 @@ import { manualAssignmentError } from './manual-assignment';
 import { newPartitionRecords } from './new-topic-records';
 import { placementBrokers } from './placement-brokers';
 import { placeReplicas } from './replica-placement';
+import { unknownTopic } from './unknown-topic';
 
 /** One topic of a CreatePartitions request. */
 export interface PartitionsToCreate {
@@ -97,15 +98,16 @@ function addedReplicas(
   { defaults, draw }: CreatePartitionsContext,
 ): Result<AddedReplicas> {
   const topic = image.topicByName(name);
-  if (topic === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic '${name}'`);
+  if (topic === undefined) return unknownTopic(name);
   if (isInternalTopic(name)) {
     return failure('INVALID_TOPIC_EXCEPTION', `cannot add partitions to internal topic '${name}'`);
   }
   const current = topic.partitionCount;
-  if (count <= current) {
+  if (count === current) return failure('INVALID_PARTITIONS', `Topic already has ${current} partition(s).`);
+  if (count < current) {
     return failure(
       'INVALID_PARTITIONS',
-      `topic '${name}' has ${current} partition(s); ${count} would not be an increase`,
+      `The topic ${name} currently has ${current} partition(s); ${count} would not be an increase.`,
     );
   }
   const added = count - current;
@@ -115,7 +117,9 @@ function addedReplicas(
   const { replicationFactor } = topic;
   if (assignments !== undefined) {
     if (assignments.length !== added) {
-      return invalid(`${added} partition(s) would be added, but ${assignments.length} assignment(s) were given`);
+      return invalid(
+        `Attempted to add ${added} additional partition(s), but only ${assignments.length} assignment(s) were specified.`,
+      );
     }
     const rejection = assignments
       .map((brokerIds, index) =>

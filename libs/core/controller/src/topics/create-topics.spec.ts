@@ -121,7 +121,10 @@ describe('creating topics', () => {
   it('reports the number of brokers when the replication factor cannot be reached', () => {
     const [topic] = cluster(2).createTopics([{ replicationFactor: 3 }]).topics;
     expect(topic?.result).toMatchObject({
-      error: { message: 'the replication factor of 3 cannot be reached: 2 broker(s) are registered' },
+      error: {
+        message:
+          'Unable to replicate the partition 3 time(s): The target replication factor of 3 cannot be reached because only 2 broker(s) are registered.',
+      },
     });
   });
 

@@ -153,7 +153,7 @@ function planTopic(
   if (!assignment.ok) return assignment;
   const withoutValue = topic.configs.filter(({ value }) => value === undefined).map(({ name }) => name);
   if (withoutValue.length > 0) {
-    return failure('INVALID_CONFIG', `topic config values must not be null: ${withoutValue.join(', ')}`);
+    return failure('INVALID_CONFIG', `Null value not supported for topic configs: ${withoutValue.join(',')}`);
   }
   const configs = new Map(topic.configs.map(({ name, value }) => [name, value ?? '']));
   const badConfig = context.topicConfigs.rejection(topic.name, configs);
@@ -165,16 +165,14 @@ function nameCollisionError(name: string, taken: TakenNames): Failure | undefine
   const other = taken.collidingWith(name);
   if (other === undefined) return undefined;
   return other === name
-    ? errorOf('TOPIC_ALREADY_EXISTS', `topic '${name}' already exists`)
-    : errorOf('INVALID_TOPIC_EXCEPTION', `topic '${name}' collides with existing topic '${other}'`);
+    ? errorOf('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`)
+    : errorOf('INVALID_TOPIC_EXCEPTION', `Topic '${name}' collides with existing topic: ${other}`);
 }
 
 function assigned(image: MetadataImage, topic: CreatableTopic): Result<readonly (readonly number[])[]> {
   if (topic.partitions !== -1 || topic.replicationFactor !== -1) {
-    return failure(
-      'INVALID_REQUEST',
-      'the partition count and replication factor must be -1 when replica assignments are given',
-    );
+    const field = topic.replicationFactor === -1 ? 'numPartitions' : 'replication factor';
+    return failure('INVALID_REQUEST', `A manual partition assignment was specified, but ${field} was not set to -1.`);
   }
   return checkManualAssignment(image, topic.assignments);
 }
@@ -187,9 +185,12 @@ function placed(
   const partitions = topic.partitions === -1 ? defaults.partitions : topic.partitions;
   const replicationFactor = topic.replicationFactor === -1 ? defaults.replicationFactor : topic.replicationFactor;
   if (partitions < 1)
-    return failure('INVALID_PARTITIONS', `the number of partitions must be at least 1, not ${partitions}`);
+    return failure('INVALID_PARTITIONS', 'Number of partitions was set to an invalid non-positive value.');
   if (replicationFactor < 1) {
-    return failure('INVALID_REPLICATION_FACTOR', `the replication factor must be at least 1, not ${replicationFactor}`);
+    return failure(
+      'INVALID_REPLICATION_FACTOR',
+      'Replication factor must be larger than 0, or -1 to use the default value.',
+    );
   }
   const brokers = placementBrokers(image, replicationFactor, defaults);
   if (!brokers.ok) return brokers;

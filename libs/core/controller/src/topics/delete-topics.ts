@@ -2,6 +2,7 @@ import type { MetadataImage, MetadataRecord, TopicImage } from '@milena/metadata
 import { failure, NO_OFFSET, success, type Offset, type Result, type Uuid } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
 import type { Decision } from '../decision';
+import { unknownTopic } from './unknown-topic';
 
 /** A topic by name or by id; exactly one is set. */
 export interface TopicReference {
@@ -82,5 +83,5 @@ function resolve(
     return topic ? success(topic) : failure('UNKNOWN_TOPIC_ID', `there is no topic with id ${topicId}`);
   }
   const topic = name === undefined ? undefined : image.topicByName(name);
-  return topic ? success(topic) : failure('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic '${name}'`);
+  return topic ? success(topic) : unknownTopic(name ?? '');
 }

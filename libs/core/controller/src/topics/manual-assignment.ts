@@ -1,6 +1,8 @@
 import { isActiveBroker, isCordoned, type MetadataImage } from '@milena/metadata';
 import { failure, success, type Failure, type Result } from '@milena/model';
 
+const INCLUDES = 'The manual partition assignment includes';
+
 /** The manually assigned replicas of one partition. */
 export interface ReplicaAssignment {
   readonly partition: number;
@@ -15,8 +17,9 @@ export function checkManualAssignment(
   const byPartition = [...assignments].sort((left, right) => left.partition - right.partition);
   const factor = byPartition[0]?.brokerIds.length ?? 0;
   for (const [index, assignment] of byPartition.entries()) {
-    if (assignment.partition !== index)
-      return invalid('partitions must be numbered from 0 without a gap or repetition');
+    if (assignment.partition === byPartition[index - 1]?.partition)
+      return invalid(`Found multiple manual partition assignments for partition ${assignment.partition}`);
+    if (assignment.partition !== index) return invalid('partitions should be a consecutive 0-based integer sequence');
     const rejection = manualAssignmentError(image, assignment, factor);
     if (rejection !== undefined) return { ok: false, error: rejection };
   }
@@ -30,7 +33,9 @@ export function manualAssignmentError(
   factor: number,
 ): Failure | undefined {
   if (brokerIds.length !== factor && brokerIds.length > 0) {
-    return invalid(`partition ${partition} has ${brokerIds.length} replicas, partition 0 has ${factor}`).error;
+    return invalid(
+      `${INCLUDES} a partition with ${brokerIds.length} replica(s), but this is not consistent with previous partitions, which have ${factor} replica(s).`,
+    ).error;
   }
   const rejection = replicaListError(image, { partition, brokerIds });
   if (rejection !== undefined) return rejection;
@@ -49,13 +54,13 @@ export function replicaListError(
   { partition, brokerIds }: ReplicaAssignment,
   current: readonly number[] = [],
 ): Failure | undefined {
-  if (brokerIds.length === 0) return invalid(`partition ${partition} has no replicas`).error;
-  if (new Set(brokerIds).size < brokerIds.length)
-    return invalid(`the assignment of partition ${partition} has a duplicate broker`).error;
+  const includes = (what: string) => invalid(`${INCLUDES} ${what}. See partition ${partition}.`).error;
+  if (brokerIds.length === 0) return includes('an empty replica list');
+  const seen = new Set<number>();
+  const repeated = brokerIds.find((id) => seen.size === seen.add(id).size);
+  if (repeated !== undefined) return includes(`the broker ${repeated} more than once`);
   const unknown = brokerIds.find((id) => image.broker(id) === undefined);
-  if (unknown !== undefined) {
-    return invalid(`partition ${partition} is assigned to broker ${unknown}, which is not registered`).error;
-  }
+  if (unknown !== undefined) return includes(`broker ${unknown}, but no such broker is registered`);
   const cordoned = brokerIds.find((id) => !current.includes(id) && isCordoned(image, id));
   if (cordoned === undefined) return undefined;
   const reason =

@@ -22,24 +22,22 @@ export function placementBrokers(
     usable: isActiveBroker(broker),
     isInMaintenance: image.brokerMode(broker.id)?.mode === 'MAINTENANCE',
   }));
+  const reject = (reason: string) =>
+    failure('INVALID_REPLICATION_FACTOR', `Unable to replicate the partition ${replicationFactor} time(s): ${reason}`);
+  const unreachable = (reason: string) =>
+    reject(`The target replication factor of ${replicationFactor} cannot be reached because ${reason}.`);
   if (replicationFactor > brokers.length) {
     const besides = cordoned === 0 ? '' : `, besides ${cordoned} that are cordoned or being decommissioned`;
-    return failure(
-      'INVALID_REPLICATION_FACTOR',
-      `the replication factor of ${replicationFactor} cannot be reached: ${brokers.length} broker(s) are registered${besides}`,
-    );
+    return unreachable(`only ${brokers.length} broker(s) are registered${besides}`);
   }
   const machines = new Set(brokers.map(({ machine }) => machine)).size;
   const ban = machines < replicationFactor && machineSharingBan({ image, allowsSharedMachines }, replicationFactor);
   if (ban) {
     const which = cordoned === 0 ? 'registered brokers' : 'brokers that are neither cordoned nor being decommissioned';
-    return failure(
-      'INVALID_REPLICATION_FACTOR',
-      `the replication factor of ${replicationFactor} cannot be reached: the ${which} are on ${machines} machine(s), and ${ban}`,
-    );
+    return unreachable(`the ${which} are on ${machines} machine(s), and ${ban}`);
   }
   if (!brokers.some(({ usable }) => usable)) {
-    return failure('INVALID_REPLICATION_FACTOR', `all ${brokers.length} broker(s) are fenced or shutting down`);
+    return reject('All brokers are currently fenced or shutting down.');
   }
   return success(brokers);
 }

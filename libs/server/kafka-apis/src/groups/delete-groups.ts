@@ -1,5 +1,5 @@
 import { deleteGroups } from '@milena/kafka-protocol';
-import { errorCode, errorInfo } from '@milena/model';
+import { errorCode } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 
 /** DeleteGroups: deletes empty groups and their committed offsets. */
@@ -12,7 +12,8 @@ export const deleteGroupsApi: ApiHandler<typeof deleteGroups> = {
       results: deleted.map(({ groupId, error }) => ({
         groupId,
         errorCode: errorCode(error),
-        errorMessage: error === 'NONE' ? null : errorInfo(error).text,
+        // As in Kafka: clients then use their own text for the code.
+        errorMessage: null,
       })),
     };
   },

@@ -100,7 +100,7 @@ describe('ListGroups', () => {
 });
 
 describe('DeleteGroups', () => {
-  it('returns a result per group, with an error message in version 3', async () => {
+  it('returns a result per group, without an error message as in Kafka', async () => {
     const broker = new FakeBroker();
     broker.shares = {
       groups: {
@@ -113,7 +113,7 @@ describe('DeleteGroups', () => {
     const code = errorCode('NON_EMPTY_GROUP');
     const { results } = await broker.call(deleteGroups, 3, { groupsNames });
     expect(results).toEqual([
-      { groupId: 'g', errorCode: code, errorMessage: 'The group is not empty.' },
+      { groupId: 'g', errorCode: code, errorMessage: null },
       { groupId: 'h', errorCode: 0, errorMessage: null },
     ]);
     const old = await broker.call(deleteGroups, 0, { groupsNames });

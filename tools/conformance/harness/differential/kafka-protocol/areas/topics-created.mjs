@@ -38,10 +38,16 @@ export async function sendRequests(broker) {
     const response = await broker.request('CreateTopics', 7, { TimeoutMillis: 8_000, Topics: topics, ...more });
     if (!withConfigs) for (const topic of response.Topics ?? []) delete topic.Configs;
     broker.record(title, response);
+    return response;
   };
-  for (const name of names) await create(`named '${name.slice(0, 10)}'`, [{ Topic: name, ...defaults }]);
+  /** Also compares the first words of the error message, which applications match. */
+  const reject = async (title, topic) => {
+    const [{ ErrorMessage }] = (await create(title, [topic])).Topics;
+    broker.record(`${title}: start of the message`, ErrorMessage.split(' ').slice(0, 5).join(' '));
+  };
+  for (const name of names) await reject(`named '${name.slice(0, 10)}'`, { Topic: name, ...defaults });
   for (const [index, [title, topic]] of Object.entries(rejections).entries())
-    await create(title, [{ Topic: broker.named(`rejected${index}`), ...topic }]);
+    await reject(title, { Topic: broker.named(`rejected${index}`), ...topic });
 
   await create('defaults of the broker', [{ Topic: broker.named('d'), NumPartitions: -1, ReplicationFactor: -1 }]);
   await create('placed by hand', [{ Topic: broker.named('placed'), ...placedOn([1, 1], [0, 1]) }]);
@@ -57,7 +63,7 @@ export async function sendRequests(broker) {
   await create('an internal one', [{ Topic: '__consumer_offsets', ...defaults }], { ValidateOnly: true });
 
   const { topic } = await newTopic(broker, 'a.b');
-  await create('there already', [{ Topic: topic, ...defaults }]);
+  await reject('there already', { Topic: topic, ...defaults });
   await create('there already, only validated', [{ Topic: topic, ...defaults }], { ValidateOnly: true });
-  await create('differs from another only by _ for .', [{ Topic: topic.replace('.', '_'), ...defaults }]);
+  await reject('differs from another only by _ for .', { Topic: topic.replace('.', '_'), ...defaults });
 }
