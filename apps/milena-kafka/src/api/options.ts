@@ -88,8 +88,8 @@ export interface KafkaOptions {
    */
   readonly env?: Readonly<Record<string, string | number | boolean | undefined>>;
   /**
-   * Set to false to use Kafka's default group timing: the first rebalance is delayed by 3 s, and a disconnected member
-   * is removed only after its session timeout. Default: true.
+   * Set to false for groups as on a new Kafka cluster: the first coordinator lookup fails, the first rebalance is delayed
+   * by 3 s, and a disconnected member is removed only after its session timeout. Default: true.
    */
   readonly developmentDefaults?: boolean;
   /** Also run a schema registry, and decode records in `Kafka.messages`. Default: false. */

@@ -46,7 +46,7 @@ export class Cluster {
   #lastExclusiveWork: Promise<unknown> = Promise.resolve();
 
   /** Throws if an option for addresses or security is invalid. */
-  constructor(private readonly options: KafkaOptions) {
+  constructor(readonly options: KafkaOptions) {
     this.addresses = addressesOf(options);
     this.security = parseSecurity(options);
     this.logger = stderrLogger(options.log, { node: 'cluster' });

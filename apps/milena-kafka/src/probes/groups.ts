@@ -1,10 +1,9 @@
 import { unlessMalformed } from '@milena/bytes';
 import { consumerAssignment } from '@milena/kafka-protocol';
-import { OFFSETS_TOPIC } from '@milena/metadata';
 import { topicPartitionName, type TopicPartition } from '@milena/model';
 import type { Group, GroupCondition, GroupMember } from '../api/kafka';
 import type { Cluster } from '../cluster/cluster';
-import { committedBy, coordinatorOf, offsetAt } from './offsets';
+import { committedBy, coordinatorOf, hasOffsetsTopic, offsetAt } from './offsets';
 import { partitionsOf } from './partitions';
 import { committedBatches } from './read-messages';
 
@@ -13,13 +12,17 @@ const COMMIT_HINT =
   '\nThe lag counts committed offsets. By default, librdkafka clients such as @confluentinc/kafka-javascript commit only ' +
   "every 5 s: set 'auto.commit.interval.ms': 100 on the consumer, or raise the timeouts of waitForGroup and of the test.";
 
-/** Waits until the metadata has settled and every running broker has loaded the groups that it coordinates. */
+/**
+ * Waits until the metadata has settled and every running broker has loaded the groups that it coordinates. With
+ * `developmentDefaults`, first creates `__consumer_offsets`, which Kafka leaves to a client's first FindCoordinator.
+ */
 export async function untilCoordinated(cluster: Cluster): Promise<void> {
   await cluster.activity.until(async () => {
+    if (cluster.options.developmentDefaults === false) return true;
     // The lookup creates __consumer_offsets. Once it exists, ignore errors: an injected fault may leave a partition
     // leaderless.
     const located = await cluster.servers[0]?.context.groups.locate('');
-    return located?.ok !== false || cluster.image().topicByName(OFFSETS_TOPIC) !== undefined || located.error.message;
+    return located?.ok !== false || hasOffsetsTopic(cluster) || located.error.message;
   });
   await cluster.untilSettled();
   for (const { context } of cluster.servers) {
@@ -35,6 +38,7 @@ export async function describeGroup(
   cluster: Cluster,
   groupId: string,
 ): Promise<Omit<Group, 'lag'> & { isClassic: boolean }> {
+  if (!hasOffsetsTopic(cluster)) return { state: 'Dead', members: [], isClassic: true };
   const coordinator = coordinatorOf(cluster, groupId);
   const modern = await coordinator.describeConsumerGroup(groupId);
   if (modern.error === 'NONE') {

@@ -24,6 +24,11 @@ export function offsetAt(cluster: Cluster, at: TopicPartition, which: keyof type
   });
 }
 
+/** Whether `__consumer_offsets` exists. Until it does, the cluster has no groups. */
+export function hasOffsetsTopic(cluster: Cluster): boolean {
+  return cluster.image().topicByName(OFFSETS_TOPIC) !== undefined;
+}
+
 /** Returns the coordinator of a group. Throws if no running broker coordinates it. */
 export function coordinatorOf(cluster: Cluster, group: string): GroupCoordinators {
   const partition = cluster.anyServer.context.groups.partitionFor(group);
@@ -32,6 +37,7 @@ export function coordinatorOf(cluster: Cluster, group: string): GroupCoordinator
 
 /** Returns all committed offsets of a group. */
 export async function committedBy(cluster: Cluster, groupId: string): Promise<(TopicPartition & { offset: number })[]> {
+  if (!hasOffsetsTopic(cluster)) return [];
   const { topics, error } = await coordinatorOf(cluster, groupId).fetchOffsets({ groupId });
   if (error !== 'NONE') throw new Error(`cannot read the offsets of ${groupId}: ${error}`);
   return topics.flatMap(({ topic, partitions }) =>

@@ -77,6 +77,18 @@ for (const developmentDefaults of [true, false])
     await (developmentDefaults ? emptied : assert.rejects(emptied, /Stable with a lag of 0 and 1 members/));
   });
 
+test('without developmentDefaults, has no offsets topic until a client needs it', async (t) => {
+  const kafka = await startKafka({ topics: ['orders'], developmentDefaults: false });
+  t.after(() => kafka.stop());
+  assert.deepEqual(await kafka.offsets('orders', { group: 'billing' }), [
+    { partition: 0, leader: 1, start: 0, end: 0 },
+  ]);
+  await assert.rejects(kafka.waitForGroup('billing', { members: 1, timeout: 20 }), /group billing does not exist/);
+  await kafka.reset();
+  await kafka.clock.advance('1h');
+  await assert.rejects(kafka.offsets('__consumer_offsets'), /there is no topic/);
+});
+
 test('the command serves a seed until it is stopped', async (t) => {
   writeFileSync(
     'topics.yaml',
