@@ -146,6 +146,8 @@ export const metricsLinter = () => goProgram('metrics-linter');
 export const prometheusProgram = (name) => join(cache, 'prometheus', 'usr', 'bin', name);
 /** Path of a program that sends single Kafka requests, given as JSON, in any version. */
 export const rawClient = () => goProgram('raw-client');
+/** Path of an application on segmentio/kafka-go. */
+export const kafkaGoApplication = () => goProgram('kafka-go');
 
 /** Program around a Go client in client-matrix/. */
 export const goClient = (name) => join(goClients(), name);
@@ -421,6 +423,7 @@ const providers = {
   metricsLinter: () => goBuild('metrics-linter', '.'),
   prometheus: () => once(join(cache, 'prometheus'), unpackPrometheus),
   rawClient: () => goBuild('raw-client', '.'),
+  kafkaGo: () => goBuild('kafka-go', '.'),
   goClients: () =>
     once(goClients(), async (into) => {
       await goIsThere();
