@@ -50,7 +50,7 @@ async function locate(
   }
   const { coordinators, topic } = kind;
   if (broker.image().topicByName(topic) === undefined) {
-    // The lookup creates the topic.
+    // eslint-disable-next-line house/unchecked-result -- the lookup only creates the topic, and logs its failure
     void coordinators.locate(key);
     return failure('COORDINATOR_NOT_AVAILABLE', `The coordinator is not available. ${topic} does not exist yet.`);
   }
