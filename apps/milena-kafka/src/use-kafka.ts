@@ -22,7 +22,12 @@ export function useKafka(options: KafkaOptions = {}, hooks: Hooks = globalThis a
   let kafka: OpenKafka | undefined;
   // Number of running tests: more than one with nested or concurrent tests.
   let running = 0;
-  hooks.beforeAll(async () => void (kafka = (await startKafka(options)) as OpenKafka));
+  hooks.beforeAll(async () => {
+    kafka = (await startKafka(options)) as OpenKafka;
+    // A test can still fail after our `afterEach`, which would lose a seed that only the report has.
+    if (options.chaos === true)
+      console.log(`milena-kafka: MILENA_KAFKA_CHAOS_SEED=${(await kafka.chaos.report()).seed}`);
+  });
   hooks.beforeEach(async () => {
     // The previous test's consumers may have been disconnected by a hook that ran after our `afterEach`.
     if ((running += 1) === 1) await kafka?.finishReset();

@@ -6,7 +6,7 @@ import type { ChaosReport } from '../api/faults';
 import type { KafkaOptions } from '../api/options';
 import type { Cluster } from '../cluster/cluster';
 import type { InterceptedRequest, Process } from '../cluster/request-faults';
-import { chaosFaultAt, hasChaosFaults, type RequestPlace } from './chaos-schedule';
+import { chaosFaultAt, hasChaosFaults, stableClientId, type RequestPlace } from './chaos-schedule';
 import { CHAOS_FAULTS } from './inject-chaos-fault';
 
 /** Further clients, topics and groups share one stream, whose faults become rare. */
@@ -17,6 +17,9 @@ const SEED_MAX = 2 ** 32 - 1;
 const RANDOM_SEED_LIMIT = 1_000_000;
 
 interface Stream {
+  /** The stable part of the client id. */
+  readonly client: string;
+  /** Numbers the streams of an API that have the same `client`, in order of their first request. */
   readonly index: number;
   requests: number;
 }
@@ -83,7 +86,7 @@ export class ChaosMode {
     const [group] = groups;
     const subject = partition ? ` for topic ${partition.topic}` : group === undefined ? '' : ` for group ${group}`;
     const from = `of client ${clientId ?? 'without an id'}${subject}`;
-    const place = this.#nextPlace(request.api.name, from);
+    const place = this.#nextPlace(request.api.name, from, stableClientId(clientId ?? ''));
     const drawn = chaosFaultAt(this.seed, place);
     if (drawn === undefined) return process();
     const events = this.#events;
@@ -100,14 +103,18 @@ export class ChaosMode {
     });
   }
 
-  #nextPlace(api: string, from: string): RequestPlace {
+  #nextPlace(api: string, from: string, client: string): RequestPlace {
     const streams = this.#streams.get(api) ?? new Map<string, Stream>();
     this.#streams.set(api, streams);
     const key = streams.has(from) || streams.size < STREAMS_PER_API_MAX ? from : '';
-    const stream = streams.get(key) ?? { index: streams.size, requests: 0 };
+    const stream = streams.get(key) ?? {
+      client,
+      index: [...streams.values()].filter((each) => each.client === client).length,
+      requests: 0,
+    };
     streams.set(key, stream);
     stream.requests += 1;
-    return { api, stream: stream.index, ordinal: stream.requests };
+    return { api, stream: `${stream.client} ${stream.index}`, ordinal: stream.requests };
   }
 
   #change(work: () => Promise<unknown>): Promise<void> {

@@ -40,10 +40,15 @@ const IN_A_ROW_MAX = 2;
 /** The place of a request in a test, which does not depend on time or on the other clients' requests. */
 export interface RequestPlace {
   readonly api: string;
-  /** Numbers the pairs of a client and a topic or group that have used this API, from 0 in order of their first request. */
-  readonly stream: number;
+  /** Names the requests of one client for one topic or group, without the parts of names that differ from run to run. */
+  readonly stream: string;
   /** Numbers the requests of the stream, from 1. */
   readonly ordinal: number;
+}
+
+/** Removes the counters, timestamps and UUIDs that client libraries and tests put into a client id. */
+export function stableClientId(clientId: string): string {
+  return clientId.replaceAll(/[\da-f]{8}-[\da-f-]{27}|[a-z]*\d[a-z\d]*/gi, '');
 }
 
 /** Whether chaos mode affects requests of this API. */

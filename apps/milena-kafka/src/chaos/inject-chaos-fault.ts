@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Frame } from '@milena/kafka-protocol';
+import { joinFrame, produce, type Frame } from '@milena/kafka-protocol';
 import { OFFSETS_TOPIC } from '@milena/metadata';
 import type { TopicPartition } from '@milena/model';
 import type { GroupMember } from '../api/kafka';
@@ -38,7 +38,8 @@ export const CHAOS_FAULTS: Readonly<Record<ChaosFault, (target: ChaosTarget) => 
   },
 
   async 'timeout after the write'({ request, process, note }) {
-    await process();
+    const response = await process();
+    if (response === undefined || !isWritten(request, response)) return response;
     note('the broker wrote the records, but responded with REQUEST_TIMED_OUT, as when its followers are slow');
     return request.errorResponse('REQUEST_TIMED_OUT');
   },
@@ -89,6 +90,11 @@ export const CHAOS_FAULTS: Readonly<Record<ChaosFault, (target: ChaosTarget) => 
     return response;
   },
 };
+
+function isWritten({ apiVersion }: InterceptedRequest, response: Frame): boolean {
+  const { responses } = produce.decodeResponse(apiVersion, joinFrame(response)).body;
+  return responses.every(({ partitionResponses }) => partitionResponses.every(({ errorCode }) => errorCode === 0));
+}
 
 /** With one replica, the client sees what it would see of a production cluster whose leader moves twice. */
 const AWAY_AND_BACK = 'moved away and back';

@@ -16,7 +16,8 @@ export function namesIn(request: object, image: MetadataImage): Names {
   const names: Names = { topics: new Set(), groups: new Set() };
   const visit = (value: unknown, parent: string, field: string): void => {
     if (Array.isArray(value)) return value.forEach((item) => visit(item, parent, field));
-    if (typeof value === 'string') {
+    // A version that identifies topics by id leaves their names empty.
+    if (typeof value === 'string' && value !== '') {
       const topic = field === 'topicId' ? image.topicById(value as Uuid)?.name : undefined;
       if (topic !== undefined || TOPIC.test(`${parent}.${field}`)) names.topics.add(topic ?? value);
       else if (GROUP.test(`${parent}.${field}`)) names.groups.add(value);

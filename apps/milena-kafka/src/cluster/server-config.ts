@@ -40,7 +40,6 @@ function smallCluster(brokers: number): Config {
     'log.segment.delete.delay.ms': 0,
     'log.cleaner.dedupe.buffer.size': 4 * 2 ** 20,
     'log.cleaner.backoff.ms': 500,
-    'offsets.retention.check.interval.ms': 500,
     'transaction.abort.timed.out.transaction.cleanup.interval.ms': 500,
   };
 }

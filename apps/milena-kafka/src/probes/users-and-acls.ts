@@ -49,17 +49,14 @@ async function deleteOtherAcls(cluster: Cluster): Promise<void> {
 }
 
 /**
- * Creates the users and ACLs of the options, and retains those that a data directory has besides. Resolves to a function
- * that restores the options' state. It leaves users or ACLs alone if their option is absent.
+ * Gives the cluster exactly the users and ACLs of the options, whatever its data directory had. Resolves to a function
+ * that restores them. Users or ACLs are left alone if their option is absent.
  */
-export async function createUsersAndAcls(cluster: Cluster): Promise<() => Promise<void>> {
+export async function applyUsersAndAcls(cluster: Cluster): Promise<() => Promise<void>> {
   const { users, hasClientCertificates, acls } = cluster.security;
   const hasPasswords = users.size > 0 && !hasClientCertificates;
-  if (hasPasswords) await upsertUsers(cluster);
-  await createMissingAcls(cluster);
-  await cluster.untilSettled();
-  let credentials = cluster.image().scramCacheKey;
-  return async () => {
+  let credentials: object | undefined;
+  async function apply(): Promise<void> {
     if (hasPasswords && cluster.image().scramCacheKey !== credentials) {
       await deleteOtherUsers(cluster);
       await upsertUsers(cluster);
@@ -68,5 +65,7 @@ export async function createUsersAndAcls(cluster: Cluster): Promise<() => Promis
     await createMissingAcls(cluster);
     await cluster.untilSettled();
     credentials = cluster.image().scramCacheKey;
-  };
+  }
+  await apply();
+  return apply;
 }

@@ -17,7 +17,7 @@ import { produceMessages } from '../probes/produce-messages';
 import { readMessages } from '../probes/read-messages';
 import { deleteEmptyGroups, reset } from '../probes/reset';
 import { createTopics } from '../probes/topics';
-import { createUsersAndAcls } from '../probes/users-and-acls';
+import { applyUsersAndAcls } from '../probes/users-and-acls';
 import { loadRegistry } from '../schema-registry/load-registry';
 import type { Registry } from '../schema-registry/start-registry';
 import { clientConfigsOf } from '../security/client-listener';
@@ -59,7 +59,7 @@ export async function startCluster(options: KafkaOptions): Promise<ServedCluster
   const cluster = new Cluster(options);
   try {
     const listener = await cluster.start();
-    const restoreUsersAndAcls = await createUsersAndAcls(cluster);
+    const restoreUsersAndAcls = await applyUsersAndAcls(cluster);
     const missing = topics.filter(({ name }) => cluster.image().topicByName(name) === undefined);
     await Promise.all([createTopics(cluster, missing), untilCoordinated(cluster)]);
     const clusterId = cluster.anyServer.context.clusterId;

@@ -127,6 +127,16 @@ describe('the options for security and addresses', () => {
     await assert.rejects(kafka.fresh({ ...options, firstBrokerId: 1 }), /was written with firstBrokerId 0/);
   });
 
+  test('replace the users and ACLs of a data directory', async () => {
+    const options = { topics, dataDir: mkdtempSync('data-'), users: { shop: 'a', billing: 'b' } };
+    await (await kafka.fresh({ ...options, acls: [acls[0]] })).stop();
+    const other = await kafka.fresh({ ...options, users: { shop: 'a' }, acls: [] });
+    const { sasl, ...config } = other.kafkajsConfig();
+    await assert.rejects(write({ ...config, sasl }), /Not authorized/);
+    const removed = { ...sasl, username: 'billing', password: 'b' };
+    await assert.rejects(write({ ...config, sasl: removed }), /authentication failed/);
+  });
+
   for (const [options, message] of [
     [{ tls: { clientCertificates: true } }, /needs the option users/],
     [{ tls: 'yes' }, /the option tls must be an object/],
