@@ -98,9 +98,13 @@ export const SERVICES = {
     const archive = { orders: [], nextOffset: 0 };
     let buffer = [];
     await consume(kafka, (consumer) => {
-      if (isCorrected) consumer.on(consumer.events.GROUP_JOIN, () => (buffer = []));
+      // The event can arrive in the middle of a batch, so the next batch discards the buffer.
+      let hasRebalanced = false;
+      consumer.on(consumer.events.GROUP_JOIN, () => (hasRebalanced = true));
       return async (context) => {
         const { batch, heartbeat } = context;
+        if (isCorrected && hasRebalanced) buffer = [];
+        hasRebalanced = false;
         buffer.push(...batch.messages.filter(({ offset }) => Number(offset) >= archive.nextOffset));
         // Collecting the batch takes longer than the heartbeat interval.
         await delay(25);
