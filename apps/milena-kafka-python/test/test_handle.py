@@ -1,8 +1,10 @@
 """The methods of `Kafka`, without a Kafka client."""
 
+import asyncio
 import re
 import threading
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 from pathlib import Path
 
@@ -115,3 +117,28 @@ MISTAKES: dict[str, Callable[[Kafka], object]] = {
 def test_an_error_describes_the_mistake(kafka: Kafka, expected: str) -> None:
     with pytest.raises(MilenaKafkaError, match=re.escape(expected)):
         MISTAKES[expected](kafka)
+
+
+@pytest.mark.kafka(topics=["base"])
+class Base:
+    pass
+
+
+@pytest.mark.kafka(topics=["subclass"])
+class TestMarkers(Base):
+    @pytest.mark.parametrize("topic", ["subclass", pytest.param("own", marks=pytest.mark.kafka(topics=["own"]))])
+    def test_the_closest_wins(self, kafka: Kafka, topic: str) -> None:
+        assert kafka.messages(topic) == []
+
+
+@pytest.mark.kafka(topics={"orders": {"config": {"retention.ms": 2**63 - 1}}})
+def test_threads_create_a_topic_and_stop_the_cluster_together(kafka: Kafka) -> None:
+    with ThreadPoolExecutor(4) as pool:
+        assert sorted(pool.map(lambda _: kafka.produce("new", "x")[0].offset, range(4))) == [0, 1, 2, 3]
+        list(pool.map(lambda _: kafka.stop(), range(4)))
+
+
+@pytest.mark.kafka(topics=["orders"])
+def test_a_cancelled_wait_does_not_block_its_loop(kafka: Kafka) -> None:
+    with pytest.raises(asyncio.TimeoutError):
+        asyncio.run(asyncio.wait_for(kafka.aio.messages("orders", until=1, timeout="1h"), 0.1))

@@ -104,3 +104,29 @@ def test_a_failed_test_reports_its_chaos_seed_also_under_xdist(
     result.assert_outcomes(passed=1, failed=3)
     counts = {seed: result.stdout.str().count(f"MILENA_KAFKA_CHAOS_SEED={seed}") for seed in (41, 42, 43, 44)}
     assert counts == {41: 1, 42: 1, 43: 1, 44: 0}
+
+
+def test_a_failed_setup_or_teardown_reports_its_chaos_seed(pytester: pytest.Pytester) -> None:
+    pytester.makepyfile(
+        """
+        import pytest
+
+        @pytest.fixture
+        def service(kafka): raise RuntimeError
+
+        @pytest.fixture
+        def stopping(kafka):
+            yield
+            kafka.chaos.report()
+            kafka.stop()
+            raise RuntimeError
+
+        @pytest.mark.kafka(chaos={"seed": 45})
+        def test_setup(service): pass
+
+        @pytest.mark.kafka(chaos={"seed": 46})
+        def test_teardown(stopping): pass
+        """
+    )
+    output = pytester.runpytest_subprocess().stdout.str()
+    assert [f"with chaos seed {seed}" in output for seed in (45, 46)] == [True, True]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, TypedDict
 
+from ._error import MilenaKafkaError
 from ._options import DEFAULT_TIMEOUT, Duration
 from ._server import Call
 
@@ -107,7 +108,8 @@ class Chaos:
 
     def __init__(self, call: Call, is_enabled: bool) -> None:
         self._call = call
-        self.is_enabled = is_enabled
+        self.seed: int | None = call("chaos.report")["seed"] if is_enabled else None
+        """None without the option `chaos`."""
         self.is_reported = False
 
     def stop(self) -> None:
@@ -119,3 +121,10 @@ class Chaos:
         report = self._call("chaos.report")
         self.is_reported = True
         return ChaosReport(report["seed"], report["events"], report["text"])
+
+    def text(self) -> str:
+        """Returns the text of the report, or only the seed if the cluster has stopped."""
+        try:
+            return str(self._call("chaos.report")["text"])
+        except MilenaKafkaError:
+            return f"The cluster has stopped. To repeat its faults, set MILENA_KAFKA_CHAOS_SEED={self.seed}."

@@ -5,7 +5,9 @@ from __future__ import annotations
 import asyncio
 import os
 import sys
+import threading
 from collections.abc import Callable, Coroutine, Sequence
+from concurrent.futures import Future
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 
@@ -84,6 +86,7 @@ class Kafka:
         self._server = shared_server()
         self._started = self._server.call(None, "start", _with_chaos_seed(to_protocol(options)))
         self._is_stopped = False
+        self._stopping = threading.Lock()
         self.brokers: list[str] = self._started["brokers"]
         """The `host:port` of each broker, in order of broker id."""
         self.bootstrap_servers = ",".join(self.brokers)
@@ -166,17 +169,19 @@ class Kafka:
     def reset(self) -> None:
         """Undoes faults, resets the clock, restores the initial topics, and deletes other topics and empty groups.
 
-        Clients stay connected, and the offsets of the initial topics keep increasing.
+        Clients stay connected, and the offsets of the initial topics keep increasing. Quotas and the configs of
+        brokers and groups stay as they are.
         """
         self._call("reset")
 
     def stop(self) -> None:
         """Stops the cluster, as the end of its `with` block does. Calling it again has no effect."""
-        if not self._is_stopped and self._server.why_closed is None:
-            if self.chaos.is_enabled and not self.chaos.is_reported:
-                print(self.chaos.report().text, file=sys.stderr)
-            self._call("stop")
-        self._is_stopped = True
+        with self._stopping:
+            if not self._is_stopped and self._server.why_closed is None:
+                if self.chaos.seed is not None and not self.chaos.is_reported:
+                    print(self.chaos.text(), file=sys.stderr)
+                self._call("stop")
+            self._is_stopped = True
 
     def __enter__(self) -> Self:
         return self
@@ -212,7 +217,19 @@ def start_kafka(**options: Unpack[KafkaOptions]) -> Kafka:
 
 def _in_thread(function: Callable[Parameters, Result]) -> Callable[Parameters, Coroutine[Any, Any, Result]]:
     async def run(*args: Parameters.args, **kwargs: Parameters.kwargs) -> Result:
-        return await asyncio.to_thread(function, *args, **kwargs)
+        outcome: Future[Result] = Future()
+
+        def wait() -> None:
+            if not outcome.set_running_or_notify_cancel():
+                return
+            try:
+                outcome.set_result(function(*args, **kwargs))
+            except BaseException as error:
+                outcome.set_exception(error)
+
+        # Not `asyncio.to_thread`: after a cancellation or Ctrl-C, closing the loop would wait for the timeout.
+        threading.Thread(target=wait, name="milena-kafka wait", daemon=True).start()
+        return await asyncio.wrap_future(outcome)
 
     return run
 

@@ -106,6 +106,9 @@ class KafkaOptions(TypedDict, total=False):
     log: Literal["debug", "info", "warn", "error"]
 
 
+BYTES = (bytes, bytearray, memoryview)
+
+
 def to_protocol(options: Any) -> Any:
     """Converts the names of options to camel case, at every depth. Names that the user chose stay as they are."""
     if isinstance(options, (list, tuple)):
@@ -120,12 +123,15 @@ def to_protocol(options: Any) -> Any:
 
 
 def _option_value(name: str, value: Any) -> Any:
+    if name in ("config", "env") and isinstance(value, Mapping):
+        # The server would round an integer of 64 bits.
+        return {key: str(each) if type(each) is int else each for key, each in value.items()}
     if name in ("config", "env", "users", "schema"):
         return value
     if name in ("topics", "subjects") and isinstance(value, Mapping):
         return {chosen: to_protocol(options) for chosen, options in value.items()}
     if name == "messages":
-        return [_message(each) for each in ([value] if isinstance(value, (str, bytes, Mapping)) else value)]
+        return [_message(each) for each in ([value] if isinstance(value, (str, *BYTES, Mapping)) else value)]
     if name == "data_dir":
         return Path(value)
     if name in ("by", "timeout"):
@@ -143,12 +149,15 @@ def _duration(given: Duration) -> float | str:
 def _message(given: Any) -> Any:
     if not isinstance(given, Mapping):
         return given
-    headers = {name: _content(value) for name, value in dict(given.get("headers") or {}).items()}
+    pairs = given.get("headers") or {}
+    headers = {name: _content(value) for name, value in dict(pairs).items()}
+    if len(headers) != len(pairs):
+        raise ValueError("produce cannot write two headers with the same name; use a Kafka client")
     return {**given, "key": _content(given.get("key")), "value": _content(given.get("value")), "headers": headers}
 
 
 def _content(given: object) -> object:
     """Writes JSON here, because the server would round an integer of 64 bits."""
-    if given is None or isinstance(given, (str, bytes, bytearray, memoryview)):
+    if given is None or isinstance(given, (str, *BYTES)):
         return given
     return json.dumps(given, separators=(",", ":"), ensure_ascii=False)

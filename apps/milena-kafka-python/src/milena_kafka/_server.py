@@ -42,6 +42,7 @@ class Server:
         self._stdin, self._stdout = self._process.stdin, self._process.stdout
         self._ids = itertools.count()
         self._writing = threading.Lock()
+        self._is_in_line = False
         self._waiting: dict[int, SimpleQueue[dict[str, Any]]] = {}
         self.why_closed: str | None = None
         threading.Thread(target=self._read_responses, name="milena-kafka", daemon=True).start()
@@ -62,8 +63,11 @@ class Server:
                 raise MilenaKafkaError(self.why_closed)
             # If the server has exited, the reader reports it.
             with contextlib.suppress(OSError):
-                self._stdin.write(f"{line}\n".encode())
+                # A signal handler may have raised in the middle of the previous line.
+                start, self._is_in_line = "\n" if self._is_in_line else "", True
+                self._stdin.write(f"{start}{line}\n".encode())
                 self._stdin.flush()
+                self._is_in_line = False
         response = responses.get()
         if "error" in response:
             raise MilenaKafkaError(response["error"])
@@ -74,7 +78,9 @@ class Server:
             # The greeting needs no check, because the wheel contains the server.
             for line in itertools.islice(_lines(self._stdout.fileno()), 1, None):
                 response = json.loads(line, object_hook=_decode)
-                self._waiting.pop(response["id"]).put(response)
+                # The id is null for the remains of a request whose sending was interrupted.
+                if response["id"] is not None:
+                    self._waiting.pop(response["id"]).put(response)
         finally:
             self._process.kill()
             self.why_closed = f"the milena-kafka server has exited with code {self._process.wait()}; see stderr"

@@ -1,5 +1,5 @@
 import { produce } from '@milena/kafka-protocol';
-import { NO_EPOCH, ZERO_OFFSET, type TopicPartition } from '@milena/model';
+import { errorCode, NO_EPOCH, ZERO_OFFSET, type TopicPartition } from '@milena/model';
 import { encodeBatch, type NewRecord } from '@milena/record-batch';
 import { parseTopics, partitionOfMessage, type SeedMessage } from '@milena/seed';
 import type { Cluster } from '../cluster/cluster';
@@ -36,6 +36,9 @@ async function append(cluster: Cluster, to: TopicPartition, placed: readonly Pla
 export async function produceMessages(cluster: Cluster, topic: string, messages: readonly SeedMessage[]) {
   const [made] =
     partitionsOf(cluster, topic).length === 0 ? await createEmptyTopics(cluster, parseTopics([topic])) : [];
+  // A concurrent call may have created the topic, whose metadata is still on its way.
+  if (made?.errorCode === errorCode('TOPIC_ALREADY_EXISTS'))
+    await cluster.activity.until(() => partitionsOf(cluster, topic).length > 0 || `topic ${topic} does not exist`);
   const partitions = partitionsOf(cluster, topic);
   if (partitions.length === 0) requireSuccess(`create topic ${topic}`, made);
   const placed = messages.map((message) => ({
