@@ -37,6 +37,8 @@ export class ChaosMode {
   #isActive = true;
   /** The streams of each API, by client id and topic or group. */
   readonly #streams = new Map<string, Map<string, Stream>>();
+  /** The connections that a fault has closed. */
+  readonly #closed = new WeakSet<AbortSignal>();
   #events: string[] = [];
 
   constructor(
@@ -46,6 +48,8 @@ export class ChaosMode {
 
   /** Returns the response to a request as a FrameHandler does. */
   async intercept(request: InterceptedRequest, process: Process): Promise<Frame | undefined> {
+    // The requests that were pipelined behind a lost one are lost too.
+    if (this.#closed.has(request.closed)) return undefined;
     // A producer with acks=0 has agreed to lose records, and expects no response.
     if (!this.#isActive || !hasChaosFaults(request.api.name) || request.body['acks'] === 0) return process();
     if (request.api.name !== 'Fetch') return this.#inject(request, writtenPartition(request), process);
@@ -92,7 +96,13 @@ export class ChaosMode {
     const events = this.#events;
     return CHAOS_FAULTS[drawn.fault]({
       cluster: this.cluster,
-      request,
+      request: {
+        ...request,
+        close: () => {
+          this.#closed.add(request.closed);
+          request.close();
+        },
+      },
       partition,
       strength: drawn.strength,
       process,

@@ -55,8 +55,14 @@ export const CHAOS_FAULTS: Readonly<Record<ChaosFault, (target: ChaosTarget) => 
     const { request, partition, note } = target;
     if (partition === undefined) return target.process();
     const moved = await moveLeadership(target, partition);
+    // An error alone would let the next pipelined batch fail with OUT_OF_ORDER_SEQUENCE_NUMBER, after which librdkafka
+    // duplicates records. A former leader rejects that batch too.
+    if (request.api.name === 'Produce' && moved === AWAY_AND_BACK) {
+      note('the connection closed before the broker read it');
+      return void request.close();
+    }
     note(`the leader of ${partition.topic}-${partition.partition} ${moved}: NOT_LEADER_OR_FOLLOWER`);
-    return request.errorResponse('NOT_LEADER_OR_FOLLOWER');
+    return request.api.name === 'Produce' ? target.process() : request.errorResponse('NOT_LEADER_OR_FOLLOWER');
   },
 
   async 'coordinator move'(target) {

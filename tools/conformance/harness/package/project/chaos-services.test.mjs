@@ -7,13 +7,16 @@ import { SERVICES } from './chaos-services.mjs';
 const SEEDS = Number(process.env.SEEDS);
 const SEEDS_TO_FAIL = 20;
 /** A run mostly waits for the retries of its clients. */
-const CONCURRENT_RUNS = 5;
+const CONCURRENT_RUNS = 8;
+/** Only these also get three brokers, with which a kafkajs consumer can spin for ever after a fault. */
+const PRODUCERS = ['retries without idempotence', 'ignores a failed write'];
 
 after(await shareServer());
 
-/** Resolves to the error of a service's test with the report of its faults, or to undefined. Every fourth seed has three brokers. */
+/** Resolves to the error of a service's test with the report of its faults, or to undefined. */
 async function failureOf(service, isCorrected, seed) {
-  const kafka = await startKafka({ topics: ['orders'], brokers: seed % 4 === 0 ? 3 : 1, chaos: { seed } });
+  const brokers = PRODUCERS.includes(service.name) && seed % 2 === 0 ? 3 : 1;
+  const kafka = await startKafka({ topics: ['orders'], brokers, chaos: { seed } });
   const error = await service(kafka, isCorrected).catch((thrown) => thrown);
   const { text } = await kafka.chaos.report();
   await kafka.stop();
