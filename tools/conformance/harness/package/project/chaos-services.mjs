@@ -95,7 +95,7 @@ export const SERVICES = {
 
   async 'ignores a revoked partition'(kafka, isCorrected) {
     /** The archive stores its position with the records, so a flush that is repeated adds nothing. */
-    const archive = { orders: [], nextOffset: 0 };
+    const archive = { orders: /** @type {string[]} */ ([]), nextOffset: 0 };
     let buffer = [];
     await consume(kafka, (consumer) => {
       // The event can arrive in the middle of a batch, so the next batch discards the buffer.

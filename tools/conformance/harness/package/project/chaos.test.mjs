@@ -76,6 +76,7 @@ describe('chaos mode', () => {
 
   test('rejects an invalid seed, and has no report without the option', async () => {
     await assert.rejects(startKafka({ chaos: { seed: -1 } }), /chaos seed must be an integer from 0/);
+    // @ts-expect-error The property is misspelt.
     await assert.rejects(startKafka({ chaos: { sed: 1 } }), /did you mean seed/);
     await assert.rejects((await kafka.fresh()).chaos.report(), /without the option chaos/);
   });

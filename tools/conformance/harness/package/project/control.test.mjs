@@ -10,7 +10,7 @@ const server = spawn(process.execPath, ['node_modules/.bin/milena-kafka', '--con
 });
 after(() => server.kill());
 const lines = createInterface({ input: server.stdout })[Symbol.asyncIterator]();
-const receive = async () => JSON.parse((await lines.next()).value);
+const receive = async () => JSON.parse(String((await lines.next()).value));
 function send(line) {
   server.stdin.write(`${line}\n`);
   return receive();

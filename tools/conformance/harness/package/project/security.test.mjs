@@ -31,6 +31,7 @@ async function adminOf(t, config) {
   return admin;
 }
 
+/** @type {import('milena-kafka').AclOptions[]} */
 const acls = [
   { user: 'shop', operations: ['Write'], topic: 'order', prefixed: true },
   { user: 'shop', operations: ['Write'], topic: 'orders-archive', deny: true },
@@ -120,9 +121,9 @@ describe('the options for security and addresses', () => {
     await admin.createTopics({ topics: [{ topic: 'own' }], waitForLeaders: false });
     await other.faults.restartBroker();
     const described = await admin.fetchTopicMetadata({ topics: ['orders', 'own'] });
-    const replicasOf = (name) => described.topics.find((topic) => topic.name === name).partitions[0].replicas;
-    assert.deepEqual(replicasOf('orders').sort(), [0, 1, 2]);
-    assert.equal(replicasOf('own').length, 1);
+    const replicasOf = (name) => described.topics.find((topic) => topic.name === name)?.partitions[0].replicas;
+    assert.deepEqual(replicasOf('orders')?.sort(), [0, 1, 2]);
+    assert.equal(replicasOf('own')?.length, 1);
     await other.stop();
     await assert.rejects(kafka.fresh({ ...options, firstBrokerId: 1 }), /was written with firstBrokerId 0/);
   });
@@ -137,7 +138,8 @@ describe('the options for security and addresses', () => {
     await assert.rejects(write({ ...config, sasl: removed }), /authentication failed/);
   });
 
-  for (const [options, message] of [
+  /** @type {[object, RegExp][]} */
+  const invalid = [
     [{ tls: { clientCertificates: true } }, /needs the option users/],
     [{ tls: 'yes' }, /the option tls must be an object/],
     [{ users: { alice: 1 } }, /password of alice must be a string/],
@@ -150,6 +152,7 @@ describe('the options for security and addresses', () => {
     [{ host: '192.0.2.1' }, /192\.0\.2\.1/],
     [{ firstBrokerId: 101 }, /firstBrokerId must be an integer from 0 to 90/],
     [{ config: { 'node.id': 0 } }, /node\.id cannot be set here; see the options firstBrokerId/],
-  ])
+  ];
+  for (const [options, message] of invalid)
     test(`reject ${JSON.stringify(options)}`, () => assert.rejects(startKafka(options), message));
 });
