@@ -41,7 +41,7 @@ const SEARCHES = {
   'host.docker.internal': 'get-started/install.html#connect-from-a-container-host',
   'delete all data': 'get-started/install.html#delete-all-data',
   mac: 'get-started/install.html#mac-and-windows',
-  waitForGroup: 'reference/milena-kafka.html',
+  firstBrokerId: 'reference/milena-kafka.html',
 };
 
 /** One page of each kind, for both themes and the screenshots. */

@@ -40,5 +40,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
         fixtures = [item.stash.get(_CLUSTER, None), *(getattr(item, "funcargs", None) or {}).values()]
         clusters = {each for each in fixtures if isinstance(each, Kafka) and each.chaos.seed is not None}
         item.stash[_CHAOS_REPORTS] = [cluster.chaos.text() for cluster in clusters]
+        for cluster in clusters:
+            cluster.chaos.is_reported |= report.failed
     if report.failed:
         report.sections.extend(("milena-kafka chaos", text) for text in item.stash.get(_CHAOS_REPORTS, []))
