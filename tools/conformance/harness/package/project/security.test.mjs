@@ -133,8 +133,9 @@ describe('the options for security and addresses', () => {
     await (await kafka.fresh({ ...options, acls: [acls[0]] })).stop();
     const other = await kafka.fresh({ ...options, users: { shop: 'a' }, acls: [] });
     const { sasl, ...config } = other.kafkajsConfig();
-    await assert.rejects(write({ ...config, sasl }), /Not authorized/);
+    // Copied first, because kafkajs stores its authenticator, with the credentials, in the object that it gets.
     const removed = { ...sasl, username: 'billing', password: 'b' };
+    await assert.rejects(write({ ...config, sasl }), /Not authorized/);
     await assert.rejects(write({ ...config, sasl: removed }), /authentication failed/);
   });
 
