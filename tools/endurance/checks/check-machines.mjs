@@ -2,19 +2,15 @@
 import { findingOf } from './finding.mjs';
 
 const REPLICATION_FACTOR = 3;
-const SESSION_TIMEOUT_MS = 9_000;
-const FENCING_MS_MAX = 2_000;
-/** A broker that has writes with `acks=1` is fenced when its session expires. */
-const ACKS_1_FENCING_MS_MAX = SESSION_TIMEOUT_MS + FENCING_MS_MAX;
-/** From the fencing to the gateway's response. On two saturated cores, a single call to the gateway can take over a second. */
-const REPORT_MS_MAX = 3_000;
+const FAILOVER_MS_MAX = 2_000;
+/** A broker that has writes with `acks=1` is fenced when its session of 9 s expires. */
+const ACKS_1_FAILOVER_MS_MAX = 9_000 + FAILOVER_MS_MAX;
 /** The brokers of a killed supervisor are killed at once. A new supervisor waits this long for their locks. */
 const ORPHAN_MS_MAX = 1_000;
 
 /** While a replica moves within its machine, the partition has a fourth replica, and still spans three machines. */
 const sharesMachine = ({ replicas }) => new Set(replicas.map(({ machine }) => machine)).size < REPLICATION_FACTOR;
-const isSlow = ({ fencedMs, ms, hasAcks1 }) =>
-  fencedMs > (hasAcks1 ? ACKS_1_FENCING_MS_MAX : FENCING_MS_MAX) || ms - fencedMs > REPORT_MS_MAX;
+const isSlow = ({ ms, hasAcks1 }) => ms > (hasAcks1 ? ACKS_1_FAILOVER_MS_MAX : FAILOVER_MS_MAX);
 /** Only a supervisor that is killed cannot wait for its brokers. */
 const hasOutlived = ({ ms, wasKilled }) => !wasKilled || ms > ORPHAN_MS_MAX;
 
@@ -37,7 +33,7 @@ export function checkMachines(history) {
       ...findingOf(
         'brokers of a killed machine were replaced too late',
         failovers.filter(isSlow),
-        ({ brokerId, fencedMs, ms }) => `broker ${brokerId} fenced after ${fencedMs} ms, and reported after ${ms} ms`,
+        ({ brokerId, fencedMs, ms }) => `broker ${brokerId} after ${ms} ms (fenced after ${fencedMs} ms)`,
       ),
       ...findingOf(
         'supervisors were outlived by a broker',

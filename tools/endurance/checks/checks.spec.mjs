@@ -182,7 +182,7 @@ describe('machines', () => {
   const assignment = (...ids) => {
     return { type: 'assignment', name: 't-0', replicas: ids.map((id) => ({ id, machine: `machine-${id % 1000}` })) };
   };
-  const failover = (ms, hasAcks1 = false) => ({ type: 'failover', brokerId: 1, fencedMs: ms, ms, hasAcks1 });
+  const failover = (ms, hasAcks1 = false) => ({ type: 'failover', brokerId: 1, fencedMs: 200, ms, hasAcks1 });
   const orphans = (ms, wasKilled) => ({ type: 'orphans', ms, wasKilled });
 
   it('pass with a replica that moves within its machine, and report the slowest failover of each kind', () => {
@@ -195,8 +195,7 @@ describe('machines', () => {
   it.each([
     ['two replicas on one machine', assignment(1, 1001, 2), /two replicas on one machine: t-0 on 1 /],
     ['a reassignment between such assignments', assignment(1, 1001, 2, 1002), /two replicas on one machine/],
-    ['a failover of more than 2 s', failover(2001), /too late: broker 1 fenced after 2001 ms/],
-    ['new leaders that are reported long after the fencing', { ...failover(300), ms: 3_301 }, /too late/],
+    ['a failover of more than 2 s', failover(2001), /too late: broker 1 after 2001 ms \(fenced after 200 ms\)/],
     ['a failover with acks=1 long after the session', failover(11_001, true), /too late/],
     ['a broker that runs on after its supervisor was killed', orphans(1_001, true), /outlived/],
     ['a supervisor that exits before its brokers', orphans(20, false), /outlived/],
