@@ -5,7 +5,7 @@ lint:
   use:
     - STANDARD
     - COMMENTS
-  # Written by tools/generate/validate-proto.mjs.
+  # Written by tools/generate/validate-proto.ts.
   ignore:
     - proto/buf
   # Brokers and controllers serve CallNode in their own packages, because the package selects the server's role in TLS.

@@ -3,9 +3,9 @@ import nx from '@nx/eslint-plugin';
 import prettier from 'eslint-config-prettier';
 import { builtinRules } from 'eslint/use-at-your-own-risk';
 import tseslint from 'typescript-eslint';
-import { requiredCallbacks } from './tools/lint/required-callbacks.mjs';
-import { uncheckedResult } from './tools/lint/unchecked-result.mjs';
-import { unusedGenerator } from './tools/lint/unused-generator.mjs';
+import { requiredCallbacks } from './tools/lint/required-callbacks.ts';
+import { uncheckedResult } from './tools/lint/unchecked-result.ts';
+import { unusedGenerator } from './tools/lint/unused-generator.ts';
 
 const layers = ['foundation', 'format', 'core', 'engine', 'server'];
 const upTo = (layer) => layers.slice(0, layers.indexOf(layer) + 1).map((name) => `layer:${name}`);

@@ -13,7 +13,7 @@ Object.assign(process.env, {
  */
 module.exports = {
   roots: ['<rootDir>/libs', '<rootDir>/apps', '<rootDir>/tools'],
-  testMatch: ['<rootDir>/{libs/*,apps}/*/{src,test}/**/*.spec.ts', '<rootDir>/tools/**/*.spec.{mjs,ts}'],
+  testMatch: ['<rootDir>/{libs/*,apps}/*/{src,test}/**/*.spec.ts', '<rootDir>/tools/**/*.spec.ts'],
   testEnvironment: 'node',
   // Workspace libs are read from source, through this export condition.
   testEnvironmentOptions: { customExportConditions: ['@milena/source', 'node', 'node-addons'] },

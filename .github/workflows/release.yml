@@ -22,7 +22,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 24
-      - run: node tools/runtime/exec.mjs tools/release/github-release.mjs build "$GITHUB_REF_NAME"
+      - run: node tools/runtime/exec.mjs tools/release/github-release.ts build "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with:
           name: release
@@ -101,7 +101,7 @@ jobs:
         with:
           name: release
           path: dist/release/
-      - run: node tools/release/github-release.mjs publish "$GITHUB_REF_NAME"
+      - run: node tools/release/github-release.ts publish "$GITHUB_REF_NAME"
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}

@@ -2,8 +2,8 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KeyTable } from '@milena/config-schema';
-import * as TABLES from '../../libs/foundation/config-schema/src/config-tables';
-import { TOPIC_SYNONYMS } from '../../libs/foundation/config-schema/src/topic-synonyms';
+import * as TABLES from '../../libs/foundation/config-schema/src/config-tables.ts';
+import { TOPIC_SYNONYMS } from '../../libs/foundation/config-schema/src/topic-synonyms.ts';
 
 const ROOT = join(__dirname, '..', '..');
 

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defaultListeners, PROCESS_ROLES, SERVICES, STATELESS_ROLES, type ProcessRole } from '@milena/model';
-import { devKind } from '../../apps/milena/src/dev/dev-kinds';
-import { SERVICE_OF } from '../build/services.mjs';
+import { devKind } from '../../apps/milena/src/dev/dev-kinds.ts';
+import { SERVICE_OF } from '../build/services.ts';
 
 const HELM = 'docker/helm/milena';
 

@@ -1,5 +1,5 @@
 // Runs one of the project's commands under the pinned Node, installing first what is missing:
-//   node tools/runtime/exec.mjs tools/start/start.mjs --json      a script
+//   node tools/runtime/exec.mjs tools/start/start.ts --json      a script
 //   node tools/runtime/exec.mjs jest --runInBand                  a binary of node_modules/.bin
 //   node tools/runtime/exec.mjs --omit-dev SCRIPT                 a script that needs no devDependencies
 // Signals pass through, and the command's exit code is ours.
@@ -16,7 +16,7 @@ await updateDescriptorSet().catch((error) =>
   console.error(`milena: failed to build the descriptor set: ${error.message}`),
 );
 const [command, ...args] = process.argv.slice(omitsDev ? 3 : 2);
-const script = /\.[cm]?js$/.test(command) ? command : join('node_modules', '.bin', command);
+const script = /\.[cm]?[jt]s$/.test(command) ? command : join('node_modules', '.bin', command);
 if (!existsSync(join(root, script))) {
   console.error(`milena: no such command: ${command}`);
   process.exit(2);

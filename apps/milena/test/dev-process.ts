@@ -13,7 +13,7 @@ export const bundle = (app: string) => join(BUNDLES, app, 'main.js');
 
 /** Builds the bundles if a source changed. */
 export function buildBundles(): void {
-  execFileSync(process.execPath, [join(ROOT, 'tools', 'build', 'if-changed.mjs')], { cwd: ROOT, stdio: 'ignore' });
+  execFileSync(process.execPath, [join(ROOT, 'tools', 'build', 'if-changed.ts')], { cwd: ROOT, stdio: 'ignore' });
 }
 
 /** The result of a process that has exited. */

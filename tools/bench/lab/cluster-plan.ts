@@ -1,4 +1,4 @@
-import { MONITOR } from '../../../apps/milena/src/dev/dev-kinds';
+import { MONITOR } from '../../../apps/milena/src/dev/dev-kinds.ts';
 
 const HOST = '127.0.0.1';
 const BROKER_IDS = [1, 2, 3];

@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import type { CommandFailure } from '@milena/cli-runtime';
 import { randomUuid } from '@milena/model';
 import { reservePorts } from '@milena/platform-node';
-import { awaitReady } from '../../../apps/milena/src/dev/await-ready';
-import { formatNodes } from '../../../apps/milena/src/dev/format-nodes';
-import { createHealthProbe } from '../../../apps/milena/src/dev/readiness-probe';
-import { kraftPlan, PORTS_MAX, zookeeperModePlan, zookeeperPlan, type NodePlan } from './cluster-plan';
-import { LabNode } from './lab-node';
-import type { LabMode, LabOptions } from './lab-options';
-import { isController } from './monitor';
-import { until, type WaitLimits } from '../../../apps/milena/src/dev/until';
+import { awaitReady } from '../../../apps/milena/src/dev/await-ready.ts';
+import { formatNodes } from '../../../apps/milena/src/dev/format-nodes.ts';
+import { createHealthProbe } from '../../../apps/milena/src/dev/readiness-probe.ts';
+import { kraftPlan, PORTS_MAX, zookeeperModePlan, zookeeperPlan, type NodePlan } from './cluster-plan.ts';
+import { LabNode } from './lab-node.ts';
+import type { LabMode, LabOptions } from './lab-options.ts';
+import { isController } from './monitor.ts';
+import { until, type WaitLimits } from '../../../apps/milena/src/dev/until.ts';
 
 /**
  * Timeout of each wait. A restarted broker must wait for its previous session to expire, and then load all its

@@ -1,10 +1,10 @@
 import { accessSync, closeSync, constants, openSync, writeFileSync } from 'node:fs';
 import { CommandFailure, printRows } from '@milena/cli-runtime';
-import type { LabOptions } from './lab-options';
-import { labPlot } from './lab-plot';
-import { LAB_COLUMNS, sideBySide } from './lab-table';
-import type { Measurement } from './measurement';
-import { runExperiments } from './run-lab';
+import type { LabOptions } from './lab-options.ts';
+import { labPlot } from './lab-plot.ts';
+import { LAB_COLUMNS, sideBySide } from './lab-table.ts';
+import type { Measurement } from './measurement.ts';
+import { runExperiments } from './run-lab.ts';
 
 /**
  * Benchmarks ZooKeeper mode against KRaft on this machine. Cleans up even after Ctrl-C, and prints the

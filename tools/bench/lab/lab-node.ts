@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { CommandFailure } from '@milena/cli-runtime';
 import { loadConfig, propertiesText, type NodeConfig } from '@milena/config';
 import { parseEndpoint, type Endpoint } from '@milena/model';
-import { spawnService, stopService } from '../../../apps/milena/src/dev/service-child';
-import type { NodePlan } from './cluster-plan';
+import { spawnService, stopService } from '../../../apps/milena/src/dev/service-child.ts';
+import type { NodePlan } from './cluster-plan.ts';
 
 /** Shutdown timeout. A broker with tens of thousands of partitions has many logs to close. */
 const STOP_WITHIN_MS = 60_000;

@@ -1,6 +1,6 @@
-import { labPlot } from './lab-plot';
-import type { Measurement } from './measurement';
-import { plotPanels } from './plot-data';
+import { labPlot } from './lab-plot.ts';
+import type { Measurement } from './measurement.ts';
+import { plotPanels } from './plot-data.ts';
 
 const measured = (more: Partial<Measurement>): Measurement => ({
   experiment: 'controller-dies',

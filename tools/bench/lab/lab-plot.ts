@@ -1,7 +1,7 @@
 import { scaleLinear, scaleLog } from 'd3-scale';
-import type { Experiment, LabMode } from './lab-options';
-import type { Measurement } from './measurement';
-import { plotPanels, type PlotLine, type PlotPanel } from './plot-data';
+import type { Experiment, LabMode } from './lab-options.ts';
+import type { Measurement } from './measurement.ts';
+import { plotPanels, type PlotLine, type PlotPanel } from './plot-data.ts';
 
 const PANEL = { width: 320, height: 330, left: 46, right: 18, top: 96, bottom: 46 };
 const TICKS = 5;

@@ -1,5 +1,5 @@
 import type { Column } from '@milena/cli-runtime';
-import type { Measurement } from './measurement';
+import type { Measurement } from './measurement.ts';
 
 export const LAB_COLUMNS: readonly Column<Measurement>[] = [
   { heading: 'EXPERIMENT', cell: ({ experiment }) => experiment },

@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { buildBundles, Running } from '../../../apps/milena/test/dev-process';
+import { buildBundles, Running } from '../../../apps/milena/test/dev-process.ts';
 
 describe('the lab', () => {
   let dir: string;
@@ -14,7 +14,7 @@ describe('the lab', () => {
 
   let running: Running;
   const lab = (...args: readonly string[]) => {
-    const argv = [process.execPath, join(__dirname, 'run.mjs'), '--data', dir, '--partitions', '3', ...args];
+    const argv = [process.execPath, join(__dirname, 'run.ts'), '--data', dir, '--partitions', '3', ...args];
     running = Running.start(argv);
   };
 

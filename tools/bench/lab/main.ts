@@ -2,8 +2,8 @@ import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { CommandFailure, count, nonNegativeInteger, outputOption } from '@milena/cli-runtime';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { runLab } from './lab-command';
-import { EXPERIMENTS, LAB_MODES, type LabOptions } from './lab-options';
+import { runLab } from './lab-command.ts';
+import { EXPERIMENTS, LAB_MODES, type LabOptions } from './lab-options.ts';
 
 const PARTITIONS_MAX = 100_000;
 

@@ -1,6 +1,6 @@
 import { tableText } from '@milena/cli-runtime';
-import { agreement, medians } from './measurement';
-import { LAB_COLUMNS, sideBySide } from './lab-table';
+import { agreement, medians } from './measurement.ts';
+import { LAB_COLUMNS, sideBySide } from './lab-table.ts';
 
 describe('lab measurements', () => {
   it('complete with the last broker, and count disagreement from the first broker', () => {

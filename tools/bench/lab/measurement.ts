@@ -1,4 +1,4 @@
-import type { Experiment, LabMode } from './lab-options';
+import type { Experiment, LabMode } from './lab-options.ts';
 
 /** The result of one run of an experiment, as seen by clients. Times are in milliseconds since the triggering event. */
 export interface Observed {

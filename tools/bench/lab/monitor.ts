@@ -1,5 +1,5 @@
-import { MONITOR } from '../../../apps/milena/src/dev/dev-kinds';
-import type { LabNode } from './lab-node';
+import { MONITOR } from '../../../apps/milena/src/dev/dev-kinds.ts';
+import type { LabNode } from './lab-node.ts';
 
 const WITHIN_MS = 30_000;
 const ACTIVE = 'kafka_controller_kafkacontroller_activecontrollercount';

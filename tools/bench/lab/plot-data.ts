@@ -1,5 +1,5 @@
-import type { Experiment, LabMode } from './lab-options';
-import type { Measurement } from './measurement';
+import type { Experiment, LabMode } from './lab-options.ts';
+import type { Measurement } from './measurement.ts';
 
 /** One line of a chart panel: seconds by number of partitions. */
 export interface PlotLine {

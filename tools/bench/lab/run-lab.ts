@@ -1,9 +1,9 @@
-import { controlledShutdown, controllerDies } from './experiments/lose-broker';
-import { topicCreated } from './experiments/topic-created';
-import { withLabCluster, type LabCluster } from './lab-cluster';
-import type { Experiment, LabMode, LabOptions } from './lab-options';
-import { medians, type Measurement, type Observed } from './measurement';
-import { BackgroundTopics } from './topics';
+import { controlledShutdown, controllerDies } from './experiments/lose-broker.ts';
+import { topicCreated } from './experiments/topic-created.ts';
+import { withLabCluster, type LabCluster } from './lab-cluster.ts';
+import type { Experiment, LabMode, LabOptions } from './lab-options.ts';
+import { medians, type Measurement, type Observed } from './measurement.ts';
+import { BackgroundTopics } from './topics.ts';
 
 const RUN: Readonly<Record<Experiment, (cluster: LabCluster, ballast: BackgroundTopics) => Promise<Observed>>> = {
   'topic-created': topicCreated,

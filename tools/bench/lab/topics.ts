@@ -1,10 +1,10 @@
 import { connectToBroker, throwOnError, type KafkaClient } from '@milena/cli-runtime/kafka';
 import { createTopics, deleteTopics, electLeaders } from '@milena/kafka-protocol';
 import { ZERO_UUID } from '@milena/model';
-import { until } from '../../../apps/milena/src/dev/until';
-import type { LabCluster } from './lab-cluster';
-import type { LabNode } from './lab-node';
-import { awaitMetadataOnAllBrokers, type ReportedTopic } from './watch-brokers';
+import { until } from '../../../apps/milena/src/dev/until.ts';
+import type { LabCluster } from './lab-cluster.ts';
+import type { LabNode } from './lab-node.ts';
+import { awaitMetadataOnAllBrokers, type ReportedTopic } from './watch-brokers.ts';
 
 /** Maximum partitions per topic, so that a Metadata request for one topic takes only milliseconds. */
 const TOPIC_PARTITIONS_MAX = 1_000;

@@ -1,5 +1,5 @@
-import { monitorText } from './monitor';
-import type { LabNode } from './lab-node';
+import { monitorText } from './monitor.ts';
+import type { LabNode } from './lab-node.ts';
 
 /** RPCs that are not metadata traffic: periodic heartbeats, replication of records, and the lab's own health checks. */
 const NOT_COUNTED = /Heartbeat|ReplicaService|Health/;

@@ -1,7 +1,7 @@
 import { connectToBroker } from '@milena/cli-runtime/kafka';
 import { metadata, type ResponseOf } from '@milena/kafka-protocol';
-import type { LabNode } from './lab-node';
-import { until, type WaitLimits } from '../../../apps/milena/src/dev/until';
+import type { LabNode } from './lab-node.ts';
+import { until, type WaitLimits } from '../../../apps/milena/src/dev/until.ts';
 
 /** Timeout of a Metadata request; a large, busy cluster responds slowly. */
 const METADATA_TIMEOUT_MS = 60_000;

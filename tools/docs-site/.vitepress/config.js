@@ -1,15 +1,15 @@
 // The configuration of VitePress. Only the files in this directory import the site's own dependencies, so the checks of
 // the repository do not need them.
 import mermaid from 'mermaid';
-import { slugOf } from '../../tidy/links.mjs';
-import { diagrams, plainText, repositoryLinks, tables } from '../markdown-plugins.mjs';
-import { sitePathOf } from '../pages.mjs';
-import { MINI_SEARCH } from '../search.mjs';
+import { slugOf } from '../../tidy/links.ts';
+import { diagrams, plainText, repositoryLinks, tables } from '../markdown-plugins.ts';
+import { sitePathOf } from '../pages.ts';
+import { MINI_SEARCH } from '../search.ts';
 
 // Every colour of this theme is a CSS variable. The default theme gives some boxes fixed, light colours.
 mermaid.initialize({ theme: 'redux' });
 
-// Set by run.mjs.
+// Set by run.ts.
 const { pages, sections, base, outDir, repositoryUrl } = JSON.parse(process.env.MILENA_DOCS_SITE);
 
 const sidebar = sections.map(({ title, links }) => ({

@@ -1,4 +1,4 @@
-"""Runs the librdkafka clients of workload.mjs, each in a thread: clients.py WORKLOAD.json.
+"""Runs the librdkafka clients of workload.ts, each in a thread: clients.py WORKLOAD.json.
 
 They behave like the Java clients, print their history, and read the commands "pause-ms N" and "stop-writing" from stdin.
 All timeouts but message.timeout.ms are the defaults.
@@ -33,7 +33,7 @@ def now_ms():
 
 
 def record(entry_type, client, **fields):
-    """Prints an entry of the history; history.mjs describes them."""
+    """Prints an entry of the history; history.ts describes them."""
     line = json.dumps({"type": entry_type, "client": client, "at": now_ms(), **fields})
     with printing:
         sys.stdout.write(line + "\n")

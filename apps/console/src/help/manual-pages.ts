@@ -1,4 +1,4 @@
-// The pages of the manual to which the console links, as paths below `docs`. tools/docs-site/console-links.spec.mjs
+// The pages of the manual to which the console links, as paths below `docs`. tools/docs-site/console-links.spec.ts
 // checks that each page and anchor exists.
 
 /** Where `npm run docs` serves the manual. */

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { LabCluster } from '../lab-cluster';
-import type { LabNode } from '../lab-node';
-import { agreement, type Observed } from '../measurement';
-import { isLed, type BackgroundTopics } from '../topics';
-import { trafficOf } from '../traffic-counts';
-import { awaitMetadataOnAllBrokers, type ReportedTopic } from '../watch-brokers';
+import type { LabCluster } from '../lab-cluster.ts';
+import type { LabNode } from '../lab-node.ts';
+import { agreement, type Observed } from '../measurement.ts';
+import { isLed, type BackgroundTopics } from '../topics.ts';
+import { trafficOf } from '../traffic-counts.ts';
+import { awaitMetadataOnAllBrokers, type ReportedTopic } from '../watch-brokers.ts';
 
 /** Time in which idle brokers consent to fast fencing, and the active controller passes its broker's consent on. */
 const CONSENT_MS = 2_000;

@@ -1,8 +1,8 @@
-import type { LabCluster } from '../lab-cluster';
-import { agreement, type Observed } from '../measurement';
-import { createTopic, deleteTopic, isLed } from '../topics';
-import { trafficOf } from '../traffic-counts';
-import { awaitMetadataOnAllBrokers } from '../watch-brokers';
+import type { LabCluster } from '../lab-cluster.ts';
+import { agreement, type Observed } from '../measurement.ts';
+import { createTopic, deleteTopic, isLed } from '../topics.ts';
+import { trafficOf } from '../traffic-counts.ts';
+import { awaitMetadataOnAllBrokers } from '../watch-brokers.ts';
 
 const TOPIC = 'thousand';
 const PARTITIONS = 1_000;

@@ -1,4 +1,4 @@
-// An application on kafka-go. Its actions are described in ../differential/applications/situations.mjs.
+// An application on kafka-go. Its actions are described in ../differential/applications/situations.ts.
 package main
 
 import (

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs the Java clients of workload.mjs, each in a thread: {@code Clients WORKLOAD.json}. It prints their history, and reads
+ * Runs the Java clients of workload.ts, each in a thread: {@code Clients WORKLOAD.json}. It prints their history, and reads
  * the commands "pause-ms N", "stop-writing" and "audit" from stdin.
  */
 public class Clients {

@@ -7,7 +7,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Prints the entries of the history, one line of JSON each. history.mjs describes them. */
+/** Prints the entries of the history, one line of JSON each. history.ts describes them. */
 class History {
     /** The header of every record: {@code producer/sequence/CRC-32 of the value}. */
     static final String ID_HEADER = "id";

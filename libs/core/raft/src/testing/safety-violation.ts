@@ -1,6 +1,6 @@
 /**
  * Thrown when a Raft safety property is violated.
- * @public tools/sim/run-patched-specs.mjs loads it by name, which knip cannot see.
+ * @public tools/sim/run-patched-specs.ts loads it by name, which knip cannot see.
  */
 export class SafetyViolation extends Error {
   override readonly name = 'SafetyViolation';

@@ -1,4 +1,4 @@
-// An application on Apache Kafka's Java clients. Its actions are described in situations.mjs.
+// An application on Apache Kafka's Java clients. Its actions are described in situations.ts.
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;

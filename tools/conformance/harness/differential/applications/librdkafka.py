@@ -1,4 +1,4 @@
-"""An application on librdkafka. Its actions are described in situations.mjs."""
+"""An application on librdkafka. Its actions are described in situations.ts."""
 import sys
 from contextlib import closing
 from pathlib import Path

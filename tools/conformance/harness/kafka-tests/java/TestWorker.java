@@ -64,7 +64,7 @@ public final class TestWorker implements TestExecutionListener {
                 LauncherDiscoveryRequestBuilder.request()
                         .configurationParameter(
                                 "junit.jupiter.extensions.autodetection.enabled", "true")
-                        // The timeouts of the tests assume a fast machine. test-worker.mjs has a
+                        // The timeouts of the tests assume a fast machine. test-worker.ts has a
                         // longer one.
                         .configurationParameter("junit.jupiter.execution.timeout.mode", "disabled");
         for (Method method : testClass.getDeclaredMethods())

@@ -1,0 +1,136 @@
+// Measures workloads on several systems in interleaved rounds.
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { logsOfLatestClusters } from '../../conformance/harness/cluster.ts';
+import { withDetails } from '../../conformance/harness/process.ts';
+import { makeSecurityDirectory } from '../../conformance/harness/secured/security-directory.ts';
+import { note } from '../compare/rounds.ts';
+import { apacheKafka, startClusterFor } from './clusters.ts';
+import { canCountInstructions, countInstructions } from './instructions.ts';
+import { profileDuring, topFunctions } from './profile.ts';
+import { createReplay } from './replay.ts';
+import { sampleThreads, timesBetween } from './thread-times.ts';
+
+const PROFILED_ROUNDS = 5;
+const PROFILED_FUNCTIONS = 30;
+/** Work that a broker does just after its last response belongs to the round. */
+const SETTLE_MS = 20;
+
+/**
+ * @typedef {Record<string, import('../compare/workloads.ts').Figures>} Results The figures of each workload, by its
+ *   name. `total` and the keys of `ThreadTimes` are CPU seconds of all brokers per GB of record values, `instructions`
+ *   are per byte, and `rate` is MB/s per broker.
+ *
+ * @typedef {object} Options
+ * @property {import('./clusters.ts').Side[]} sides
+ * @property {number} rounds
+ * @property {number} kafkaWarmUpSeconds For each of Kafka's clusters.
+ * @property {string} [profileDirectory]
+ * @property {(line: string) => void} print
+ */
+
+/** In a virtual machine, the first use of a page costs several times as much. The broker gets the pages freed here. */
+export function touchPageCache(bytes) {
+  const file = join(tmpdir(), `milena-bench-${process.pid}`);
+  const chunk = Buffer.alloc(1 << 20);
+  for (let written = 0; written < bytes; written += chunk.length) writeFileSync(file, chunk, { flag: 'a' });
+  rmSync(file, { force: true });
+}
+
+async function measureRound({ workload, pids, replay }, hasCounters) {
+  const round = await replay.prepare();
+  touchPageCache(replay.storedBytes);
+  const stopCounting = hasCounters ? await countInstructions(pids) : undefined;
+  const before = pids.map(sampleThreads);
+  const startMs = performance.now();
+  await round();
+  const seconds = (performance.now() - startMs) / 1000;
+  await delay(SETTLE_MS);
+  const figures = { total: 0, rate: replay.valueBytes / 1e6 / seconds / workload.brokers };
+  for (const [index, pid] of pids.entries()) {
+    for (const [kind, used] of Object.entries(timesBetween(before[index], sampleThreads(pid))))
+      for (const key of [kind, 'total']) figures[key] = (figures[key] ?? 0) + used / (replay.valueBytes / 1e9);
+  }
+  const counted = stopCounting && { instructions: (await stopCounting()) / replay.valueBytes };
+  await replay.verify();
+  return { ...figures, ...counted };
+}
+
+async function replayEach(subjects, options) {
+  for (const { replay } of subjects) await (await replay.prepare(options))();
+}
+
+/** Profiles the first broker in rounds of their own, because the profiler costs CPU time. */
+async function writeProfile(subject, directory, print) {
+  const profile = await profileDuring(subject.pids[0], () => replayEach(Array(PROFILED_ROUNDS).fill(subject)));
+  const file = join(directory, `${subject.workload.name}-${subject.side.name}.cpuprofile`);
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(file, JSON.stringify(profile));
+  for (const line of [file, ...topFunctions(profile, PROFILED_FUNCTIONS)]) print(line);
+}
+
+async function warmUp(subjects, kafkaSeconds, print) {
+  const ofKafka = subjects.filter(({ side }) => side === apacheKafka);
+  if (ofKafka.length > 0) {
+    print(`warming up ${apacheKafka.name} for ${kafkaSeconds} s`);
+    const endMs = performance.now() + 1000 * kafkaSeconds;
+    do await replayEach(ofKafka, { isWarmUp: true });
+    while (performance.now() < endMs);
+  }
+  const ofMilena = subjects.filter(({ side }) => side !== apacheKafka);
+  for (let round = 1, cold = ofMilena; cold.length > 0; round += 1) {
+    await replayEach(cold, { isWarmUp: true });
+    cold = cold.filter(({ workload }) => workload.warmUpRounds > round);
+  }
+}
+
+/**
+ * @param {any[]} subjects A subject is a workload on one side's cluster.
+ * @param {Options} options
+ */
+async function measureSubjects(subjects, { rounds, kafkaWarmUpSeconds, profileDirectory, print }) {
+  await warmUp(subjects, kafkaWarmUpSeconds, print);
+  const hasCounters = await canCountInstructions();
+  /** @type {Results} */
+  const results = {};
+  for (let round = 0; round < rounds; round += 1) {
+    // The order alternates, so that no side always inherits the other's background work.
+    for (const subject of round % 2 === 0 ? subjects : subjects.toReversed())
+      note((results[subject.workload.name] ??= {}), subject.side, await measureRound(subject, hasCounters));
+  }
+  if (profileDirectory !== undefined)
+    for (const subject of subjects)
+      if (subject.side !== apacheKafka) await writeProfile(subject, profileDirectory, print);
+  return results;
+}
+
+/**
+ * Starts new clusters for workloads that have the same setup, and measures them. Throws on any error in a response,
+ * with the recent logs of Milena's nodes.
+ * @param {import('./workloads.ts').Workload[]} workloads
+ * @param {Options} options
+ */
+export async function measureSetup(workloads, options) {
+  const security = await makeSecurityDirectory();
+  const clusters = new Map();
+  try {
+    const subjects = [];
+    for (const workload of workloads) {
+      for (const side of options.sides) {
+        if (side === apacheKafka && workload.setup === 'three machines') continue;
+        const key = `${side.name} ${workload.brokers}`;
+        if (!clusters.has(key)) clusters.set(key, await startClusterFor(side, workload, security));
+        const { pids, client } = clusters.get(key);
+        subjects.push({ workload, side, pids, replay: await createReplay(client(workload), workload) });
+      }
+    }
+    return await measureSubjects(subjects, options);
+  } catch (error) {
+    throw withDetails(error, logsOfLatestClusters().join('\n'));
+  } finally {
+    await Promise.all([...clusters.values()].map((cluster) => cluster.stop()));
+    security.remove();
+  }
+}

@@ -1,0 +1,80 @@
+// An idempotent producer's traffic to one broker: a cycle of requests that are encoded once.
+import { setTimeout as delay } from 'node:timers/promises';
+import { expect } from '../../conformance/harness/process.ts';
+import { stampForSending } from './batches.ts';
+import { encodeRequest } from './connection.ts';
+import { protocol } from './product-code.ts';
+
+/** The limit of an idempotent producer, and the Java producer's default. */
+const IN_FLIGHT_MAX = 5;
+
+/** Encodes a Produce request. `parts` has a view of each partition's batch within the frame. */
+function encodeProduce(topicId, partitionData) {
+  const topicData = [{ topicId, partitionData }];
+  const frame = encodeRequest(protocol.produce, { acks: -1, timeoutMs: 30_000, topicData });
+  let end = 0;
+  const parts = partitionData.map(({ index, records }) => {
+    const start = frame.indexOf(records, end);
+    end = start + records.length;
+    return { partition: index, batch: frame.subarray(start, end) };
+  });
+  return { frame, parts };
+}
+
+/** Whole passes over the partitions, with enough requests that none is stamped again while it is in flight. */
+function encodeCycle({ topicId, partitions, batches, batchesPerRequest }) {
+  const cycle = [];
+  for (let used = 0; cycle.length < IN_FLIGHT_MAX;) {
+    for (let first = 0; first < partitions.length; first += batchesPerRequest) {
+      const indexes = partitions.slice(first, first + batchesPerRequest);
+      const partitionData = indexes.map((index) => ({ index, records: batches[(used += 1) % batches.length] }));
+      cycle.push(encodeProduce(topicId, partitionData));
+    }
+  }
+  return cycle;
+}
+
+/**
+ * `identity` is a response to InitProducerId. `endOffsets` is shared by the producers of a topic, which raise the entry
+ * of a partition to the end of each acknowledged batch.
+ */
+export function createProducer({ connection, identity, topicId, partitions, batches, workload, endOffsets }) {
+  const { recordsPerBatch, batchesPerRequest } = workload;
+  const cycle = encodeCycle({ topicId, partitions, batches, batchesPerRequest });
+  const requestsPerPass = partitions.length / batchesPerRequest;
+  let sent = 0;
+
+  function check({ responses: [{ partitionResponses }] }) {
+    expect(partitionResponses.length === batchesPerRequest, 'a Produce response lacks partitions');
+    for (const { index, errorCode, errorMessage, baseOffset } of partitionResponses) {
+      if (errorCode !== 0) throw new Error(`Produce to partition ${index}: error code ${errorCode}: ${errorMessage}`);
+      endOffsets[index] = Math.max(endOffsets[index], baseOffset + recordsPerBatch);
+    }
+  }
+
+  function sendNext(timestampMs) {
+    const { frame, parts } = cycle[sent % cycle.length];
+    const sequence = Math.floor(sent / requestsPerPass) * recordsPerBatch;
+    sent += 1;
+    for (const { batch } of parts) stampForSending(batch, identity, sequence, timestampMs);
+    return connection.send(protocol.produce, frame, check);
+  }
+
+  /**
+   * Writes `passes` batches to each partition, with timestamps `ageMs` in the past. With `intervalMs`, request `n` is due
+   * `n + phase` intervals from now.
+   */
+  return async function produce({ passes, ageMs = 0, intervalMs = 0, phase = 0 }) {
+    const startMs = performance.now();
+    let claimed = 0;
+    const sendInTurn = async () => {
+      while (claimed < passes * requestsPerPass) {
+        const waitMs = startMs + (claimed + phase) * intervalMs - performance.now();
+        claimed += 1;
+        if (waitMs > 0) await delay(waitMs);
+        await sendNext(Date.now() - ageMs);
+      }
+    };
+    await Promise.all(Array.from({ length: IN_FLIGHT_MAX }, sendInTurn));
+  };
+}

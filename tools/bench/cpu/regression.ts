@@ -1,0 +1,41 @@
+// Decides whether paired measurements show a clear regression.
+import { median } from '../../conformance/harness/process.ts';
+
+/**
+ * The median ratio from which a figure has regressed. Two processes of the same build can differ by a tenth in CPU time
+ * for as long as they run. Instruction counts do not depend on the other load of the machine.
+ */
+const RATIOS_MIN = { total: 1.2, instructions: 1.1 };
+/** The share of the rounds that must be worse, so that a burst of noise is not enough. */
+const WORSE_SHARE_MIN = 0.75;
+/** With fewer rounds, chance makes that share too likely. */
+export const ROUNDS_MIN = 7;
+
+/** Divides each round by the round that was measured next to it. Noise that lasts longer than a pair cancels out. */
+export const pairedRatios = (values, baseline) => values.map((value, round) => value / baseline[round]);
+
+/**
+ * Whether the side `current` is clearly more expensive than the side `baseline`, in CPU time or in instructions.
+ * @param {import('../compare/workloads.ts').Figures} figures The figures of one workload.
+ * @param {{ current: string, baseline: string }} sides
+ */
+export function hasRegressed(figures, { current, baseline }) {
+  return Object.entries(RATIOS_MIN).some(([figure, ratioMin]) => {
+    if (figures[figure] === undefined) return false;
+    const ratios = pairedRatios(figures[figure][current], figures[figure][baseline]);
+    return median(ratios) >= ratioMin && ratios.filter((ratio) => ratio > 1).length >= WORSE_SHARE_MIN * ratios.length;
+  });
+}
+
+/**
+ * Returns the names of the workloads that regress in `results` and again in a second measurement.
+ * @param {import('./measure.ts').Results} results
+ * @param {{ current: string, baseline: string }} sides
+ * @param {(names: string[]) => Promise<import('./measure.ts').Results>} measureAgain Must start new processes.
+ */
+export async function confirmedRegressions(results, sides, measureAgain) {
+  const suspects = Object.keys(results).filter((name) => hasRegressed(results[name], sides));
+  if (suspects.length === 0) return [];
+  const repeated = await measureAgain(suspects);
+  return suspects.filter((name) => hasRegressed(repeated[name], sides));
+}

@@ -1,0 +1,116 @@
+// Replays the rounds of one workload against one cluster.
+import { setTimeout as delay } from 'node:timers/promises';
+import { expect, until } from '../../conformance/harness/process.ts';
+import { encodeBatches } from './batches.ts';
+import { createConsumer } from './consumer.ts';
+import { createProducer } from './producer.ts';
+import { protocol } from './product-code.ts';
+import { createTopic } from './topic.ts';
+import { PRODUCERS } from './workloads.ts';
+
+/** A topic is replaced at this size, so that minutes of warm-up fill neither the disk nor the page cache. */
+const TOPIC_BYTES_MAX = 600e6;
+/** Time for a broker to remove the files of a deleted topic. */
+const REMOVAL_MS = 400;
+const SEGMENT_MS = 3_600_000;
+
+/** Creates a topic with its clients. `write` and `read` resolve when they have checked all responses. */
+async function openTopic(client, name, workload, batches) {
+  const { partitions, brokers, recordsPerBatch } = workload;
+  const configs = { 'min.insync.replicas': `${Math.min(2, brokers)}`, 'segment.ms': `${SEGMENT_MS}` };
+  const topic = await createTopic(client, { name, partitions, brokers, configs });
+  const endOffsets = Array(partitions).fill(0);
+  const toEachLeader = (create, options) =>
+    Promise.all(
+      topic.leaders.map(async (leader) => {
+        const connection = await client.connect(leader.endpoint);
+        return create({ connection, topicId: topic.topicId, partitions: leader.partitions, ...options });
+      }),
+    );
+  const producers = [];
+  for (let count = 0; count < PRODUCERS; count += 1) {
+    const identity = await initProducer(client);
+    producers.push(...(await toEachLeader(createProducer, { identity, batches, workload, endOffsets })));
+  }
+  const consumers = [];
+  for (let count = 0; count < (workload.catchUps ? 1 : workload.consumers); count += 1)
+    consumers.push(...(await toEachLeader(createConsumer, {})));
+  const read = (range) => Promise.all(consumers.map((consume) => consume(range)));
+  let endOffset = 0;
+
+  /** Returns the range of offsets that it has written to each partition. */
+  async function write(options) {
+    const range = { from: endOffset, to: (endOffset += PRODUCERS * options.passes * recordsPerBatch) };
+    const writes = producers.map((produce, index) => produce({ ...options, phase: index / producers.length }));
+    await Promise.all([...writes, ...(workload.consumers > 0 ? [read(range)] : [])]);
+    // A broker acknowledges a duplicate without appending it.
+    const isComplete = endOffsets.every((offset) => offset === endOffset);
+    expect(isComplete, `topic ${name} does not end at offset ${endOffset} in all partitions`);
+    return range;
+  }
+  return { ...topic, write, read };
+}
+
+/** Returns a successful response to InitProducerId. */
+export async function initProducer(client) {
+  const connection = await client.connect();
+  const identity = await until('a producer ID', 60_000, async () => {
+    const response = await connection.call(protocol.initProducerId, { transactionalId: null });
+    return response.errorCode === 0 && response;
+  });
+  connection.close();
+  return identity;
+}
+
+/**
+ * @typedef {object} Replay
+ * @property {number} valueBytes Uncompressed record values that a round produces, or that it reads when catching up.
+ * @property {number} storedBytes What a round adds to the logs of all replicas.
+ * @property {(options?: { isWarmUp?: boolean }) => Promise<() => Promise<unknown>>} prepare Does the work that is not to be
+ *   measured, and returns the function that replays one round. A warm-up ignores the workload's rate.
+ * @property {() => Promise<void>} verify Throws if the cluster did less than the round required.
+ */
+
+/**
+ * @param {import('./clusters.ts').Client} client
+ * @param {import('./workloads.ts').Workload} workload
+ * @returns {Promise<Replay>}
+ */
+export async function createReplay(client, workload) {
+  const { name, passes, partitions, brokers, catchUps, batchesPerRequest, batchesPerSecond = Infinity } = workload;
+  const { batches, valueBytes } = await encodeBatches(workload);
+  const batchCount = PRODUCERS * passes * partitions;
+  const storedBytes = catchUps ? 0 : batchCount * batches[0].length * Math.min(3, brokers);
+  let topic;
+  let topics = 0;
+  let topicBytes = 0;
+  let oldRecords;
+
+  async function replaceTopic() {
+    if (topic !== undefined) {
+      await topic.remove();
+      client.closeConnections();
+      await delay(REMOVAL_MS);
+    }
+    topic = await openTopic(client, `${name}-${(topics += 1)}`, workload, batches);
+    topicBytes = 0;
+    if (catchUps) oldRecords = await topic.write({ passes, ageMs: 2 * SEGMENT_MS });
+    // This write opens the files of a new topic. After old records it rolls the segments, so that Milena no longer
+    // assumes those records to be in the page cache.
+    await topic.write({ passes: 1 });
+  }
+  const intervalMs = (1000 * PRODUCERS * batchesPerRequest) / batchesPerSecond;
+  async function catchUp() {
+    for (let count = 0; count < Number(catchUps); count += 1) await topic.read(oldRecords);
+  }
+  return {
+    valueBytes: batchCount * valueBytes * (catchUps ?? 1),
+    storedBytes,
+    async prepare({ isWarmUp = false } = {}) {
+      if (topic === undefined || topicBytes > TOPIC_BYTES_MAX) await replaceTopic();
+      topicBytes += storedBytes;
+      return catchUps ? catchUp : () => topic.write({ passes, intervalMs: isWarmUp ? 0 : intervalMs });
+    },
+    verify: () => topic.expectFullIsr(),
+  };
+}

@@ -1,0 +1,61 @@
+// The text that `npm run bench -- cpu` prints for a workload.
+import { median } from '../../conformance/harness/process.ts';
+import { milena } from '../compare/tables.ts';
+import { pairedRatios } from './regression.ts';
+
+const number = (value) => (value >= 100 ? value.toFixed(0) : value.toFixed(value >= 10 ? 1 : 2));
+
+/** The median and the range. */
+export const spread = (values) =>
+  `${number(median(values))} (${number(Math.min(...values))} to ${number(Math.max(...values))})`;
+
+const COLUMNS = {
+  main: 'main thread',
+  pool: 'thread pool',
+  compiler: 'JIT, V8 GC',
+  other: 'other',
+  rate: 'MB/s/broker',
+  instructions: 'instr./byte',
+};
+
+/**
+ * Returns a table with a line for each side, followed by the ratios of paired rounds.
+ * @param {import('./workloads.ts').Workload} workload
+ * @param {import('./measure.ts').Results} results
+ */
+export function reportLines({ name, title, relativeTo }, results) {
+  const figures = results[name];
+  const sides = Object.keys(figures.total);
+  const columns = Object.keys(COLUMNS).filter((key) => key in figures);
+  const line = (first, total, cells) =>
+    `  ${first.padEnd(14)}${total.padEnd(22)}${cells.map((cell) => cell.padStart(13)).join('')}`;
+  const ratios = (label, valuesOf) => {
+    const compared = Object.entries({ total: 'total', main: COLUMNS.main, instructions: 'instructions' })
+      .filter(([key]) => key in figures && valuesOf(key)[1].every((value) => value > 0))
+      .map(([key, heading]) => `${heading} ${spread(pairedRatios(valuesOf(key)[0], valuesOf(key)[1]))}`);
+    return `  ${label}: ${compared.join(', ')}`;
+  };
+  return [
+    `${name}: ${title}`,
+    line(
+      'CPU s/GB',
+      'total',
+      columns.map((key) => COLUMNS[key]),
+    ),
+    ...sides.map((side) =>
+      line(
+        side,
+        spread(figures.total[side]),
+        columns.map((key) => number(median(figures[key][side]))),
+      ),
+    ),
+    ...sides
+      .filter((side) => side !== milena)
+      .map((side) => ratios(`${milena} / ${side}`, (key) => [figures[key][milena], figures[key][side]])),
+    ...(relativeTo === undefined
+      ? []
+      : sides.map((side) =>
+          ratios(`${side}, ${name} / ${relativeTo}`, (key) => [figures[key][side], results[relativeTo][key][side]]),
+        )),
+  ];
+}

@@ -1,0 +1,30 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { milenaJson } from '../conformance/harness/cluster.ts';
+import { unmet } from '../conformance/harness/prerequisites.ts';
+import { acknowledged } from './compare/loads.ts';
+import { startMilena } from './compare/peers.ts';
+
+export const title = 'three brokers with 10,000 replicas each without a producer, and a producer beside them';
+
+const topics = 10;
+const partitions = 1000;
+const settleSeconds = 15;
+const idleSeconds = 15;
+
+export async function run(print) {
+  const missing = await unmet(['recordClient']);
+  if (missing !== undefined) return print(`skipped: ${missing}`);
+  const peer = await startMilena(3);
+  try {
+    const shape = ['--partitions', `${partitions}`, '--replication-factor', '3', '--bootstrap-server', peer.bootstrap];
+    for (let index = 0; index < topics; index += 1) await milenaJson('topic', 'create', `idle-${index}`, ...shape);
+    await delay(settleSeconds * 1e3);
+    const before = peer.cpuSeconds;
+    await delay(idleSeconds * 1e3);
+    const percent = (100 * (peer.cpuSeconds - before)) / idleSeconds / peer.pids.length;
+    print(`idle: ${percent.toFixed(1)} % of a processor for each broker, with its controller`);
+    for (const [name, value] of Object.entries(await acknowledged(peer, 'busy'))) print(`${name}: ${value}`);
+  } finally {
+    await peer.stop();
+  }
+}

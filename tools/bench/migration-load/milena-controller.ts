@@ -1,0 +1,44 @@
+// How to run Milena's controller in a migration, and the little that it needs from brokers in ZooKeeper mode.
+import { promisify } from 'node:util';
+import { Server, ServerCredentials } from '@grpc/grpc-js';
+import { milena } from '../../conformance/harness/cluster.ts';
+import { capture } from '../../conformance/harness/process.ts';
+import { loadSource } from '../../generate/load-source.ts';
+import { GrpcCaller } from '../outside/grpc-caller.ts';
+
+const { announceZkBrokerRpc, brokerAdminRpcs } = await loadSource('libs/core/cluster-protocol/src/index.ts');
+
+/** Starts the inter-broker listener of all stub brokers. It responds only to the controller's reachability probe. */
+export async function startStubListener() {
+  const server = new Server();
+  const bytes = (value) => value;
+  server.register(
+    brokerAdminRpcs.describeReplicaLogs.method,
+    (_, respond) => respond(null, Buffer.alloc(0)),
+    bytes,
+    bytes,
+    'unary',
+  );
+  const port = await promisify(server.bindAsync.bind(server))('127.0.0.1:0', ServerCredentials.createInsecure());
+  return { port, stop: () => server.forceShutdown() };
+}
+
+export const milenaController = {
+  name: 'Milena',
+  program: process.execPath,
+  formatArgs: (config, clusterId) => [milena, 'storage', 'format', '--config', config, '--cluster-id', clusterId],
+  startArgs: (config) => [milena, 'server', '--config', config],
+  loadedMessage: 'loaded the metadata from ZooKeeper',
+  partitionsIn: (line) => Number(capture(/partitions\W+(\d+)/, line)),
+  /** Announces the brokers once a second, until the returned function is called. */
+  announce(port, { id: clusterId, brokers }) {
+    const caller = new GrpcCaller({ host: '127.0.0.1', port });
+    const timer = setInterval(() => {
+      for (const { brokerId, brokerEpoch } of brokers) {
+        const request = announceZkBrokerRpc.encodeRequest({ clusterId, brokerId, brokerEpoch });
+        void caller.unary(announceZkBrokerRpc.method, request, { timeoutMs: 5_000 });
+      }
+    }, 1_000);
+    return () => clearInterval(timer);
+  },
+};

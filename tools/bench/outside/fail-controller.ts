@@ -1,0 +1,33 @@
+// Fails the active controller while external admin clients call all controllers.
+import { expect } from '../../conformance/harness/process.ts';
+import { canCut } from './network-cut.ts';
+
+const withinMs = 15_000;
+
+/** Whether a fault ends the process. After the other faults the controller recovers without a restart. */
+export const endsProcess = (how) => how === 'SIGKILL' || how === 'SIGTERM';
+
+/** The faults to inject: signals and, where the machine permits it, a network cut without a TCP reset. */
+export const disturbances = ['SIGKILL', 'SIGTERM', 'SIGSTOP', ...(canCut() ? ['cut'] : [])];
+
+/** Reports the faults that could not be injected on this machine. */
+export function sayWhatIsMissing(print) {
+  if (!canCut()) print('the network was not cut: that needs root, iptables and iproute2');
+}
+
+/**
+ * Sends the signal `how` to controller `leaderId`, or cuts its network (`cut`). Returns the ms until another controller
+ * has committed a topic creation. Restarts a process that exited; checks that a resumed one changed nothing.
+ */
+export async function failController({ cluster, outside, ids }, { leaderId, how }) {
+  const pid = cluster.pid('controller', leaderId);
+  const { ms, isRejected, isFree } = await outside.run('fail', { pid, how, index: ids.indexOf(leaderId), withinMs });
+  expect(Number.isFinite(ms), `${how}: no controller took over within ${withinMs} ms`);
+  if (endsProcess(how)) {
+    await cluster.exited('controller', leaderId, 20_000);
+    cluster.restart('controller', leaderId);
+    return ms;
+  }
+  expect(isRejected && isFree, `${how}: a controller that was away changed something when it came back`);
+  return ms;
+}

@@ -1,0 +1,38 @@
+// `npm run bench [-- NAME]`: runs the benchmarks beside this file and prints what they measured, with the machine they ran on.
+import { readdirSync } from 'node:fs';
+import { cpus, loadavg, totalmem } from 'node:os';
+import { join } from 'node:path';
+import { buildIfChanged } from '../build/if-changed.ts';
+import { run as runCommand } from '../conformance/harness/process.ts';
+import { root } from '../conformance/harness/cluster.ts';
+import { unmet } from '../conformance/harness/prerequisites.ts';
+import { enterOwnNetwork } from './outside/network-cut.ts';
+
+const only = process.argv[2];
+const names = readdirSync(import.meta.dirname)
+  .filter((file) => file.endsWith('.ts') && file !== 'run.ts')
+  .map((file) => file.replace('.ts', ''))
+  .filter((name) => only === undefined || name === only);
+if (names.length === 0) {
+  console.error(`no such benchmark: ${only}`);
+  process.exit(2);
+}
+// Maven cannot download from the benchmarks' own network. The benchmark reports a failure.
+if (names.includes('compare')) await unmet(['kafkaTools']);
+if (names.includes('mirror')) await unmet(['kafkaTools', 'mirrorMaker']);
+if (only === 'cpu') {
+  // It stays in this network, because it may have to install the dependencies of another commit.
+  buildIfChanged(['milena']);
+} else {
+  enterOwnNetwork();
+  await runCommand('nx', ['run-many', '-t', 'build'], { cwd: root, timeoutMs: 300_000, env: { NX_DAEMON: 'false' } });
+}
+const { stdout: commit } = await runCommand('git', ['rev-parse', '--short', 'HEAD'], { cwd: root });
+console.log(
+  `commit ${commit.trim()}, Node ${process.version}, ${cpus().length} x ${cpus()[0].model}, ${Math.round(totalmem() / 2 ** 30)} GiB`,
+);
+for (const name of names) {
+  const bench = await import(join(import.meta.dirname, `${name}.ts`));
+  console.log(`${name}: ${bench.title} (load ${loadavg()[0].toFixed(1)})`);
+  await bench.run((line) => console.log(`  ${line}`));
+}

@@ -1,0 +1,45 @@
+// What TLS costs: one broker of each kind with two listeners, the same load through both in turns, by librdkafka and by Java.
+import { unmet } from '../conformance/harness/prerequisites.ts';
+import { reservePort, withListener } from '../conformance/harness/properties.ts';
+import { makeSecurityDirectory } from '../conformance/harness/secured/security-directory.ts';
+import { singleByJava } from './compare/java-loads.ts';
+import { single } from './compare/loads.ts';
+import { Peer, settings, startKafka, startMilena } from './compare/peers.ts';
+import { runRounds, printFigures } from './compare/rounds.ts';
+
+export const title = 'produce and consume with and without TLS, Apache Kafka beside Milena';
+
+async function bothWays(start, directory) {
+  const address = `127.0.0.1:${await reservePort()}`;
+  const listener = { name: 'SSL', protocol: 'SSL', address };
+  const plain = await start(1, (keys) => ({ ...settings(1), ...directory.stores, ...withListener(keys, listener) }));
+  const clientKeys = [
+    `bootstrap.servers=${address}`,
+    'security.protocol=SSL',
+    `ssl.ca.location=${directory.file('ca.crt')}`,
+  ];
+  const secured = new Peer(`${plain.name} with TLS`, { ...plain, clientKeys, async stop() {} });
+  const trust = ['ssl.truststore.type=PEM', `ssl.truststore.location=${directory.file('ca.crt')}`];
+  const file = directory.file('client.properties');
+  plain.java = { address: plain.bootstrap, keys: [], file };
+  secured.java = { address, keys: ['security.protocol=SSL', ...trust], file };
+  return [plain, secured];
+}
+
+export async function run(print) {
+  const missing = await unmet(['recordClient', 'kafkaTools']);
+  if (missing !== undefined) return print(`skipped: ${missing}`);
+  const directory = await makeSecurityDirectory();
+  const peers = [];
+  const figures = {};
+  try {
+    for (const start of [startKafka, startMilena]) peers.push(...(await bothWays(start, directory)));
+    await runRounds(peers, single, 2, {});
+    await runRounds(peers, singleByJava, 3, figures);
+    await runRounds(peers, single, 3, figures);
+    printFigures(figures, print);
+  } finally {
+    for (const peer of peers) await peer.stop();
+    directory.remove();
+  }
+}

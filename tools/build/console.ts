@@ -1,0 +1,43 @@
+// Bundles the web console (apps/console) into static files.
+import { build } from 'esbuild';
+import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { root } from './input-hash.ts';
+
+const SOURCES = 'apps/console/src';
+
+/**
+ * Returns `index.html` and the files below `assets/`, by path. The name of an asset contains the hash of its contents.
+ * Every page is a chunk of its own, which the browser loads on the first visit.
+ */
+export async function buildConsole() {
+  const { metafile, outputFiles } = await build({
+    absWorkingDir: root,
+    entryPoints: [`${SOURCES}/main.tsx`, `${SOURCES}/icon.svg`],
+    outdir: 'assets',
+    entryNames: '[name]-[hash]',
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    target: ['chrome123', 'firefox124', 'safari17.5'],
+    jsx: 'automatic',
+    conditions: ['@milena/source'],
+    loader: { '.svg': 'copy' },
+    minify: true,
+    metafile: true,
+    write: false,
+    logLevel: 'warning',
+  });
+  // esbuild also writes a stylesheet for each page, but the main stylesheet contains them all.
+  const used = outputFiles.filter(({ path }) => !/-page-\w+\.css$/.test(path));
+  /** @type {Map<string, string | Uint8Array>} */
+  const files = new Map(used.map(({ path, contents }) => [`assets/${basename(path)}`, contents]));
+  const assetOf = (name, extension) =>
+    [...files.keys()].find((path) => new RegExp(`/${name}-\\w+\\.${extension}$`).test(path));
+  const page = readFileSync(join(root, SOURCES, 'index.html'), 'utf8');
+  files.set(
+    'index.html',
+    page.replace(/assets\/(\w+)\.(\w+)/g, (reference, name, extension) => assetOf(name, extension) ?? reference),
+  );
+  return { files, metafile };
+}

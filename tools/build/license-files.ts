@@ -1,0 +1,76 @@
+// Writes LICENSE and THIRD-PARTY-NOTICES.txt beside a bundle. esbuild drops most licence comments, and the licences of the
+// bundled packages require their notices in every copy.
+import { copyFileSync, globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from './input-hash.ts';
+
+const INTRODUCTION = `Milena includes the third-party software below. The text of the Apache License 2.0 is in the file LICENSE.
+Packages that are loaded from node_modules at run time are not listed; see their own directories.`;
+/** Code generated from the protos of Google and gRPC. */
+const GENERATED = 'libs/format/proto/src/gen/{google,grpc,health}/**/*.ts';
+const ISC = `Permission to use, copy, modify, and/or distribute this software for any purpose with or without fee is hereby
+granted, provided that the above copyright notice and this permission notice appear in all copies.
+
+THE SOFTWARE IS PROVIDED "AS IS" AND THE AUTHOR DISCLAIMS ALL WARRANTIES WITH REGARD TO THIS SOFTWARE INCLUDING ALL
+IMPLIED WARRANTIES OF MERCHANTABILITY AND FITNESS. IN NO EVENT SHALL THE AUTHOR BE LIABLE FOR ANY SPECIAL, DIRECT,
+INDIRECT, OR CONSEQUENTIAL DAMAGES OR ANY DAMAGES WHATSOEVER RESULTING FROM LOSS OF USE, DATA OR PROFITS, WHETHER IN AN
+ACTION OF CONTRACT, NEGLIGENCE OR OTHER TORTIOUS ACTION, ARISING OUT OF OR IN CONNECTION WITH THE USE OR PERFORMANCE OF
+THIS SOFTWARE.`;
+
+/** @param {string[]} path relative to the repository */
+const read = (...path) => readFileSync(join(root, ...path), 'utf8');
+
+/**
+ * The distinct copyright comments of source files.
+ * @param {string[]} files
+ */
+function copyrightHeaders(files) {
+  const headers = files.flatMap((file) => /^\/\/ Copyright.*\n(?:\/\/.*\n)*/m.exec(read(file))?.[0] ?? []);
+  return [...new Set(headers)].sort().map((header) => header.replace(/^\/\/ ?/gm, ''));
+}
+
+/**
+ * The notice of one package: its licence and NOTICE files, or else the headers of its bundled sources. Throws without any.
+ * @param {string} directory
+ * @param {string[]} bundledFiles
+ */
+function packageNotice(directory, bundledFiles) {
+  const { name, version, license, author } = JSON.parse(read(directory, 'package.json'));
+  const files = readdirSync(join(root, directory)).filter((file) => /^(licen[cs]e|copying|notice)/i.test(file));
+  const texts = files.length > 0 ? files.sort().map((file) => read(directory, file)) : copyrightHeaders(bundledFiles);
+  // lz4js names its licence and its author in package.json only.
+  if (texts.length === 0 && license === 'ISC' && typeof author === 'string') texts.push(`Copyright (c) ${author}`, ISC);
+  if (texts.length === 0 && license === 'Unlicense') texts.push('Released into the public domain.');
+  if (texts.length === 0) throw new Error(`failed to find the licence text of ${name} in ${directory}`);
+  return [`${name} ${version}: ${license}`, ...texts];
+}
+
+/**
+ * Writes Milena's licence and the notices of all third-party code in the bundles.
+ * @param {string} directory absolute path of the directory that holds the bundles
+ * @param {import('esbuild').Metafile[]} metafiles of builds whose working directory is the repository
+ * @returns {string[]} the directories of the bundled packages, relative to the repository
+ */
+export function writeLicenseFiles(directory, metafiles) {
+  const outputs = metafiles.flatMap((metafile) => Object.values(metafile.outputs));
+  const files = [...new Set(outputs.flatMap(({ inputs }) => Object.keys(inputs)))];
+  const directoryOf = (/** @type {string} */ file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0];
+  const packages = [...new Set(files.flatMap((file) => directoryOf(file) ?? []))].sort();
+  const notices = [
+    [INTRODUCTION],
+    ...packages.map((each) =>
+      packageNotice(
+        each,
+        files.filter((file) => directoryOf(file) === each),
+      ),
+    ),
+    [
+      'Code generated from the protos of Google and gRPC: Apache-2.0',
+      ...copyrightHeaders(globSync(GENERATED, { cwd: root })),
+    ],
+  ];
+  const text = notices.map((parts) => parts.map((part) => part.trimEnd()).join('\n\n')).join('\n\n---\n\n');
+  writeFileSync(join(directory, 'THIRD-PARTY-NOTICES.txt'), `${text}\n`);
+  copyFileSync(join(root, 'LICENSE'), join(directory, 'LICENSE'));
+  return packages;
+}

@@ -1,0 +1,142 @@
+// What the CI gate and the full run consist of (docs/internals/testing.md).
+import { readDurations } from '../conformance/runner/durations.ts';
+import { commitNumber, lastRelease } from './commit.ts';
+
+/** @typedef {import('./run-stages.ts').Stage} Stage */
+
+/** Where the steps write their reports. */
+export const REPORTS = 'dist/ci';
+
+/** The gate may take 45 minutes. The rotation ends by this time, give or take the 10 % that it may overrun. */
+const GATE_SECONDS = 43.5 * 60;
+/** The rotation gets its minimum even if the gate is late, so that a slow machine still runs the changed cases. */
+const ROTATION_SECONDS = { min: 5 * 60, max: 11 * 60 };
+/** Recorded time of the cases in one part of the full run; the rest of the hour is for installation and slow machines. */
+const SHARD_SECONDS = 30 * 60;
+/** A seed of the cluster profile takes about two CPU seconds on a slow machine, so a part takes 40 minutes there. */
+const CLUSTER_SEEDS_PER_PART = 2_500;
+const CLUSTER_PARTS = 4;
+
+const sim = (options) => ({ command: `npm run -s sim -- ${options}` });
+const systemPackages = { command: 'bash tools/ci/install-system-packages.sh' };
+const fullRunPackages = { command: `${systemPackages.command} --full` };
+
+/** @param {(elapsedSeconds: number) => string} options */
+function conformance(name, options) {
+  const report = `${REPORTS}/conformance-${name}.xml`;
+  return {
+    command: (elapsed) => `npm run -s conformance -- ${options(elapsed)} --all-needs --junit ${report}`,
+    report,
+  };
+}
+
+/** @returns {Stage} */
+const endurance = (minutes) => ({
+  name: 'endurance',
+  steps: [systemPackages, { command: `npm run -s endurance -- --minutes ${minutes} --seed ${commitNumber()}` }],
+});
+
+/** @type {Stage} */
+const quick = {
+  name: 'quick',
+  failFast: true,
+  steps: [
+    { command: 'npm run -s check' },
+    { command: 'npm run -s docs -- --build' },
+    { command: 'npm run -s audit -- --if-served' },
+    { command: `npm test -- --json --outputFile=${REPORTS}/jest.json`, report: `${REPORTS}/jest.json` },
+  ],
+};
+
+/** @returns {Stage[]} */
+export function gateStages() {
+  const from = `--from ${commitNumber()}`;
+  const rotationSeconds = (elapsed) =>
+    Math.floor(Math.max(ROTATION_SECONDS.min, Math.min(ROTATION_SECONDS.max, GATE_SECONDS - elapsed)));
+  return [
+    quick,
+    {
+      name: 'simulation',
+      steps: [
+        sim('--regressions'),
+        sim('--planted'),
+        sim(`--crash-points 24 ${from}`),
+        sim(`--determinism --seeds 1 ${from}`),
+        // The counts decide which seeds run, so a commit gets the same ones everywhere. --minutes is for slow machines.
+        sim(`--profile quorum --seeds 60 ${from} --minutes 1`),
+        sim(`--profile controller --seeds 30 ${from} --minutes 1`),
+        sim(`--profile zookeeper --seeds 25 ${from} --minutes 1`),
+        sim(`--profile zookeeper-mode --seeds 25 ${from} --minutes 1`),
+        sim(`--profile bit-rot --seeds 8 ${from} --minutes 1`),
+        sim(`--profile fencing --seeds 10 ${from} --minutes 1`),
+        sim(`--profile kafka-client --seeds 10 ${from} --minutes 1`),
+        sim(`--profile schema-registry --seeds 10 ${from} --minutes 1`),
+        sim(`--profile tiered-storage --seeds 12 ${from} --minutes 1`),
+        sim(`--profile tiering-operator --seeds 15 ${from} --minutes 1`),
+        sim(`--profile mirror --seeds 10 ${from} --minutes 1`),
+        sim(`--profile balancing --seeds 10 ${from} --minutes 1`),
+        sim(`--profile machines --seeds 4 ${from} --minutes 1`),
+        sim(`--profile migration --seeds 6 ${from} --minutes 1`),
+        sim(`--profile cluster --seeds 100 ${from} --minutes 2`),
+      ],
+    },
+    { name: 'core-conformance', steps: [systemPackages, conformance('core', () => '--tier core')] },
+    endurance(2),
+    {
+      name: 'other-conformance',
+      steps: [conformance('rotation', (elapsed) => `--tier rotation --seconds ${rotationSeconds(elapsed)}`)],
+    },
+  ];
+}
+
+/**
+ * The parts of the full run. Each one runs alone on a clean clone, in about an hour or less on two cores.
+ * @returns {Stage[]}
+ */
+export function fullStages() {
+  const first = commitNumber();
+  const profiles = (seedCounts) =>
+    Object.entries(seedCounts).map(([profile, seeds]) => sim(`--profile ${profile} --seeds ${seeds} --from ${first}`));
+  const { cases } = readDurations();
+  const shards = Math.ceil(Object.values(cases).reduce((sum, seconds) => sum + seconds, 1) / SHARD_SECONDS);
+  return [
+    quick,
+    {
+      name: 'simulation-faults',
+      steps: [sim('--regressions'), sim('--planted'), sim('--crash-points 1'), sim(`--determinism --from ${first}`)],
+    },
+    { name: 'simulation-metadata', steps: profiles({ quorum: 2_000, controller: 1_000, zookeeper: 1_000 }) },
+    {
+      name: 'simulation-operations',
+      steps: profiles({
+        balancing: 500,
+        machines: 200,
+        migration: 500,
+        'bit-rot': 300,
+        fencing: 300,
+        'kafka-client': 300,
+        'schema-registry': 300,
+        'zookeeper-mode': 1_000,
+      }),
+    },
+    { name: 'simulation-tiered-storage', steps: profiles({ 'tiered-storage': 1_000, 'tiering-operator': 1_000 }) },
+    { name: 'simulation-mirror', steps: profiles({ mirror: 1_000 }) },
+    ...Array.from({ length: CLUSTER_PARTS }, (_, part) => ({
+      name: `simulation-cluster-${part + 1}`,
+      steps: [
+        sim(`--profile cluster --seeds ${CLUSTER_SEEDS_PER_PART} --from ${first + part * CLUSTER_SEEDS_PER_PART}`),
+      ],
+    })),
+    // On two cores, a schedule takes twice as long as planned.
+    endurance(30),
+    {
+      name: 'cpu-cost',
+      steps: [systemPackages, { command: `npm run -s bench -- cpu --against ${lastRelease()} --check` }],
+    },
+    { name: 'mutation', steps: [{ command: 'npm run -s mutate' }] },
+    ...Array.from({ length: shards }, (_, index) => ({
+      name: `conformance-${index + 1}`,
+      steps: [fullRunPackages, conformance(index + 1, () => `--shard ${index + 1}/${shards}`)],
+    })),
+  ];
+}

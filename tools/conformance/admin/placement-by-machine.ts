@@ -1,0 +1,139 @@
+import { deepStrictEqual, match } from 'node:assert';
+import { brokerConfigOf } from '../harness/clients/brokers.ts';
+import { metadataOf } from '../harness/clients/kcat.ts';
+import { milena, milenaJson } from '../harness/cluster.ts';
+import { label, OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
+import { stopNode } from '../harness/lost-quorum.ts';
+import { expect, run as runCommand, until } from '../harness/process.ts';
+import { readProperties, writeProperties } from '../harness/properties.ts';
+import { fetchFrom } from '../harness/secured/client-security.ts';
+
+export const title =
+  'no partition gets two replicas on one machine, also while a machine is down, and a balance repairs a manual assignment';
+export const needs = ['kcat'];
+export const clusterKinds = ['quorum', 'secured', 'milena-zookeeper'];
+export const tier = 'rotation';
+export const timeoutMs = 400_000;
+export const covers = [
+  'libs/core/balancer/',
+  'libs/core/controller/src/partitions/needed-for-machines.ts',
+  'libs/core/controller/src/topics/placement-brokers.ts',
+  'libs/core/controller/src/topics/replica-placement.ts',
+  'libs/core/zookeeper/src/bodies/broker-body.ts',
+  'libs/server/gateway-server/src/health/machine-findings.ts',
+  'apps/milena/src/commands/broker/broker-commands.ts',
+];
+
+const BOUND_MS = 120_000;
+/** The machine of each broker, by id. All brokers start on the first one. */
+const MACHINES = { 1: 'm1', 2: 'm1', 3: 'm2', 4: 'm3' };
+
+/** Broker 1 never stops. */
+const addressOf = (cluster) => cluster.listener('broker', 1, 'PLAINTEXT');
+
+function createTopic(cluster, name) {
+  const args = ['topic', 'create', name, '--partitions', '12', '--replication-factor', '3', '-b', addressOf(cluster)];
+  return runCommand(process.execPath, [milena, ...args], { anyExit: true, timeoutMs: BOUND_MS });
+}
+
+async function expectRejected(cluster, name) {
+  match((await createTopic(cluster, name)).stderr, /INVALID_REPLICATION_FACTOR.*must not share a machine/);
+}
+
+async function expectSpread(cluster, name) {
+  const partitions = await until(`topic ${name} in the metadata`, BOUND_MS, async () => {
+    const [topic] = (await metadataOf(addressOf(cluster), name)).topics;
+    return topic?.partitions.length > 0 && topic.partitions;
+  });
+  for (const { partition, replicas } of partitions) {
+    const machines = replicas.map(({ id }) => MACHINES[id]).sort();
+    deepStrictEqual(machines, ['m1', 'm2', 'm3'], `${name}-${partition} is on the machines ${machines}`);
+  }
+}
+
+async function expectCreated(cluster, name) {
+  const { code, stderr } = await createTopic(cluster, name);
+  expect(code === 0, stderr);
+  await expectSpread(cluster, name);
+}
+
+async function start(cluster, id) {
+  cluster.restart('broker', id);
+  await cluster.isReady('broker', id, BOUND_MS);
+}
+
+async function moveToOwnMachine(cluster, id) {
+  await stopNode(cluster, 'broker', id);
+  const config = brokerConfigOf(cluster, id);
+  writeProperties(config, { ...readProperties(config), 'broker.machine.id': MACHINES[id] });
+  await start(cluster, id);
+}
+
+/** Waits until `milena broker list` shows exactly these brokers as live, each with its machine. */
+function untilLive(cluster, ids) {
+  return until(`brokers ${ids} to be listed with their machines`, BOUND_MS, async () => {
+    const brokers = await milenaJson('broker', 'list', '-b', addressOf(cluster));
+    const live = brokers.filter(({ state }) => state === 'live').map(({ id, machine }) => [id, machine]);
+    return `${live}` === `${ids.map((id) => [id, MACHINES[id]])}`;
+  });
+}
+
+/** In ZooKeeper mode, a dead broker is fenced first, and loses its registration when its session expires. */
+function untilUnregistered(cluster, brokerId) {
+  return until(`broker ${brokerId} to lose its registration`, BOUND_MS, async () => {
+    const brokers = await milenaJson('broker', 'list', '-b', addressOf(cluster));
+    return brokers.every(({ id }) => id !== brokerId);
+  });
+}
+
+/** The reassignment waits for broker 4, which is down. Without the adding replica, the ISR would be on one machine. */
+async function expectCancellationRejected(cluster) {
+  const operated = new OperatedCluster(cluster);
+  await operated.createTopic('moving', [[1, 2, 4]], { 'min.insync.replicas': '2' });
+  await operated.milena(['topic', 'reassign', 'moving', '0=3,4']);
+  const args = ['topic', 'reassign', 'moving', '--cancel', '-b', addressOf(cluster)];
+  const { stdout, stderr } = await runCommand(process.execPath, [milena, ...args], {
+    anyExit: true,
+    timeoutMs: BOUND_MS,
+  });
+  match(stdout + stderr, /without brokers 3, the committed records may be on too few machines/);
+  await operated.deleteTopics();
+}
+
+async function repairManualAssignment(cluster) {
+  const operated = new OperatedCluster(cluster);
+  const untilReport = (codes) => operated.untilFindings(`[${codes}]`, (all) => `${all.map(label)}` === codes);
+  await operated.createTopic('manual', [[1, 2, 3]]);
+  await operated.produce('manual', 10);
+  const [finding] = await untilReport('REPLICAS_SHARE_MACHINE');
+  const metrics = await fetchFrom(cluster.monitor('controller', cluster.ids('controller')[0]), '/metrics');
+  match(await metrics.text(), /^milena_controller_shared_machine_partitions(\{.*\})? 1$/m);
+  await operated.follow(finding, /--execute/);
+  await untilReport('');
+  for (const name of ['manual', 'all-up', 'one-down']) await expectSpread(cluster, name);
+  await operated.milena(['broker', 'decommission', '4'], 1);
+  await operated.milena(['topic', 'set-replication-factor', 'manual', '4'], 1);
+}
+
+export async function run(_note, { startCluster }) {
+  const set = ['broker.machine.id=m1', 'replica.placement.shared.machine.enable=false'];
+  const cluster = await startCluster({ controllers: 1, brokers: 4, gateways: 1, set, readyWithinMs: BOUND_MS });
+  try {
+    await expectRejected(cluster, 'too-early');
+    await Promise.all([3, 4].map((id) => moveToOwnMachine(cluster, id)));
+    await untilLive(cluster, [1, 2, 3, 4]);
+    await expectCreated(cluster, 'all-up');
+    await cluster.kill9('broker', 4);
+    await untilLive(cluster, [1, 2, 3]);
+    if (!cluster.hasQuorum) {
+      await untilUnregistered(cluster, 4);
+      return await expectRejected(cluster, 'one-down');
+    }
+    await expectCreated(cluster, 'one-down');
+    await expectCancellationRejected(cluster);
+    await start(cluster, 4);
+    await repairManualAssignment(cluster);
+  } finally {
+    await cluster.stop();
+  }
+}

@@ -1,0 +1,10 @@
+import { adoptAndUndo } from '../harness/adoption/round-trip.ts';
+
+export const title =
+  'Milena adopts three brokers of Apache Kafka 4.4 with KRaft, and Kafka serves every record after an undo';
+export const needs = ['kcat', 'python', 'kafkaTools'];
+export const tier = 'full';
+export const timeoutMs = 600_000;
+export const covers = ['libs/cli/adopt-commands/', 'docs/migrate/from-apache-kafka.md'];
+
+export const run = (note) => adoptAndUndo('kraft', note);

@@ -1,0 +1,11 @@
+import { withConsoleCluster } from '../harness/console/console-cluster.ts';
+import { runScenarios } from '../harness/console/run-scenarios.ts';
+
+export const title =
+  'every page and action of the web console works in Chromium, without an error or a serious axe finding';
+export const needs = ['chromium', 'kcat'];
+export const tier = 'rotation';
+export const timeoutMs = 900_000;
+export const covers = ['apps/console/', 'tools/build/console.ts', 'tools/conformance/harness/console/'];
+
+export const run = (note) => withConsoleCluster({}, (cluster) => runScenarios(cluster, note));

@@ -1,0 +1,63 @@
+import { deepStrictEqual } from 'node:assert';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describeQuorum } from '../harness/clients/controllers.ts';
+import { milena, milenaJson, startCluster } from '../harness/cluster.ts';
+import { expect, run as runCommand, until } from '../harness/process.ts';
+
+export const title = 'the CLI finds its cluster in a profile, and describes and changes the quorum through a broker';
+export const needs = [];
+export const tier = 'rotation';
+export const timeoutMs = 180_000;
+export const covers = ['libs/cli/cli-runtime/src/connection/', 'apps/milena/src/commands/quorum/'];
+
+/** The part of a quorum description that does not change with time. */
+const membership = ({ clusterId, voters }) => ({
+  clusterId,
+  voters: voters.map(({ id, directoryId, endpoint }) => ({ id, directoryId, endpoint })).sort((a, b) => a.id - b.id),
+});
+
+async function checkDefaultProfile(cluster) {
+  const profiles = join(cluster.data, 'milena', 'profiles');
+  mkdirSync(profiles, { recursive: true });
+  const write = (text) => writeFileSync(join(profiles, 'default.properties'), text);
+  const env = { XDG_CONFIG_HOME: cluster.data, MILENA_PROFILE: '' };
+  const cli = (args, input) => runCommand(process.execPath, [milena, ...args], { env, input });
+  write(`bootstrap.servers=${cluster.bootstrap}\n`);
+  await cli(['topic', 'create', 'orders']);
+  await cli(['produce', 'orders'], 'hello\n');
+  expect((await cli(['quorum', 'describe'])).stdout.includes('leader'), 'quorum describe shows no leader');
+  // This cluster has no TLS, so the command would fail if it used the settings of the profile.
+  write('bootstrap.servers=elsewhere.invalid:9092\nsecurity.protocol=SSL\n');
+  const { stdout } = await cli(['consume', 'orders', '--exit', '-b', cluster.bootstrap]);
+  expect(stdout === 'hello\n', `consumed ${stdout}`);
+}
+
+async function checkQuorumThroughBroker(cluster) {
+  const quorum = (...args) => milenaJson('quorum', ...args, '-b', cluster.bootstrap);
+  const direct = await describeQuorum(cluster, cluster.ids('controller'));
+  deepStrictEqual(membership(await quorum('describe')), membership(direct));
+
+  const { id, directoryId } = direct.voters.find(({ role }) => role === 'voter');
+  const remove = ['remove-controller', `--controller-id=${id}`, `--controller-directory-id=${directoryId}`];
+  await quorum(...remove);
+  await until(`${id} to be an observer`, 60_000, async () =>
+    (await quorum('describe')).observers.some((observer) => observer.id === id),
+  );
+  const again = await runCommand(process.execPath, [milena, 'quorum', ...remove, '-b', cluster.bootstrap], {
+    anyExit: true,
+  });
+  expect(again.code === 3, `removing an observer exited with ${again.code}: ${again.stderr}`);
+  await quorum('add-controller', `${id}`, '--endpoint', cluster.listener('controller', id, 'CONTROLLER'));
+  deepStrictEqual(membership(await quorum('describe')), membership(direct));
+}
+
+export async function run() {
+  const cluster = await startCluster({ controllers: 3, brokers: 1 });
+  try {
+    await checkDefaultProfile(cluster);
+    await checkQuorumThroughBroker(cluster);
+  } finally {
+    await cluster.stop();
+  }
+}

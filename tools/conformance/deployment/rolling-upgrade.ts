@@ -1,0 +1,107 @@
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { startArchiveCluster } from '../harness/archive-cluster.ts';
+import { buildArchives, buildArchivesOf, unpackArchives } from '../harness/archives.ts';
+import { readAll } from '../harness/clients/kcat.ts';
+import { verifyLoad, startLoad } from '../harness/clients/load.ts';
+import { expect, run as runCommand, until } from '../harness/process.ts';
+import { registryCalls } from '../harness/schema-registry.ts';
+
+export const title =
+  'no record or schema is lost or fails while each node is upgraded from the archives of the previous commit, and downgraded again';
+export const needs = ['kcat', 'python'];
+export const tier = 'full';
+export const timeoutMs = 1_800_000;
+export const covers = ['proto/', 'tools/release/', 'libs/core/cluster-protocol/'];
+
+/** The case fails if this revision cannot build archives: an upgrade that was not tested must not look like a pass. */
+const PREVIOUS = process.env.MILENA_UPGRADE_FROM ?? 'HEAD~1';
+const topic = 'upgrade';
+const partitions = 6;
+const WITHIN_MS = 120_000;
+
+/** Waits until the next node may stop: all ISRs are complete, all voters have caught up, and records are acknowledged. */
+async function untilRecovered(cluster, load) {
+  for (const id of cluster.ids('broker')) await cluster.inEveryIsr(topic, id, WITHIN_MS);
+  // The monitoring endpoint, unlike the admin API, is the same in both versions.
+  for (const id of cluster.ids('controller')) {
+    await until(`controller ${id} to catch up`, WITHIN_MS, async () => {
+      const url = `http://${cluster.monitor('controller', id)}/readyz?isr=true`;
+      return (await fetch(url).catch(() => undefined))?.status === 200;
+    });
+  }
+  const before = load.rows().length;
+  await until('more acknowledgements', WITHIN_MS, () => load.rows().length > before + 100);
+}
+
+async function createTopic(cluster, release, name) {
+  const settings = ['--partitions', `${partitions}`, '--replication-factor', '3', '--config', 'min.insync.replicas=2'];
+  await runCommand(release.cli.command, ['topic', 'create', name, ...settings, '-b', cluster.bootstrap]);
+}
+
+/** Registers a new schema at each registry, and checks that every registry returns all schemas in `ids`, a map by id. */
+async function registerSchemas(cluster, ids) {
+  const registries = cluster.ids('registry').map((id) => registryCalls(cluster, id));
+  for (const call of registries) {
+    const name = `Schema${ids.size}`;
+    const schema = JSON.stringify({ type: 'record', name, fields: [] });
+    const { status, body } = await call('POST', `/subjects/${name}/versions`, { schema });
+    expect(status === 200 && !ids.has(body.id), `registering ${name} returned ${JSON.stringify(body)}`);
+    ids.set(body.id, name);
+  }
+  for (const call of registries) {
+    for (const [id, name] of ids) {
+      const { body } = await call('GET', `/schemas/ids/${id}`);
+      expect(body.schema?.includes(`"${name}"`), `schema ${id} is not ${name}: ${JSON.stringify(body)}`);
+    }
+  }
+}
+
+export async function run(note) {
+  const directory = mkdtempSync(join(tmpdir(), 'milena-upgrade-'));
+  const at = (name) => join(directory, name);
+  let started;
+  let load;
+  try {
+    note(`previous version: ${PREVIOUS} (${await buildArchivesOf(PREVIOUS, at('previous'))})`);
+    await buildArchives(at('current'));
+    const previous = await unpackArchives(at('previous'), at('previous'));
+    const current = await unpackArchives(at('current'), at('current'));
+    mkdirSync(at('data'));
+    const counts = { controller: 3, broker: 3, gateway: 1, zookeeper: 1, registry: 2 };
+    started = await startArchiveCluster({ release: previous, counts, directory: at('data') });
+    const { cluster, switchTo } = started;
+    await createTopic(cluster, previous, topic);
+    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 200, directory });
+    await untilRecovered(cluster, load);
+    const schemaIds = new Map();
+    await registerSchemas(cluster, schemaIds);
+    const roles = Object.keys(counts);
+    const directions = [
+      { name: 'upgrade', release: current, order: roles },
+      { name: 'downgrade', release: previous, order: roles.toReversed() },
+    ];
+    for (const { name, release, order } of directions) {
+      const startedMs = performance.now();
+      for (const role of order) {
+        for (const id of cluster.ids(role)) {
+          await switchTo(release, role, id);
+          await untilRecovered(cluster, load);
+          await registerSchemas(cluster, schemaIds);
+        }
+        // Metadata that is written by this mix of versions must be readable by all later ones.
+        await createTopic(cluster, release, `${name}-${role}`);
+      }
+      note(`${name} of 10 nodes: ${((performance.now() - startedMs) / 1000).toFixed(0)} s`);
+    }
+    const rows = await load.stop();
+    const failed = rows.filter(({ error }) => error !== undefined);
+    expect(failed.length === 0, `${failed.length} records failed, the first with ${failed[0]?.error}`);
+    note(verifyLoad(rows, await readAll(cluster.bootstrap, topic)));
+  } finally {
+    load?.kill();
+    await started?.cluster.stop();
+    rmSync(directory, { recursive: true, force: true });
+  }
+}

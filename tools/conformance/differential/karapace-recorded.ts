@@ -1,0 +1,26 @@
+import { startCluster } from '../harness/cluster.ts';
+import { compareWithKarapace } from '../harness/differential/karapace/comparison.ts';
+import { expect } from '../harness/process.ts';
+import { registryUrls } from '../harness/schema-registry.ts';
+
+export const title =
+  'the schema registry gives the responses recorded from Karapace, except for the listed differences';
+export const needs = [];
+export const tier = 'rotation';
+export const timeoutMs = 90_000;
+export const covers = [
+  'libs/adapter/schema-formats/',
+  'libs/core/schemas/',
+  'libs/server/schema-registry-server/',
+  'tools/conformance/harness/differential/karapace/',
+];
+
+export async function run(note) {
+  const cluster = await startCluster({ controllers: 1, brokers: 1, registries: 1 });
+  try {
+    const { complaints } = await compareWithKarapace(undefined, registryUrls(cluster)[0], note);
+    expect(complaints.length === 0, complaints.join('\n'));
+  } finally {
+    await cluster.stop();
+  }
+}

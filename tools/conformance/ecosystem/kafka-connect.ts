@@ -1,0 +1,83 @@
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { milenaJson } from '../harness/cluster.ts';
+import { startWorker } from '../harness/clients/connect.ts';
+import { readAll } from '../harness/clients/kcat.ts';
+import { expect, until, withDetails } from '../harness/process.ts';
+
+export const title =
+  'Kafka Connect in distributed mode copies a file through a topic into another while a worker and a broker are killed';
+export const needs = ['kcat', 'connect'];
+export const clusterKinds = ['quorum', 'secured'];
+export const tier = 'full';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/core/groups/src/classic-groups/',
+  'libs/core/transactions/src/',
+  'libs/server/transaction-coordinator/src/',
+];
+
+const topic = 'lines';
+const linesPerRound = 500;
+const copiedWithinMs = 60_000;
+const connector = (kind, more) => ({
+  'connector.class': `org.apache.kafka.connect.file.FileStream${kind}Connector`,
+  'tasks.max': '1',
+  ...more,
+});
+
+const linesOf = (file) => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []);
+
+async function copyLines(cluster, workers, { input, output }) {
+  const written = [];
+  const append = () => {
+    const lines = Array.from({ length: linesPerRound }, (_, index) => `line ${written.length + index}`);
+    written.push(...lines);
+    appendFileSync(input, `${lines.join('\n')}\n`);
+  };
+  const isCopied = () =>
+    until(`${written.length} lines to be copied`, copiedWithinMs, () => {
+      const copied = new Set(linesOf(output));
+      return written.every((line) => copied.has(line));
+    });
+  append();
+  await isCopied();
+  const [victim] = cluster.ids('broker');
+  await cluster.kill9('broker', victim);
+  append();
+  await isCopied();
+  cluster.restart('broker', victim);
+  await workers[0].kill();
+  append();
+  await isCopied();
+  return written;
+}
+
+export async function run(note, { startCluster }) {
+  const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000'] });
+  const { bootstrap, data } = cluster;
+  const workers = [];
+  const [input, output] = ['input.txt', 'output.txt'].map((name) => join(data, name));
+  try {
+    for (const name of ['first', 'second']) workers.push(await startWorker({ bootstrap, directory: data, name }));
+    await Promise.all(workers.map((worker) => worker.isReady()));
+    writeFileSync(input, '');
+    const shape = ['--partitions', '1', '--replication-factor', '3'];
+    await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
+    const [, worker] = workers;
+    await worker.request('/connectors/source/config', 'PUT', connector('Source', { file: input, topic }));
+    await worker.isRunning('source');
+    await worker.request('/connectors/sink/config', 'PUT', connector('Sink', { file: output, topics: topic }));
+    await worker.isRunning('sink');
+    const written = await copyLines(cluster, workers, { input, output });
+    const found = (await readAll(bootstrap, topic)).map(([, , value]) => value);
+    expect(`${found.sort()}` === `${[...written].sort()}`, `${found.length} records for ${written.length} lines`);
+    for (const name of ['source', 'sink']) await worker.request(`/connectors/${name}`, 'DELETE');
+    note(`${written.length} lines stand once in the topic, and all in the other file`);
+  } catch (error) {
+    throw withDetails(error, workers.map((worker) => worker.output()).join('\n'));
+  } finally {
+    for (const worker of workers) await worker.kill();
+    await cluster.stop();
+  }
+}

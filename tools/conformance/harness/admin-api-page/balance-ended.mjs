@@ -1,9 +1,0 @@
-import { until } from '../process.mjs';
-
-/** Waits until no balance is running, so that the next command of the page can start one. */
-export function balanceEnded({ call }) {
-  return until('the balance to end', 90_000, async () => {
-    const { balance } = await call('BalanceService/GetBalance');
-    return !balance || ['STATE_COMPLETED', 'STATE_CANCELLED'].includes(balance.state);
-  });
-}

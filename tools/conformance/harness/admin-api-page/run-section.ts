@@ -1,0 +1,69 @@
+// Runs the commands of one section of the admin API page in bash, as a reader would paste them.
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { adminCallers } from '../clients/admin-callers.ts';
+import { grpcurl } from '../prerequisites.ts';
+import { expect, run } from '../process.ts';
+
+/** Without this, curl exits with 0 on an HTTP error, and a pipeline hides a failed grpcurl. */
+const prelude = 'set -eo pipefail; curl() { command curl --silent --show-error --fail-with-body "$@"; }';
+
+/**
+ * @typedef {object} Page What the hooks of a section get.
+ * @property {import('../cluster.ts').Cluster} cluster
+ * @property {(method: string, request?: object) => Promise<any>} call Calls `Service/Method` with JSON over HTTP.
+ * @property {(example: string, actual: string) => void} substitute Replaces a text in the section's later commands.
+ * @property {(cleanUp: () => unknown) => void} defer Runs `cleanUp` at the end of the section, also after a failure.
+ */
+
+/** Returns `Page.call` for the cluster's gateway. */
+export function gatewayCaller(cluster) {
+  const call = adminCallers['JSON over HTTP']({ http: cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP') });
+  return (method, request = {}) => call(method, request);
+}
+
+/**
+ * Runs a section's commands in order, and throws if one fails. The section `TopicService` takes its hooks from
+ * `sections/topic-service.ts` if that file exists: `setUp(page)`, `tearDown(page)`, and by method name `before(page)`
+ * and `after(page, stdout)`. Its `rejections` map a method that the example cluster must reject to a part of the error.
+ */
+export async function runSection(cluster, { title, commands }) {
+  const file = join(import.meta.dirname, 'sections', `${title.replace(/\B[A-Z]/g, '-$&').toLowerCase()}.ts`);
+  const { setUp, tearDown, before = {}, after = {}, rejections = {} } = existsSync(file) ? await import(file) : {};
+  const [gateway] = cluster.ids('gateway');
+  const substitutions = new Map([
+    ['localhost:9644', cluster.listener('gateway', gateway, 'GRPC')],
+    ['localhost:8080', cluster.listener('gateway', gateway, 'HTTP')],
+    ['localhost:9645', cluster.listener('registry', cluster.ids('registry')[0], 'GRPC')],
+  ]);
+  const cleanUps = [];
+  /** @type {Page} */
+  const page = {
+    cluster,
+    call: gatewayCaller(cluster),
+    substitute: (example, actual) => void substitutions.set(example, actual),
+    defer: (cleanUp) => void cleanUps.unshift(cleanUp),
+  };
+  try {
+    await setUp?.(page);
+    for (const { text, method } of commands) {
+      const name = method?.split('/')[1];
+      await before[name]?.(page);
+      const command = [...substitutions].reduce((line, [from, to]) => line.replaceAll(from, to), text);
+      const stdout = await runCommand(command, rejections[name]);
+      await after[name]?.(page, stdout);
+    }
+    await tearDown?.(page);
+  } finally {
+    for (const cleanUp of cleanUps) await cleanUp();
+  }
+}
+
+async function runCommand(command, rejection) {
+  const env = { PATH: `${dirname(grpcurl())}:${process.env.PATH}` };
+  const { code, stdout, stderr } = await run('bash', ['-c', `${prelude}\n${command}`], { env, anyExit: true });
+  const isEndlessStream = command.includes('-max-time') && stderr.includes('DeadlineExceeded') && stdout.trim() !== '';
+  const isExpected = rejection === undefined ? code === 0 || isEndlessStream : code !== 0 && stderr.includes(rejection);
+  expect(isExpected, `exit code ${code} from\n${command}\n${stdout}${stderr}`);
+  return stdout;
+}

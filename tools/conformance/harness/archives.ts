@@ -1,0 +1,56 @@
+// Builds and unpacks release archives, of this checkout or of another revision.
+import { mkdirSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from './cluster.ts';
+import { expect, run } from './process.ts';
+import { BUILD_WITHIN_MS, resolveRevision, withExportOf } from './revisions.ts';
+
+const RELEASE = 'tools/release/release.ts';
+
+/**
+ * Builds the archives of this checkout in the directory `out`.
+ * @param {string} out
+ * @param {{ level?: number, services?: string[] }} [options] The gzip level (default: none, the fastest), and the
+ *   services (default: all).
+ */
+export async function buildArchives(out, { level = 0, services = [] } = {}) {
+  const args = [RELEASE, '--out', out, '--level', `${level}`, ...services];
+  await run(process.execPath, args, { cwd: root, timeoutMs: BUILD_WITHIN_MS });
+}
+
+/**
+ * Builds the archives of a git revision in `out`, with that revision's own tools, and returns its commit hash. Throws
+ * if the revision is unknown or cannot build archives.
+ */
+export async function buildArchivesOf(revision, out) {
+  const commit = await resolveRevision(revision);
+  const hasTool =
+    (await run('git', ['cat-file', '-e', `${commit}:${RELEASE}`], { cwd: root, anyExit: true })).code === 0;
+  expect(hasTool, `${revision} (${commit}) cannot build release archives, because it has no ${RELEASE}`);
+  await withExportOf(commit, async (tree) => {
+    const args = ['tools/runtime/exec.mjs', RELEASE, '--out', out, '--level', '0'];
+    await run(process.execPath, args, { cwd: tree, timeoutMs: BUILD_WITHIN_MS }).catch((error) => {
+      throw new Error(`${revision} (${commit}) failed to build its release archives: ${error.message}`);
+    });
+  });
+  return commit;
+}
+
+/**
+ * Unpacks each archive of `directory` into an empty directory of its own below `into`.
+ * @returns {Promise<Record<string, { home: string, command: string, archiveBytes: number }>>} By service: the unpacked
+ *   directory, the path of the launcher, and the size of the archive.
+ */
+export async function unpackArchives(directory, into) {
+  const unpacked = [];
+  for (const file of readdirSync(directory)) {
+    const [, name, service] = /^(milena-([a-z-]+)-\d.*)\.tar\.gz$/.exec(file) ?? [];
+    if (name === undefined) continue;
+    mkdirSync(join(into, service), { recursive: true });
+    await run('tar', ['-xzf', join(directory, file), '-C', join(into, service)], { timeoutMs: BUILD_WITHIN_MS });
+    const home = join(into, service, name);
+    const command = join(home, 'bin', service === 'cli' ? 'milena' : `milena-${service}`);
+    unpacked.push([service, { home, command, archiveBytes: statSync(join(directory, file)).size }]);
+  }
+  return Object.fromEntries(unpacked);
+}

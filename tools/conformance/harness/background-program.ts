@@ -1,0 +1,39 @@
+// Runs a third-party server or application beside a case.
+import { spawn } from 'node:child_process';
+import { expect, until } from './process.ts';
+
+/** Characters of its output that are retained for a failure report. */
+const OUTPUT_CHARS = 6_000;
+
+/** JVM options that limit the log of a program with slf4j-simple to warnings and errors. */
+export const JAVA_WARNINGS_ONLY = '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn';
+
+/**
+ * Starts a program. `name` is for messages.
+ * @param {string} name
+ * @param {string[]} argv
+ * @param {NodeJS.ProcessEnv} [env] Added to the environment of this process.
+ */
+export function startProgram(name, [command, ...args], env = {}) {
+  const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, ...env } });
+  let output = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (chunk) => (output = `${output}${chunk}`.slice(-OUTPUT_CHARS)));
+  const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
+  return {
+    pid: /** @type {number} */ (child.pid),
+    /** The end of what the program has printed. */
+    output: () => `--- ${name}\n${output}`,
+    /** Like `until`, but fails at once if the program has ended. */
+    until: (what, timeoutMs, condition) =>
+      until(what, timeoutMs, () => {
+        expect(!hasEnded(), `${name} has ended with ${child.exitCode ?? child.signalCode}`);
+        return condition();
+      }),
+    /** @param {NodeJS.Signals} [signal] */
+    async kill(signal = 'SIGKILL') {
+      child.kill(signal);
+      await until(`${name} to end`, 60_000, hasEnded);
+    },
+  };
+}

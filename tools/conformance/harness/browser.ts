@@ -1,0 +1,23 @@
+// The system's Chromium, headless, driven by Playwright.
+import { run } from './process.ts';
+
+/** The path of Chromium. The variable CHROMIUM names another executable. */
+export const chromiumPath = async () =>
+  process.env.CHROMIUM ?? (await run('sh', ['-c', 'command -v chromium || ! echo not installed >&2'])).stdout.trim();
+
+/**
+ * Starts a browser, and closes it when `work` has ended.
+ * @template T
+ * @param {(browser: import('playwright-core').Browser) => Promise<T>} work
+ */
+export async function withBrowser(work) {
+  // Playwright takes a second to load, and the runner imports every case.
+  const { chromium } = await import('playwright-core');
+  const args = ['--disable-gpu', '--disable-lcd-text'];
+  const browser = await chromium.launch({ executablePath: await chromiumPath(), args });
+  try {
+    return await work(browser);
+  } finally {
+    await browser.close();
+  }
+}

@@ -1,0 +1,90 @@
+// Loaded by NODE_OPTIONS into every Node process of a conformance run. Sets canary values for the secrets that a Milena
+// process has not configured, and searches everything that the process writes for them, before TLS encryption.
+const fs = require('node:fs');
+const { join } = require('node:path');
+const { canaryKeys, MARK } = require('./canary-keys.cts');
+
+const directory = process.env.CONFORMANCE_CANARIES ?? '';
+const mark = Buffer.from(MARK);
+
+function search(way, written) {
+  const bytes = ArrayBuffer.isView(written)
+    ? Buffer.from(written.buffer, written.byteOffset, written.byteLength)
+    : Buffer.from(String(written));
+  const at = bytes.indexOf(mark);
+  if (at < 0) return;
+  const around = bytes.toString('latin1', Math.max(0, at - 100), at + 60);
+  // zookeeper.digest.credentials is meant to be sent to ZooKeeper.
+  if (way === 'sockets' && /digest.{4}broker:/s.test(around)) return;
+  const leak = { way, program: process.argv.slice(1).join(' '), around: around.replaceAll(MARK, '<canary>') };
+  fs.appendFileSync(join(directory, 'found'), `${JSON.stringify(leak)}\n`);
+}
+
+/** Wraps `owner[name]` and searches the data that `pieces` extracts from the arguments of each call. */
+function watch(owner, name, wayOf, pieces) {
+  const original = owner[name];
+  owner[name] = function (...args) {
+    for (const piece of pieces(...args)) search(wayOf(this, ...args), piece);
+    return original.apply(this, args);
+  };
+}
+
+function watchStream(prototype, wayOf) {
+  watch(prototype, '_write', wayOf, (chunk) => [chunk]);
+  if (prototype._writev) watch(prototype, '_writev', wayOf, (chunks) => chunks.map(({ chunk }) => chunk));
+}
+
+function watchEverything() {
+  const wayOfFile = (_, file) => (file === 1 || file === 2 ? 'standard streams' : 'files');
+  for (const name of ['write', 'writeSync', 'writeFile', 'writeFileSync'])
+    watch(fs, name, wayOfFile, (_, data) => [data]);
+  watchStream(require('node:net').Socket.prototype, ({ fd }) =>
+    fd === 1 || fd === 2 ? 'standard streams' : 'sockets',
+  );
+  // HTTP/2 writes to its socket without JavaScript, and its classes are not exported.
+  for (const side of ['client', 'server'])
+    require('node:diagnostics_channel').subscribe(`http2.${side}.stream.created`, (message) => {
+      const { stream, headers } = /** @type {{ stream: import('node:http2').Http2Stream, headers: object }} */ (
+        message
+      );
+      const wayOf = () => 'HTTP/2';
+      const asText = (fields) => [JSON.stringify(fields)];
+      if (side === 'client') search('HTTP/2', JSON.stringify(headers));
+      watchStream(stream, wayOf);
+      for (const name of ['respond', 'sendTrailers']) if (name in stream) watch(stream, name, wayOf, asText);
+    });
+}
+
+/** `milena dev` ignores the `KAFKA_*` variables of secrets, and writes the values of `--set` to its config files. */
+function plantThroughConfigProvider() {
+  const settings = [
+    'config.providers=canary',
+    'config.providers.canary.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+  ];
+  for (const [index, [key, secret]] of [...canaryKeys].entries()) {
+    process.env[`CANARY_${index}`] = secret;
+    settings.push(`${key}=\${canary:CANARY_${index}}`);
+  }
+  process.argv.push(...settings.flatMap((setting) => ['--set', setting]));
+}
+
+function plant() {
+  const file = process.argv.find((_, at) => process.argv[at - 1] === '--config');
+  const configured = [
+    ...process.argv,
+    file !== undefined && fs.existsSync(file) && fs.readFileSync(file, 'utf8'),
+  ].join();
+  // Keystores in use need their real passwords. Case `security/authentication` plants canaries there.
+  if (/ssl\.|sasl\.|digest|--secure/.test(configured)) return;
+  // One broker does not authenticate to ZooKeeper, as in most deployments.
+  if (/^(broker|node)\.id=1$/m.test(configured)) canaryKeys.delete('zookeeper.digest.credentials');
+  // With several nodes of a kind, each is a process that loads this file.
+  const isOneProcess = !/--(controllers|brokers|gateways|shims|registries)[,=][2-9]|config\.providers/.test(configured);
+  if (process.argv[2] === 'dev' && isOneProcess) return plantThroughConfigProvider();
+  for (const [key, secret] of canaryKeys) process.env[`KAFKA_${key.toUpperCase().replaceAll('.', '_')}`] ??= secret;
+}
+
+if (directory !== '' && /dist[\\/]apps[\\/]|leak\.cts$/.test(process.argv[1] ?? '')) {
+  plant();
+  watchEverything();
+}

@@ -1,0 +1,133 @@
+// Wrapper for @platformatic/kafka. It consumes only in groups, so every read uses a new group.
+import { randomUUID } from 'node:crypto';
+import {
+  Admin,
+  ConfigResourceTypes,
+  Consumer,
+  FetchIsolationLevels,
+  IncrementalAlterConfigOperationTypes,
+  ProduceAcks,
+  Producer,
+  stringDeserializers,
+  stringSerializers,
+} from '@platformatic/kafka';
+import { serve, startReading } from '../serve.ts';
+import { platformaticSecurity } from '../../secured/client-security.ts';
+
+const address = {
+  ...platformaticSecurity(),
+  clientId: 'platformatic',
+  bootstrapBrokers: process.argv[2].split(','),
+  retries: 60,
+  retryDelay: 200,
+  timeout: 10_000,
+};
+const admin = new Admin(address);
+const producers = new Map();
+
+function producer(options) {
+  const key = JSON.stringify(options);
+  if (!producers.has(key)) producers.set(key, new Producer({ ...address, serializers: stringSerializers, ...options }));
+  return producers.get(key);
+}
+
+const consumer = (options) =>
+  new Consumer({ ...address, deserializers: stringDeserializers, maxWaitTime: 100, ...options });
+const messagesOf = (topic, values) => values.map((value) => ({ topic, value }));
+
+async function read({ topic, committed = false, timestamp }) {
+  const { READ_COMMITTED, READ_UNCOMMITTED } = FetchIsolationLevels;
+  const reader = consumer({ groupId: randomUUID(), isolationLevel: committed ? READ_COMMITTED : READ_UNCOMMITTED });
+  const offsetsAt = async (time) => (await reader.listOffsets({ topics: [topic], timestamp: BigInt(time) })).get(topic);
+  const starts = await offsetsAt(timestamp ?? -2);
+  const ends = await offsetsAt(-1);
+  if (starts === undefined || ends === undefined) throw new Error(`no offsets for topic ${topic}`);
+  const reading = startReading(new Map(ends.map((end, partition) => [partition, Number(end)])));
+  const offsets = starts.map((offset, partition) => ({ topic, partition, offset }));
+  const stream = await reader.consume({ topics: [topic], mode: 'manual', offsets });
+  stream.on('data', (message) => reading.add(message));
+  const values = await reading.all();
+  await reader.close(true);
+  return values;
+}
+
+const members = new Map();
+
+async function join({ member, group, topic, protocol }) {
+  const timing = protocol === 'classic' ? { heartbeatInterval: 500 } : {};
+  const reader = consumer({ groupId: group, groupProtocol: protocol, autocommit: false, ...timing });
+  const state = { reader, values: /** @type {unknown[]} */ ([]) };
+  members.set(member, state);
+  const stream = await reader.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' });
+  state.reading = (async () => {
+    for await (const message of stream) {
+      await message.commit();
+      state.values.push(message.value);
+    }
+  })();
+}
+
+/**
+ * The client commits transactional offsets by consumed message, so this builds a stand-in for the one before `offset`.
+ */
+async function messageBefore(offset, { group, topic }) {
+  const reader = consumer({ groupId: group });
+  const coordinatorId = await reader.findGroupCoordinator();
+  const metadata = { consumer: { groupId: group, generationId: -1, memberId: '', coordinatorId } };
+  return { reader, message: { topic, partition: 0, offset: BigInt(offset) - 1n, metadata } };
+}
+
+async function transact({ id, topic, values, commit, group, offset }) {
+  const transaction = await producer({ transactionalId: id, idempotent: true }).beginTransaction();
+  await transaction.send({ messages: messagesOf(topic, values) });
+  const { reader, message } = await messageBefore(offset, { group, topic });
+  await transaction.addConsumer(reader);
+  await transaction.addOffset(message);
+  await (commit ? transaction.commit() : transaction.abort());
+  await reader.close(true);
+}
+
+const topicResource = (topic) => ({ resourceType: ConfigResourceTypes.TOPIC, resourceName: topic });
+
+await serve({
+  createTopic: ({ topic, partitions, replicas }) => admin.createTopics({ topics: [topic], partitions, replicas }),
+  topics: () => admin.listTopics(),
+  // `acks` takes effect only in `send`. As a producer option it is ignored, and only the leader acknowledges.
+  write: ({ topic, values, codec: compression = 'none', idempotent = false }) =>
+    producer({ idempotent, compression }).send({ acks: ProduceAcks.ALL, messages: messagesOf(topic, values) }),
+  read,
+  readSince: read,
+  join,
+  async member({ member }) {
+    const { reader, values } = members.get(member);
+    return { partitions: reader.assignments?.[0]?.partitions.length ?? 0, values };
+  },
+  async leave({ member }) {
+    const { reader, reading } = members.get(member);
+    await reader.close(true);
+    await reading;
+  },
+  transact,
+  async committed({ group, topic }) {
+    const [{ topics }] = await admin.listConsumerGroupOffsets({ groups: [group] });
+    const partitions = topics.find(({ name }) => name === topic)?.partitions ?? [];
+    return Number(partitions.find(({ partitionIndex }) => partitionIndex === 0)?.committedOffset ?? -1);
+  },
+  async config({ topic, key }) {
+    const [{ configs }] = await admin.describeConfigs({ resources: [topicResource(topic)] });
+    return configs.find(({ name }) => name === key)?.value;
+  },
+  setConfig: ({ topic, key, value }) =>
+    admin.incrementalAlterConfigs({
+      resources: [
+        {
+          ...topicResource(topic),
+          configs: [{ name: key, value, configOperation: IncrementalAlterConfigOperationTypes.SET }],
+        },
+      ],
+    }),
+  groups: async () => [...(await admin.listGroups()).keys()],
+  deleteRecords: ({ topic, before }) =>
+    admin.deleteRecords({ topics: [{ name: topic, partitions: [{ partition: 0, offset: BigInt(before) }] }] }),
+  deleteTopic: ({ topic }) => admin.deleteTopics({ topics: [topic] }),
+});

@@ -1,0 +1,161 @@
+// Runs one consumer group member in its own process, with any client, and records its assignment and its records.
+import { spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { kafkaClassPath, python } from '../prerequisites.ts';
+import { expect, until, withDetails } from '../process.ts';
+import { javaToolSecurity, librdkafkaSecurity } from '../secured/client-security.ts';
+
+const script = (name) => (bootstrap, topic, group) => [
+  process.execPath,
+  [join(import.meta.dirname, name), bootstrap, topic, group],
+];
+
+/** kcat's balanced consumer: partition, offset and value on stdout, assignments on stderr. */
+function kcat(bootstrap, topic, group) {
+  const settings = [
+    'auto.offset.reset=earliest',
+    'session.timeout.ms=10000',
+    'heartbeat.interval.ms=500',
+    'auto.commit.interval.ms=300',
+    'check.crcs=true',
+  ];
+  const args = ['-b', bootstrap, '-G', group, '-u', '-f', '%p %o %s\n', ...settings.flatMap((each) => ['-X', each])];
+  return ['kcat', [...args, topic]];
+}
+
+function rowOfKcat(line) {
+  const [partition, offset] = line.split(' ', 2);
+  const value = line.slice(partition.length + offset.length + 2);
+  return { partition: Number(partition), offset: Number(offset), value };
+}
+
+/** Command and arguments of a member, by client. */
+export const memberClients = {
+  kafkajs: script('kafkajs-member.ts'),
+  platformatic: script('platformatic-member.ts'),
+  kcat,
+};
+
+/** librdkafka, by default as a KIP-848 member; kcat's version is too old for that. */
+function librdkafka(bootstrap, topic, group, set) {
+  const settings = JSON.stringify({ ...librdkafkaSecurity(), ...set });
+  return [python(), [join(import.meta.dirname, 'consumer.py'), bootstrap, topic, group, settings]];
+}
+
+/** Java's console consumer as a member of the KIP-848 protocol. It does not report its assignment. */
+function java(bootstrap, topic, group) {
+  const printed = ['print.partition=true', 'print.offset=true'].flatMap((each) => ['--formatter-property', each]);
+  const consumed = ['group.protocol=consumer', 'auto.commit.interval.ms=300'];
+  const properties = consumed.flatMap((each) => ['--consumer-property', each]);
+  const jvm = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath()];
+  const args = [
+    '--bootstrap-server',
+    bootstrap,
+    ...javaToolSecurity(),
+    '--topic',
+    topic,
+    '--group',
+    group,
+    '--from-beginning',
+  ];
+  return ['java', [...jvm, 'org.apache.kafka.tools.consumer.ConsoleConsumer', ...args, ...printed, ...properties]];
+}
+
+/** Parses a record line of the console consumer, which also prints advice about its options. */
+function rowOfJava(line) {
+  const row = /^Partition:(\d+)\tOffset:(\d+)\t(.*)$/.exec(line);
+  return row === null ? undefined : { partition: Number(row[1]), offset: Number(row[2]), value: row[3] };
+}
+
+/** Members of the KIP-848 protocol, by client. */
+const consumerClients = { librdkafka, java };
+const rowsOf = { kcat: rowOfKcat, java: rowOfJava };
+
+/** kcat exits when it briefly has no broker connection at all, and must then be restarted. */
+const gaveUp = /brokers are down: terminating/;
+
+/**
+ * Starts a member. `records` collects the records it receives, and `assigned` is its latest assignment. `set` adds
+ * settings to the client `librdkafka`.
+ */
+export function startMember(client, { bootstrap, topic, group, set = {} }) {
+  const [command, args] = { ...memberClients, ...consumerClients }[client](bootstrap, topic, group, set);
+  const member = {
+    client,
+    assigned: /** @type {number[]} */ ([]),
+    records: /** @type {{ partition: number, offset: number, value: string }[]} */ ([]),
+    hasLeft: false,
+    isGone: false,
+    stop,
+    kill,
+  };
+  let output = '';
+  let isWanted = true;
+  let child;
+
+  function start() {
+    output = '';
+    child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+    const { stdout } = child;
+    // A killed member can leave an incomplete line, which readline reports when the stream ends.
+    createInterface({ input: stdout }).on('line', (line) => stdout.readableEnded || onLine(line));
+    createInterface({ input: child.stderr }).on('line', onErrorLine);
+    child.once('close', (code, signal) => {
+      if (isWanted && code === 1 && gaveUp.test(output)) return start();
+      member.ended = `ended with ${code ?? signal}:\n${output}`;
+    });
+  }
+
+  function onLine(line) {
+    const row = (rowsOf[client] ?? JSON.parse)(line);
+    if (row === undefined) output += `${line}\n`;
+    else if (row.assigned === undefined) member.records.push(row);
+    else member.assigned = row.assigned;
+  }
+
+  function onErrorLine(line) {
+    output = `${output}${line}\n`.slice(-3_000);
+    const rebalanced = /rebalanced \(memberid [^)]*\): (assigned|revoked): (.*)$/.exec(line);
+    if (rebalanced === null) return;
+    const partitions = [...rebalanced[2].matchAll(/\[(\d+)\]/g)].map(([, partition]) => Number(partition));
+    member.assigned = rebalanced[1] === 'assigned' ? partitions : [];
+  }
+
+  /** Sends SIGTERM, so that the member leaves the group, and waits for its exit. */
+  async function stop() {
+    isWanted = false;
+    child.kill('SIGTERM');
+    await until(`a member by ${client} to leave`, 30_000, () => child.exitCode !== null || child.signalCode !== null);
+    // On SIGTERM the Java consumer leaves the group and exits with 143.
+    expect(
+      [0, 143].includes(child.exitCode),
+      `a member by ${client} ended with ${child.exitCode ?? child.signalCode}:\n${output}`,
+    );
+    member.assigned = [];
+    member.hasLeft = true;
+    member.isGone = true;
+  }
+
+  function kill() {
+    isWanted = false;
+    member.isGone = true;
+    child.kill('SIGKILL');
+  }
+
+  start();
+  Object.defineProperty(member, 'output', { get: () => output });
+  return member;
+}
+
+/** Waits until all partitions are assigned and every member has at least one. */
+export async function shared(members, partitions, timeoutMs) {
+  const describe = () => members.map(({ assigned, ended }) => ended ?? `[${assigned}]`).join(' and ');
+  await until(`${members[0].client}: ${members.length} members to share ${partitions} partitions`, timeoutMs, () => {
+    const all = members.flatMap(({ assigned }) => assigned);
+    const areAllAssigned = members.every(({ assigned }) => assigned.length > 0);
+    return areAllAssigned && all.length === partitions && new Set(all).size === partitions;
+  }).catch((error) => {
+    throw withDetails(error, `they have ${describe()}\n${members.map(({ output }) => output).join('\n---\n')}`);
+  });
+}

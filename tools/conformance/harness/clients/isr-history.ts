@@ -1,0 +1,28 @@
+// Every ISR that a partition has ever had, from the metadata log. Unlike polling, the log misses no short dip.
+import { milena } from '../cluster.ts';
+import { expect, run } from '../process.ts';
+
+/**
+ * Reads the metadata log in `logDirectory`, which must still begin at the creation of the cluster.
+ * @returns {Promise<{ offset: number, partition: string, isr: number[] }[]>} In log order; `partition` is `TOPIC-INDEX`.
+ */
+export async function isrHistory(logDirectory) {
+  const { stdout } = await run(process.execPath, [milena, 'metadata', 'dump', logDirectory, '-o', 'ndjson']);
+  const records = stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  const topics = new Map(
+    records.filter(({ type }) => type === 'TopicRecord').map(({ topicId, name }) => [topicId, name]),
+  );
+  const changes = records.filter(({ type, isr }) => type.startsWith('Partition') && isr !== undefined);
+  expect(
+    changes.every(({ snapshot }) => snapshot === undefined),
+    `a snapshot has replaced a part of the history in ${logDirectory}`,
+  );
+  return changes.map(({ offset, topicId, partitionId, isr }) => ({
+    offset,
+    partition: `${topics.get(topicId)}-${partitionId}`,
+    isr,
+  }));
+}

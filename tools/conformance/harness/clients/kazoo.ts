@@ -1,0 +1,60 @@
+// Runs a kazoo session in its own process and records responses, watch events and connection states.
+import { spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { python } from '../prerequisites.ts';
+import { until } from '../process.ts';
+
+const responseTimeoutMs = 20_000;
+
+/** Connects to `hosts` (tried in order) with a session timeout; resolves when connected. */
+export async function startKazoo(hosts, { timeoutMs = 6_000 } = {}) {
+  const script = join(import.meta.dirname, 'kazoo_session.py');
+  const child = spawn(python(), [script, hosts, `${timeoutMs / 1000}`], { stdio: ['pipe', 'pipe', 'pipe'] });
+  const session = {
+    events: /** @type {{ event: string, path: string, at: number }[]} */ ([]),
+    connections: /** @type {string[]} */ ([]),
+    followed: /** @type {{ followed: unknown, at: number }[]} */ ([]),
+    request,
+    result,
+    kill: () => child.kill('SIGKILL'),
+  };
+  const waiting = new Map();
+  let output = '';
+  let next = 0;
+
+  child.stdin.on('error', () => {}); // the process exited, so requests will time out
+  child.stderr.on('data', (chunk) => (output = (output + chunk).slice(-3_000)));
+  createInterface({ input: child.stdout }).on('line', (text) => {
+    const line = JSON.parse(text);
+    if (line.id !== undefined) waiting.get(line.id)?.(line);
+    else if (line.event !== undefined) session.events.push({ ...line, at: performance.now() });
+    else if (line.followed !== undefined) session.followed.push({ ...line, at: performance.now() });
+    else session.connections.push(line.connection);
+  });
+
+  /** Sends a request and returns the response: `{result, stat}` or `{error, message}`. */
+  function request(op, path, { watch = false } = {}) {
+    const id = (next += 1);
+    child.stdin.write(`${JSON.stringify({ id, op, path, watch })}\n`);
+    return new Promise((resolve, reject) => {
+      const late = () =>
+        reject(new Error(`kazoo did not respond to ${op} ${path ?? ''} in ${responseTimeoutMs} ms\n${output}`));
+      const timer = setTimeout(late, responseTimeoutMs);
+      waiting.set(id, (line) => (clearTimeout(timer), waiting.delete(id), resolve(line)));
+    });
+  }
+
+  /** Sends a request and returns its result, or throws its error. */
+  async function result(op, path, options) {
+    const response = await request(op, path, options);
+    if (response.error !== undefined) throw new Error(`kazoo ${op} ${path}: ${response.error} ${response.message}`);
+    return response.result;
+  }
+
+  await until('kazoo to connect', 20_000, () => {
+    if (child.exitCode !== null) throw new Error(`kazoo ended: ${output}`);
+    return session.connections.includes('CONNECTED');
+  });
+  return session;
+}

@@ -1,0 +1,107 @@
+// Metadata, produce and consume through unmodified kcat (librdkafka).
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { run } from '../process.ts';
+
+/** Cluster metadata as kcat prints it; `topics[].partitions[].{partition,leader,replicas[].id,isrs[].id}`. */
+export async function metadataOf(bootstrap, topic) {
+  const args = ['-b', bootstrap, '-L', '-J', '-m', '5', ...(topic === undefined ? [] : ['-t', topic])];
+  const { stdout } = await run('kcat', args, { timeoutMs: 10_000 });
+  return JSON.parse(stdout);
+}
+
+/**
+ * Produces lines written by `write(stdin)`, acks=all and idempotent; resolves when every one was acknowledged. Keyed ones are
+ * `key:value`, and go where Java's clients would put them.
+ */
+export async function produceLines(
+  bootstrap,
+  topic,
+  write,
+  { codec = 'none', batchRecords = 10_000, timeoutMs = 300_000, isKeyed = false } = {},
+) {
+  const args = ['-b', bootstrap, '-P', '-t', topic, '-z', codec, '-X', 'enable.idempotence=true', '-X', 'acks=all'];
+  await run(
+    'kcat',
+    [
+      ...args,
+      '-X',
+      `batch.num.messages=${batchRecords}`,
+      '-X',
+      'linger.ms=20',
+      '-X',
+      'queue.buffering.max.messages=200000',
+      ...(isKeyed ? ['-K', ':', '-X', 'partitioner=murmur2_random'] : []),
+    ],
+    {
+      input: write,
+      timeoutMs,
+    },
+  );
+}
+
+/** Everything a topic holds, as rows [partition, offset, value], read to the end of every partition. */
+export async function readAll(
+  bootstrap,
+  topic,
+  /** @type {{ timeoutMs?: number, configFile?: string, launcher?: string[] }} */ {
+    timeoutMs = 300_000,
+    configFile,
+    launcher = [],
+  } = {},
+) {
+  const args = [
+    ...(configFile === undefined ? [] : ['-F', configFile]),
+    '-b',
+    bootstrap,
+    '-C',
+    '-t',
+    topic,
+    '-o',
+    'beginning',
+    '-e',
+    '-q',
+    '-f',
+    '%p %o %s\n',
+    '-X',
+    'check.crcs=true',
+  ];
+  const [command, ...leading] = [...launcher, 'kcat'];
+  const { stdout } = await run(command, [...leading, ...args], { timeoutMs });
+  return stdout
+    .split('\n')
+    .filter((line) => line !== '')
+    .map((line) => {
+      const [partition, offset] = line.split(' ', 2);
+      return [Number(partition), Number(offset), line.slice(partition.length + offset.length + 2)];
+    });
+}
+
+/**
+ * Everything a keyed topic of one partition holds, as rows [offset, key, value] with null for deletions. Read line by line: a
+ * large table is longer than a string may be.
+ */
+export async function readTable(bootstrap, topic, { timeoutMs = 300_000 } = {}) {
+  const args = ['-b', bootstrap, '-C', '-t', topic, '-o', 'beginning', '-e', '-q', '-X', 'check.crcs=true'];
+  const child = spawn('kcat', [...args, '-f', '%o %k %S %s\n'], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    timeout: timeoutMs,
+  });
+  const ended = once(child, 'close');
+  const rows = [];
+  for await (const line of createInterface({ input: child.stdout })) {
+    const [offset, key, bytes, value] = line.split(' ');
+    rows.push([Number(offset), key, bytes === '-1' ? null : value]);
+  }
+  const [code, signal] = await ended;
+  if (code !== 0) throw new Error(`kcat ended with ${code ?? signal} while it read ${topic}`);
+  return rows;
+}
+
+/** The first `count` records of a topic: for a topic that is written all the time and so has no end to read to. */
+export async function readSome(bootstrap, topic, count) {
+  const args = ['-b', bootstrap, '-C', '-t', topic, '-o', 'beginning', '-c', `${count}`, '-q', '-f', '%s\n'];
+  const { stdout } = await run('kcat', args, { timeoutMs: 30_000 });
+  return stdout.split('\n').filter((line) => line !== '');
+}

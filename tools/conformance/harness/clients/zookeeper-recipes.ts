@@ -1,0 +1,48 @@
+// Runs programs that exercise ZooKeeper client recipes until stopped, and then report violations.
+import { spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { python, zookeeperClassPath } from '../prerequisites.ts';
+import { until, withDetails } from '../process.ts';
+
+/** Time for all participants to finish their last step and for the final checks. */
+const endsWithinMs = 90_000;
+const shownChars = 2_000;
+const file = (name) => join(import.meta.dirname, name);
+
+/** kazoo's lock, election, barrier, queue and counter. */
+export const startKazooRecipes = (hosts) => start(python(), [file('kazoo_recipes.py'), hosts]);
+
+/** Curator's InterProcessMutex, LeaderLatch, DistributedAtomicLong and CuratorCache; Java compiles the program as it starts. */
+export const startCuratorRecipes = (hosts) =>
+  start('java', [
+    '-Xmx256m',
+    '-XX:TieredStopAtLevel=1',
+    '-cp',
+    zookeeperClassPath(),
+    file('CuratorRecipes.java'),
+    hosts,
+  ]);
+
+/**
+ * Starts a recipe program. `finish` returns `{ done, complaints, longestMs }`, with counts and slowest step by recipe.
+ */
+function start(command, args) {
+  const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'] });
+  let output = '';
+  let complaint = '';
+  child.stdin.on('error', () => {}); // the process exited; its stderr has the reason
+  child.stdout.on('data', (chunk) => (output += chunk));
+  child.stderr.on('data', (chunk) => (complaint = `${complaint}${chunk}`.slice(-shownChars)));
+  const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
+  return {
+    async finish() {
+      child.stdin.end();
+      await until(`${command} to end`, endsWithinMs, hasEnded).catch((error) => {
+        throw withDetails(error, complaint);
+      });
+      if (child.exitCode !== 0) throw new Error(`${command} ended with ${child.exitCode}\n${complaint}`);
+      return JSON.parse(output);
+    },
+    kill: () => child.kill('SIGKILL'),
+  };
+}

@@ -1,0 +1,320 @@
+// A cluster of real processes, started with `milena dev --json`, with helpers to kill and restart them.
+import { spawn } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { performance } from 'node:perf_hooks';
+import { fileURLToPath } from 'node:url';
+import { createInterface } from 'node:readline';
+import { metadataOf } from './clients/kcat.ts';
+import { expect, run, until } from './process.ts';
+import { fetchFrom } from './secured/client-security.ts';
+
+export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
+/** The command line's bundle. `CLUSTER_BUNDLE` selects that of another build, to compare two versions. */
+export const milena = process.env.CLUSTER_BUNDLE ?? join(root, 'dist', 'apps', 'milena', 'main.js');
+
+/** Overrides the development defaults of `milena dev` with the production defaults. */
+const asServices = ['group.initial.rebalance.delay.ms=3000', 'group.disconnected.member.timeout.ms=-1'];
+
+/** Runs the `milena` command line and gives its standard output parsed as JSON. */
+export async function milenaJson(...args) {
+  // The controllers of a secured cluster accept only certificates with a role, not the clients' password.
+  const operatorConfig = args.includes('--bootstrap-controller') && process.env.CONFORMANCE_OPERATOR_CONFIG;
+  const env = operatorConfig ? { MILENA_COMMAND_CONFIG: operatorConfig } : {};
+  const { stdout } = await run(process.execPath, [milena, ...args, '-o', 'json'], { timeoutMs: 30_000, env });
+  return JSON.parse(stdout);
+}
+
+/**
+ * @typedef {object} ClusterOptions
+ * @property {number} [controllers]
+ * @property {number} [brokers]
+ * @property {number} [gateways]
+ * @property {number} [shims]
+ * @property {number} [registries] Schema registries (role `registry`, ids from 401); see schema-registry.ts.
+ * @property {boolean} [demo] Whether to create the example topics and traffic of `milena dev --demo`.
+ * @property {boolean} [secure] Whether to pass `--secure`. Cases use the cluster kind `secured` instead.
+ * @property {string} [data] The data directory, which `stop` deletes. Default: a new temporary one.
+ * @property {string[]} [set] Configuration overrides, as `key=value`.
+ * @property {NodeJS.ProcessEnv} [env]
+ * @property {(chunk: Buffer) => void} [log]
+ * @property {number} [readyWithinMs]
+ */
+
+/**
+ * Starts the given number of processes of each kind on free ports, and resolves on the ready line. `env` is added to
+ * the environment of every process; `log` receives their stderr.
+ * @param {ClusterOptions} [options]
+ */
+export async function startCluster({
+  controllers = 3,
+  brokers = 3,
+  gateways = 0,
+  shims = 0,
+  registries = 0,
+  demo = false,
+  secure = false,
+  data = mkdtempSync(join(tmpdir(), 'milena-conformance-')),
+  set = [],
+  env = {},
+  log,
+  readyWithinMs = 60_000,
+} = {}) {
+  const counts = Object.entries({ controllers, brokers, gateways, shims, registries });
+  const args = [milena, 'dev', '--json', '--any-port', '--data', data, ...(demo ? ['--demo'] : [])];
+  if (secure) args.push('--secure');
+  args.push(...counts.flatMap(([kind, count]) => [`--${kind}`, `${count}`]));
+  for (const setting of [...asServices, ...set]) args.push('--set', setting);
+  const started = performance.now();
+  const environment = { ...process.env, ...env };
+  const dev = spawn(process.execPath, args, { cwd: root, env: environment, stdio: ['ignore', 'pipe', 'pipe'] });
+  const errors = [];
+  dev.stderr.on('data', (chunk) => {
+    keep(errors, chunk);
+    log?.(chunk);
+  });
+  const line = await firstLine(dev, readyWithinMs).catch((error) => {
+    dev.kill('SIGKILL');
+    throw new Error(`${error.message}\n${Buffer.concat(errors).toString().slice(-4000)}`);
+  });
+  return new Cluster({
+    dev,
+    ready: JSON.parse(line),
+    data,
+    readyAfterMs: performance.now() - started,
+    errors,
+    environment,
+    log,
+  });
+}
+
+/** How many repeats of one log message a report shows, so that they do not push out rare messages. */
+const REPEATS_SHOWN = 6;
+
+function keep(errors, chunk) {
+  errors.push(chunk);
+  if (errors.length > 2000) errors.shift();
+}
+
+function firstLine(child, timeoutMs) {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(new Error(`no ready line within ${timeoutMs} ms`)), timeoutMs);
+    createInterface({ input: child.stdout }).once('line', (line) => (clearTimeout(timer), resolve(line)));
+    child.once(
+      'exit',
+      (code) => (clearTimeout(timer), reject(new Error(`dev ended with code ${code} before it was ready`))),
+    );
+  });
+}
+
+/** Identifies a process. The roles of a combined node share one, and so do all nodes of the smallest dev cluster. */
+const commandOf = ({ argv, cwd }) => JSON.stringify([cwd, argv]);
+
+/** The clusters that this process created last, so that the runner can show their logs when a case fails. */
+const latestClusters = [];
+const LATEST_CLUSTERS_MAX = 2;
+
+/** The recent log of each of the latest clusters. A cluster's shutdown is left out, because it would fill the log. */
+export const logsOfLatestClusters = () => latestClusters.map((each) => each.logBeforeStop ?? each.recentLog());
+
+/**
+ * Handles to the processes of a cluster. `ready` is the parsed ready line. A caller that starts the processes without
+ * `milena dev` passes the same shape and omits `dev`.
+ */
+export class Cluster {
+  #restarted = new Map();
+  /** @type {string | undefined} */
+  logBeforeStop;
+
+  /**
+   * @param {object} options
+   * @param {import('node:child_process').ChildProcess} [options.dev]
+   * @param {{ bootstrap: string, processes: any[] }} options.ready
+   * @param {string} options.data
+   * @param {number} [options.readyAfterMs]
+   * @param {Buffer[]} options.errors
+   * @param {NodeJS.ProcessEnv} [options.environment]
+   * @param {(chunk: Buffer) => void} [options.log]
+   */
+  constructor({ dev, ready, data, readyAfterMs, errors, environment = process.env, log }) {
+    this.dev = dev;
+    this.ready = ready;
+    this.data = data;
+    this.readyAfterMs = readyAfterMs;
+    this.errors = errors;
+    this.environment = environment;
+    this.log = log;
+    this.bootstrap = ready.bootstrap;
+    // In a migration, the brokers and the quorum are two clusters with one log.
+    if (!latestClusters.some((each) => each.errors === errors)) latestClusters.push(this);
+    if (latestClusters.length > LATEST_CLUSTERS_MAX) latestClusters.shift();
+  }
+
+  /** Whether the cluster runs in KRaft mode. ZooKeeper mode has no feature levels and does not list offline brokers. */
+  get hasQuorum() {
+    return true;
+  }
+
+  process(role, id) {
+    const found = this.ready.processes.find((each) => each.role === role && each.id === id);
+    if (found === undefined) throw new Error(`no ${role} ${id}`);
+    return found;
+  }
+
+  ids(role) {
+    return this.ready.processes.filter((each) => each.role === role).map((each) => each.id);
+  }
+
+  /** Address of a process's listener, `host:port`. */
+  listener(role, id, name) {
+    return this.process(role, id).listeners[name];
+  }
+
+  pid(role, id) {
+    return this.#restarted.get(id)?.pid ?? this.process(role, id).pid;
+  }
+
+  signal(role, id, signal) {
+    process.kill(this.pid(role, id), signal);
+  }
+
+  isAlive(role, id) {
+    try {
+      process.kill(this.pid(role, id), 0);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Waits for the process to end; its exit code when this object started it. */
+  async exited(role, id, timeoutMs) {
+    const child = this.#restarted.get(id);
+    await until(`${role} ${id} to exit`, timeoutMs, () =>
+      child ? child.exitCode !== null || child.signalCode !== null : !this.isAlive(role, id),
+    );
+    return child?.exitCode;
+  }
+
+  async kill9(role, id) {
+    this.signal(role, id, 'SIGKILL');
+    await this.exited(role, id, 5_000);
+  }
+
+  /** Starts the process again with the argv the ready line gave. */
+  restart(role, id, extra = []) {
+    const { argv, cwd } = this.process(role, id);
+    const child = spawn(argv[0], [...argv.slice(1), ...extra], {
+      cwd,
+      stdio: ['ignore', 'ignore', 'pipe'],
+      env: this.environment,
+    });
+    child.stderr.on('data', (chunk) => {
+      keep(this.errors, chunk);
+      this.log?.(chunk);
+    });
+    for (const each of this.ready.processes)
+      if (commandOf(each) === commandOf({ argv, cwd })) this.#restarted.set(each.id, child);
+    return child;
+  }
+
+  /** Stops every process with `signal`, stateless services first and controllers last, then restarts them. */
+  async restartAll(signal) {
+    const { processes } = this.ready;
+    for (const roles of [['gateway', 'zookeeper', 'registry'], ['broker'], ['controller']]) {
+      const ofRoles = processes.filter(({ role }) => roles.includes(role));
+      for (const { role, id } of ofRoles) if (this.isAlive(role, id)) this.signal(role, id, signal);
+      for (const { role, id } of ofRoles) await this.exited(role, id, 20_000);
+    }
+    for (const { role, id } of new Map(processes.map((each) => [commandOf(each), each])).values())
+      this.restart(role, id);
+    await this.seesBrokers(this.ids('broker').length, 60_000);
+  }
+
+  /** Waits until Metadata responses list `count` brokers. */
+  seesBrokers(count, timeoutMs) {
+    return until(`${count} brokers in metadata`, timeoutMs, async () => {
+      const metadata = await metadataOf(this.bootstrap).catch(() => undefined);
+      return metadata?.brokers.length === count && metadata.controllerid !== -1;
+    });
+  }
+
+  /** Address of a process's `/metrics`, `/healthz` and `/readyz`. */
+  monitor(role, id) {
+    return this.listener(role, id, 'monitor');
+  }
+
+  /** Waits until a process's /readyz succeeds. */
+  isReady(role, id, timeoutMs) {
+    return until(`${role} ${id} to be ready`, timeoutMs, async () => {
+      return (await fetchFrom(this.monitor(role, id), '/readyz').catch(() => undefined))?.ok === true;
+    });
+  }
+
+  /** ID of the active controller. Polls the live controllers until there is one. */
+  async activeController(timeoutMs = 15_000) {
+    return until('an active controller', timeoutMs, async () => {
+      for (const id of this.ids('controller').filter((each) => this.isAlive('controller', each))) {
+        try {
+          const quorum = await milenaJson(
+            'quorum',
+            'describe',
+            '--bootstrap-controller',
+            this.listener('controller', id, 'CONTROLLER'),
+          );
+          if (quorum.leaderId >= 0 && this.isAlive('controller', quorum.leaderId)) return quorum.leaderId;
+        } catch {
+          // that controller may be starting; the next one may know
+        }
+      }
+      return undefined;
+    });
+  }
+
+  /** Waits until `brokerId` is in the ISR of every partition of `topic` that it replicates. */
+  async inEveryIsr(topic, brokerId, timeoutMs) {
+    const started = performance.now();
+    // A killed broker is listed in its ISRs until it is fenced, which its next process waits for.
+    if (this.monitor('broker', brokerId) !== undefined) await this.isReady('broker', brokerId, timeoutMs);
+    await until(`broker ${brokerId} in every ISR of ${topic}`, timeoutMs, async () => {
+      expect(this.isAlive('broker', brokerId), `broker ${brokerId} has ended: it cannot come into the ISR of ${topic}`);
+      const metadata = await metadataOf(this.bootstrap, topic).catch(() => undefined);
+      const partitions = metadata?.topics.find((each) => each.topic === topic)?.partitions ?? [];
+      const mine = partitions.filter(({ replicas }) => replicas.some((replica) => replica.id === brokerId));
+      return mine.length > 0 && mine.every(({ isrs }) => isrs.some((replica) => replica.id === brokerId));
+    });
+    return performance.now() - started;
+  }
+
+  /** Kills and restarts the active controller, and returns its ID. */
+  async killController() {
+    const id = await this.activeController();
+    await this.kill9('controller', id);
+    this.restart('controller', id);
+    return id;
+  }
+
+  /** The last lines the processes wrote, for a failure's report. */
+  recentLog() {
+    const lines = Buffer.concat(this.errors).toString().split('\n');
+    const byMessage = Map.groupBy(lines.keys(), (at) => /"msg":.*/.exec(lines[at])?.[0] ?? at);
+    const shown = new Set([...byMessage.values()].flatMap((places) => places.slice(-REPEATS_SHOWN)));
+    return lines
+      .filter((_, at) => shown.has(at))
+      .join('\n')
+      .slice(-6000);
+  }
+
+  async stop() {
+    this.logBeforeStop ??= this.recentLog();
+    const ours = [...this.#restarted.values(), ...(this.dev === undefined ? [] : [this.dev])];
+    const running = () => ours.filter((child) => child.exitCode === null && child.signalCode === null);
+    for (const child of running()) child.kill('SIGTERM');
+    await until('every process to stop', 20_000, () => running().length === 0).catch(() => {});
+    for (const child of running()) child.kill('SIGKILL');
+    // what a killed `dev` left behind
+    for (const { role, id } of this.ready.processes) if (this.isAlive(role, id)) this.signal(role, id, 'SIGKILL');
+    rmSync(this.data, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,9 @@
+// `node tools/conformance/harness/differential/kafka-protocol/compare.ts KAFKA MILENA [AREA...]`: runs the comparison of case
+// `differential/kafka-protocol` against two running brokers, given as HOST:PORT. Useful when adding requests.
+import { unmet } from '../../prerequisites.ts';
+import { compareRunning } from '../comparison.ts';
+import { comparison } from './comparison.ts';
+
+const missing = await unmet(['rawClient']);
+if (missing !== undefined) throw new Error(missing);
+await compareRunning(comparison, process.argv.slice(2));

@@ -1,9 +1,0 @@
-import { Comparison } from '../comparison.mjs';
-import { ReadAfterWriteBroker } from '../kafka-protocol/read-after-write-broker.mjs';
-
-/** The comparison of case `differential/tiered-storage`, between Apache Kafka with LocalTieredStorage and Milena. */
-export const comparison = new Comparison({
-  directory: import.meta.dirname,
-  reference: 'Kafka',
-  open: (address, run) => new ReadAfterWriteBroker(address, run),
-});

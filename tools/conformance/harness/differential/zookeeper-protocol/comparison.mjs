@@ -1,9 +1,0 @@
-import { Comparison } from '../comparison.mjs';
-import { RecordingZookeeperClient } from './recording-zookeeper-client.mjs';
-
-/** The comparison of case `differential/zookeeper-protocol`, between Apache ZooKeeper and Milena's shim. */
-export const comparison = new Comparison({
-  directory: import.meta.dirname,
-  reference: 'ZooKeeper',
-  open: (address, run) => new RecordingZookeeperClient(address, run),
-});

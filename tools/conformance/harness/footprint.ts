@@ -1,0 +1,29 @@
+// The memory and file descriptors that a process uses, from /proc.
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { capture } from './process.ts';
+
+/** Segment and index files. They are cached open after any read, so they do not indicate a leak. */
+const partitionFile = /-\d+\/\d{20}\.(log|index|timeindex)$/;
+
+/** Resident memory in MiB and number of open descriptors of a process, files of partitions left out. */
+export function footprint(pid) {
+  const kib = Number(capture(/^VmRSS:\s+(\d+) kB/m, readFileSync(`/proc/${pid}/status`, 'utf8')));
+  const directory = `/proc/${pid}/fd`;
+  const descriptors = readdirSync(directory).filter((each) => !partitionFile.test(target(`${directory}/${each}`)));
+  return { rssMib: kib / 1024, descriptors: descriptors.length };
+}
+
+/** Proportional set size (PSS) of a process in MiB: shared pages, mostly program code, count in part. */
+export function shareOfMemory(pid) {
+  const kib = Number(capture(/^Pss:\s+(\d+) kB/m, readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8')));
+  return kib / 1024;
+}
+
+/** The target of a file descriptor; empty if it was just closed. */
+function target(link) {
+  try {
+    return readlinkSync(link);
+  } catch {
+    return '';
+  }
+}

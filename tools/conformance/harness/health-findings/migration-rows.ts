@@ -1,0 +1,46 @@
+// The finding about a migration from ZooKeeper.
+import { match } from 'node:assert/strict';
+import { freeAddress, startGateway } from '../live-migration/gateway.ts';
+import { CONTROLLER_IDS, Operator } from '../live-migration/operator.ts';
+import { startZookeeperMode } from '../zookeeper-mode.ts';
+import { OperatedCluster } from './operated-cluster.ts';
+
+let zookeeper;
+let controllerAddresses;
+
+/** @type {import('./run-rows.ts').RowGroup} */
+export const migrationRows = {
+  async start(_startCluster, atEnd) {
+    const brokers = await startZookeeperMode({ brokers: 1 });
+    atEnd(() => brokers.stop());
+    [zookeeper] = brokers.zookeeper.servers;
+    controllerAddresses = await Promise.all(CONTROLLER_IDS.map(freeAddress));
+    const controllerKeys = { 'super.users': 'User:ANONYMOUS', 'zookeeper.session.timeout.ms': '6000' };
+    const operator = new Operator({ brokers, controllerAddresses, controllerKeys });
+    atEnd(() => operator.quorum.stop());
+    await operator.provisionQuorum();
+    await operator.rollBrokers('migrating');
+    await operator.expectPhase('HYBRID');
+    await operator.rollBrokers('kraft');
+    await operator.expectPhase('DUAL_WRITE');
+    const gateway = await startGateway(brokers, controllerAddresses);
+    atEnd(() => gateway.stop());
+    return new OperatedCluster(brokers, gateway);
+  },
+  rows: [
+    {
+      code: 'MIGRATION_BLOCKED',
+      async produce(cluster) {
+        await zookeeper.kill();
+        // The request times out, because the controller cannot write the topic to ZooKeeper.
+        await cluster.createTopic('during-outage', [[1]]).catch(() => {});
+      },
+      async remedy(cluster, finding) {
+        const edit = (args) => [...args, '--bootstrap-controller', controllerAddresses.join()];
+        match(await cluster.follow(finding, /^migrate status/, { edit }), /ZooKeeper/);
+        zookeeper.start();
+      },
+      endsCluster: true,
+    },
+  ],
+};

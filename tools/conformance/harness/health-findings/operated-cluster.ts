@@ -1,0 +1,135 @@
+// A cluster with the operations that the rows of the health findings share.
+import { setTimeout as delay } from 'node:timers/promises';
+import { milena } from '../cluster.ts';
+import { adminCalls, consoleUrl } from '../console/admin-calls.ts';
+import { stopNode } from '../lost-quorum.ts';
+import { expect, run, until } from '../process.ts';
+import { readProperties, writeProperties } from '../properties.ts';
+
+export const WITHIN_MS = 60_000;
+const POLL_MS = 250;
+
+/** A finding as the rows write it: `CODE`, or `CODE < CAUSE` for a consequence. */
+export const label = ({ code, cause }) => (cause ? `${code} < ${cause}` : code);
+
+/** The ids of the brokers or nodes that a finding names. */
+export const idsIn = ({ resources }) => resources.map((name) => Number(name.split('/')[1]));
+
+/**
+ * Returns the `start` of a group of rows: one controller, one broker and one gateway, unless `options` differ.
+ * @param {import('../cluster.ts').ClusterOptions} options
+ */
+export const clusterOf = (options) => async (startCluster, atEnd) => {
+  const defaults = { controllers: 1, brokers: 1, gateways: 1, readyWithinMs: 2 * WITHIN_MS };
+  const cluster = await startCluster({ ...defaults, ...options });
+  atEnd(() => cluster.stop());
+  return new OperatedCluster(cluster);
+};
+
+export class OperatedCluster {
+  #topics = [];
+
+  /**
+   * @param {import('../cluster.ts').Cluster} cluster
+   * @param {import('../cluster.ts').Cluster} [gateways] The processes among which the gateway is.
+   */
+  constructor(cluster, gateways = cluster) {
+    this.cluster = cluster;
+    this.call = adminCalls(consoleUrl(gateways));
+    this.adminServer = gateways.listener('gateway', gateways.ids('gateway')[0], 'GRPC');
+  }
+
+  /** Runs `milena` against this cluster, and expects an exit code. */
+  async milena(args, code = 0) {
+    const env = { MILENA_ADMIN_SERVER: this.adminServer, MILENA_BOOTSTRAP_SERVER: this.cluster.bootstrap };
+    const result = await run(process.execPath, [milena, ...args], { env, anyExit: true, timeoutMs: 2 * WITHIN_MS });
+    expect(
+      result.code === code,
+      `milena ${args.join(' ')} exited with ${result.code}\n${result.stdout}${result.stderr}`,
+    );
+    return result.stdout;
+  }
+
+  /**
+   * Runs the command in a finding's action that matches `pattern`. `values` replace its placeholders, and `edit` makes a
+   * change that the action describes in words.
+   */
+  follow({ action }, pattern, { values = {}, code = 0, edit = (/** @type {string[]} */ args) => args } = {}) {
+    const command = [...action.matchAll(/`milena ([^`]+)`/g)]
+      .map(([, text]) => text)
+      .find((text) => pattern.test(text));
+    expect(command !== undefined, `the action names no command that matches ${pattern}: ${action}`);
+    const args = command
+      .split(' ')
+      .map((word) => word.replace(/\b[A-Z][A-Z_]*\b/g, (name) => `${values[name] ?? name}`));
+    return this.milena(edit(args), code);
+  }
+
+  /** Polls the health until `accepts` returns true for its findings, and returns them. */
+  async untilFindings(what, accepts) {
+    let latest;
+    const check = async () => {
+      await delay(POLL_MS);
+      latest = await this.call('ClusterService/GetClusterHealth').catch((error) => ({ error: error.message }));
+      const findings = latest.health && (latest.health.findings ?? []);
+      return findings !== undefined && accepts(findings) && findings;
+    };
+    return until(what, WITHIN_MS, check).catch((error) => {
+      throw new Error(`${error.message}; the last response was ${JSON.stringify(latest)}`);
+    });
+  }
+
+  /** Creates a topic with one partition for each list of replicas. */
+  async createTopic(name, replicas, configs = {}) {
+    const assignments = replicas.map((replicaIds) => ({ replicaIds }));
+    await this.call('TopicService/CreateTopic', { topic: { name: `topics/${name}`, configs }, assignments });
+    this.#topics.push(name);
+  }
+
+  /** Deletes the topics of `createTopic`. */
+  async deleteTopics() {
+    for (const name of this.#topics.splice(0)) await this.call('TopicService/DeleteTopic', { name: `topics/${name}` });
+  }
+
+  /** Writes records of 10 kB to a partition, with acks=1. */
+  produce(topic, count, partition = 0) {
+    const args = ['-b', this.cluster.bootstrap, '-P', '-t', topic, '-p', `${partition}`, '-X', 'acks=1'];
+    return run('kcat', args, { input: `${'x'.repeat(9_999)}\n`.repeat(count), timeoutMs: WITHIN_MS });
+  }
+
+  roleOf(id) {
+    return this.cluster.ready.processes.find((each) => each.id === id).role;
+  }
+
+  configOf(id) {
+    const { argv } = this.cluster.process(this.roleOf(id), id);
+    expect(argv.includes('--config'), `node ${id} has no process of its own`);
+    return argv[argv.indexOf('--config') + 1];
+  }
+
+  /** Changes keys in the configuration file of a node. */
+  configure(id, keys) {
+    writeProperties(this.configOf(id), { ...readProperties(this.configOf(id)), ...keys });
+  }
+
+  stop(id) {
+    return stopNode(this.cluster, this.roleOf(id), id);
+  }
+
+  kill(id) {
+    return this.cluster.kill9(this.roleOf(id), id);
+  }
+
+  /** Starts nodes, and waits until all are ready. */
+  async start(...ids) {
+    for (const id of ids) this.cluster.restart(this.roleOf(id), id);
+    for (const id of ids) await this.cluster.isReady(this.roleOf(id), id, WITHIN_MS);
+  }
+
+  /** Restarts a node, with `keys` changed in its configuration. */
+  async restart(id, keys = {}) {
+    await this.stop(id);
+    this.configure(id, keys);
+    await this.start(id);
+  }
+}

@@ -1,0 +1,96 @@
+// Runs the rows of the table of health findings: each produces a finding, and ends it with the remedy that it names.
+import { expect } from '../process.ts';
+import { label } from './operated-cluster.ts';
+
+/** @typedef {import('./operated-cluster.ts').OperatedCluster} OperatedCluster */
+
+/**
+ * @typedef {object} Row
+ * @property {string} code The finding that the row proves.
+ * @property {string} [variant] Distinguishes the rows of one code.
+ * @property {(cluster: OperatedCluster) => Promise<unknown>} produce Causes the finding in a healthy cluster.
+ * @property {string[]} [report] The complete report, as labels in their order. Default: only `code`.
+ * @property {string[]} [tolerated] Codes that may also occur, before and after the remedy.
+ * @property {(cluster: OperatedCluster, finding: any) => Promise<unknown>} remedy Does what the finding's action says.
+ * @property {string[]} [remaining] The report after the remedy. Default: no finding.
+ * @property {(cluster: OperatedCluster) => Promise<unknown>} [restore] Undoes the rest, for the next row.
+ * @property {boolean} [endsCluster] Whether the next row needs a new cluster.
+ */
+
+/**
+ * Rows that share a cluster. `start` gets the case's `startCluster`, and a function that registers a clean-up.
+ * @typedef {object} RowGroup
+ * @property {(startCluster: Function, atEnd: (cleanUp: () => unknown) => void) => Promise<OperatedCluster>} start
+ * @property {Row[]} rows
+ */
+
+/** @param {Row} row */
+const nameOf = ({ code, variant }) => (variant === undefined ? code : `${code}:${variant}`);
+
+/**
+ * Runs the rows of the groups, and throws at the end if any has failed. The variable HEALTH_FINDINGS selects rows, e.g.
+ * `DISK_FULL,BROKER_FENCED:decommission`.
+ * @param {RowGroup[]} groups
+ * @param {object} options
+ * @param {Function} options.startCluster
+ * @param {(text: string) => void} options.note
+ * @param {(cluster: OperatedCluster) => Promise<void>} [options.afterRows] Runs on the cluster that a group leaves.
+ */
+export async function runRows(groups, { startCluster, note, afterRows }) {
+  const wanted = process.env.HEALTH_FINDINGS?.split(',');
+  const isWanted = (row) => wanted === undefined || wanted.includes(row.code) || wanted.includes(nameOf(row));
+  expect(
+    groups.some(({ rows }) => rows.some(isWanted)),
+    `HEALTH_FINDINGS=${wanted} selects no row`,
+  );
+  const failures = [];
+  const cleanUps = [];
+  let cluster;
+  const stopCluster = async () => {
+    cluster = undefined;
+    for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
+  };
+  for (const { start, rows } of groups) {
+    for (const row of rows.filter(isWanted)) {
+      const startedMs = performance.now();
+      try {
+        cluster ??= await start(startCluster, (cleanUp) => cleanUps.push(cleanUp));
+        await runRow(row, cluster);
+        note(`${nameOf(row)}: ${Math.round((performance.now() - startedMs) / 1_000)} s`);
+        if (row.endsCluster === true) await stopCluster();
+      } catch (error) {
+        failures.push(`${nameOf(row)}: ${error.stack}\n${cluster?.cluster.recentLog() ?? ''}`);
+        await stopCluster();
+      }
+    }
+    try {
+      if (cluster !== undefined && failures.length === 0) await afterRows?.(cluster);
+    } finally {
+      await stopCluster();
+    }
+  }
+  expect(failures.length === 0, `${failures.length} rows failed:\n${failures.join('\n\n')}`);
+}
+
+/**
+ * @param {Row} row
+ * @param {OperatedCluster} cluster
+ */
+async function runRow(row, cluster) {
+  const { code, report = [code], tolerated = [], remaining = [] } = row;
+  const untilReport = (when, labels) =>
+    cluster.untilFindings(`the findings [${labels}] ${when}`, (findings) => {
+      return `${findings.filter((each) => !tolerated.includes(each.code)).map(label)}` === `${labels}`;
+    });
+  await untilReport('at the start', []);
+  await row.produce(cluster);
+  const findings = await untilReport('before the remedy', report);
+  await row.remedy(
+    cluster,
+    findings.find((each) => each.code === code),
+  );
+  await untilReport('after the remedy', remaining);
+  if (row.endsCluster === true) return;
+  await row.restore?.(cluster);
+  await cluster.deleteTopics();
+}

@@ -1,0 +1,231 @@
+// The findings about tiered storage and the backup, with SeaweedFS behind a proxy that injects faults.
+import { match } from 'node:assert';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, run, until, withDetails } from '../process.ts';
+import { startDirectoryStore, startS3Store } from '../tiered-storage/test-store.ts';
+import { clusterOf, WITHIN_MS } from './operated-cluster.ts';
+
+const BACKUP_KEY = 'the key of the backups of this test cluster';
+const SETTINGS = [
+  'admin.health.upload.delay.ms=2000',
+  'remote.log.backup.interval.ms=1000',
+  `remote.log.backup.encryption.key=${BACKUP_KEY}`,
+];
+const TIERED = {
+  'remote.storage.enable': 'true',
+  'local.retention.ms': '1',
+  'segment.bytes': `${1024 * 1024}`,
+  'min.insync.replicas': '1',
+};
+/** This many records of `produce` fill three segments. */
+const RECORDS = 350;
+const UNAVAILABLE = 'OBJECT_STORE_UNAVAILABLE';
+/** The store may fail before the objects of the previous row's topic are deleted. */
+const EARLIER_DELETION = 'OBJECT_DELETION_FAILING';
+
+/** @type {Awaited<ReturnType<typeof startS3Store>>} */
+let store;
+/** Undoes what the current row has done. */
+let undo = async () => {};
+
+const signal = () => new AbortController().signal;
+const heal = async () => void (store.proxy.fault = undefined);
+
+/** Waits until `milena topic describe` shows a tiering of partition 0 that `accepts`, and returns the text output. */
+async function untilDescribed(operated, topic, what, accepts) {
+  let last;
+  await until(`${topic} ${what}`, WITHIN_MS, async () => {
+    last = JSON.parse(await operated.milena(['topic', 'describe', topic, '-o', 'json']))[0].partitions[0].tiering;
+    return last !== undefined && accepts(last);
+  }).catch((error) => Promise.reject(withDetails(error, JSON.stringify(last))));
+  return operated.milena(['topic', 'describe', topic]);
+}
+
+/** Waits until only the active segment is on the disk, and checks that the description then has no trace of a problem. */
+async function untilShrunk(operated, topic) {
+  const text = await untilDescribed(operated, topic, 'to shrink', ({ reason, localStartOffset, readErrorMessage }) => {
+    return reason === 'REASON_ACTIVE_SEGMENT' && Number(localStartOffset) > 0 && readErrorMessage === '';
+  });
+  expect(!text.includes('Last failed'), `the description still has an error:\n${text}`);
+}
+
+async function createUploaded(operated, topic) {
+  await operated.createTopic(topic, [[1]], TIERED);
+  await operated.produce(topic, RECORDS);
+  await untilShrunk(operated, topic);
+}
+
+/** Replaces an object, or deletes it, until `undo`. */
+async function replaceObject(key, content) {
+  const objects = store.open();
+  const original = await until(
+    `the object ${key}`,
+    WITHIN_MS,
+    async () => (await objects.get(key, Infinity, signal())).value,
+  );
+  await (content === undefined ? objects.delete([key], signal()) : objects.put(key, content, { signal: signal() }));
+  undo = async () => void (await objects.put(key, original, { signal: signal() }));
+}
+
+/** Reads the first record of a topic. Does not fail if that takes longer than `seconds`. */
+const readFirst = ({ cluster }, topic, seconds) =>
+  run('timeout', [`${seconds}`, 'kcat', '-b', cluster.bootstrap, '-C', '-t', topic, '-o', '0', '-c', '1', '-f', '%o'], {
+    anyExit: true,
+    timeoutMs: 2 * WITHIN_MS,
+  });
+
+/** @returns {import('./run-rows.ts').Row} */
+const brokenStore = (fault, reason, cause) => ({
+  code: UNAVAILABLE,
+  variant: fault,
+  async produce(operated) {
+    await operated.createTopic(fault, [[1]], TIERED);
+    store.proxy.fault = fault;
+    await operated.produce(fault, RECORDS);
+  },
+  report: [UNAVAILABLE, `UPLOADS_DELAYED < ${UNAVAILABLE}`],
+  tolerated: ['BACKUP_FAILING', EARLIER_DELETION],
+  async remedy(operated, finding) {
+    match(finding.problem, cause);
+    const text = await untilDescribed(operated, fault, `to have ${reason}`, (tiering) => tiering.reason === reason);
+    match(text, cause);
+    const errors = await operated.follow(finding, /^cluster tiered-storage/);
+    match(errors, /^Broker 1: .*s3:\/\//m);
+    expect(!`${text}${errors}`.includes(`${process.env.AWS_SECRET_ACCESS_KEY}`), 'an error has the secret key');
+    await heal();
+    await untilShrunk(operated, fault);
+  },
+});
+
+/** @type {import('./run-rows.ts').RowGroup} */
+export const tieringRows = {
+  async start(startCluster, atEnd) {
+    store = await startS3Store();
+    atEnd(() => store.stop());
+    return clusterOf(store.clusterOptions({ brokers: 2, set: SETTINGS }))(startCluster, atEnd);
+  },
+  rows: [
+    brokenStore('denied', 'REASON_STORE_DENIED', /because the object store denies access\./),
+    brokenStore('reset', 'REASON_STORE_UNREACHABLE', /because the object store cannot be reached\./),
+    {
+      code: 'UPLOADS_DELAYED',
+      async produce(operated) {
+        await operated.createTopic('pending', [[1]], TIERED);
+        const settings = ['-X', 'transactional.id=open', '-X', 'transaction.timeout.ms=300000'];
+        const args = ['-b', operated.cluster.bootstrap, '-P', '-t', 'pending', '-m', '60', ...settings];
+        let stdin;
+        const input = (stream) => (stdin = stream).write(`${'x'.repeat(9_999)}\n`.repeat(RECORDS));
+        const producer = run('kcat', args, { input, anyExit: true, timeoutMs: 4 * WITHIN_MS });
+        undo = async () => void (stdin.end(), await producer);
+      },
+      async remedy(operated, finding) {
+        const cause = /because an open transaction holds back their upload\./;
+        match(finding.problem, cause);
+        match(await untilDescribed(operated, 'pending', 'to be blocked', ({ blocked }) => blocked), cause);
+        await operated.follow(finding, /^transaction producers/, { values: { TOPIC: 'pending', PARTITION: 0 } });
+        await undo();
+        await untilShrunk(operated, 'pending');
+      },
+    },
+    {
+      code: 'REMOTE_OBJECT_CORRUPT',
+      async produce(operated) {
+        await createUploaded(operated, 'lost');
+        const { topic } = await operated.call('TopicService/GetTopic', { name: 'topics/lost' });
+        const keys = (await store.objects(`topics/${topic.uid}/`)).map(({ key }) => key);
+        await replaceObject(keys.find((key) => key.endsWith('.log')));
+        await readFirst(operated, 'lost', 3);
+      },
+      async remedy(operated, finding) {
+        const text = await operated.follow(finding, /^topic describe/, { values: { TOPIC: 'lost' } });
+        match(text, /Last failed read of \S+-0: .*\.log/);
+        await undo();
+        expect((await readFirst(operated, 'lost', 60)).stdout === '0', 'the first record is not readable again');
+      },
+    },
+    {
+      code: 'REPLICAS_AWAIT_OBJECT_STORE',
+      async produce(operated) {
+        await createUploaded(operated, 'moved');
+        store.proxy.fault = 'denied';
+        await operated.milena(['topic', 'reassign', 'moved', '0=1,2']);
+      },
+      report: [UNAVAILABLE, `REPLICAS_AWAIT_OBJECT_STORE < ${UNAVAILABLE}`],
+      tolerated: ['BACKUP_FAILING', EARLIER_DELETION],
+      remedy: heal,
+    },
+    {
+      code: 'PARTITIONS_OFFLINE',
+      variant: 'remote-log',
+      async produce(operated) {
+        await createUploaded(operated, 'wiped');
+        await operated.stop(1);
+        const directory = join(operated.cluster.data, 'broker-1', 'wiped-0');
+        rmSync(directory, { recursive: true });
+        await operated.start(1);
+        // The only replica leads again once the operator has accepted the loss of its local records.
+        await operated.stop(1);
+        rmSync(join(directory, 'missing-records'));
+        store.proxy.fault = 'denied';
+        await operated.start(1);
+      },
+      report: [UNAVAILABLE, `PARTITIONS_OFFLINE < ${UNAVAILABLE}`],
+      tolerated: ['BACKUP_FAILING', EARLIER_DELETION],
+      async remedy(operated) {
+        await heal();
+        expect((await readFirst(operated, 'wiped', 60)).stdout === '0', 'the first record is not readable');
+      },
+    },
+    {
+      code: 'OBJECT_DELETION_FAILING',
+      async produce(operated) {
+        await createUploaded(operated, 'deleted');
+        store.proxy.fault = ({ operation }) => (operation === 'delete' ? 'denied' : undefined);
+        await operated.deleteTopics();
+      },
+      report: [UNAVAILABLE, `OBJECT_DELETION_FAILING < ${UNAVAILABLE}`],
+      tolerated: ['BACKUP_FAILING'],
+      remedy: heal,
+    },
+    {
+      code: 'BACKUP_FAILING',
+      async produce(operated) {
+        store.proxy.fault = 'denied';
+        await operated.createTopic('new', [[1, 2]]);
+      },
+      report: [UNAVAILABLE, `BACKUP_FAILING < ${UNAVAILABLE}`],
+      tolerated: [EARLIER_DELETION],
+      async remedy(operated, finding) {
+        match(await operated.follow(finding, /^backup status/), /InvalidAccessKeyId/);
+        await heal();
+        await operated.follow(finding, /^backup create/);
+      },
+    },
+    {
+      code: 'OBJECT_STORE_NOT_OWNED',
+      produce: () => replaceObject('owner.json', Buffer.from('{"storageId":"other","clusterId":"other"}')),
+      tolerated: ['BACKUP_FAILING', EARLIER_DELETION],
+      remedy: () => undo(),
+    },
+  ],
+};
+
+/** @type {import('./run-rows.ts').RowGroup} */
+export const backupKeyRows = {
+  start(startCluster, atEnd) {
+    const directory = startDirectoryStore();
+    atEnd(() => directory.stop());
+    return clusterOf(directory.clusterOptions({ brokers: 2 }))(startCluster, atEnd);
+  },
+  rows: [
+    {
+      code: 'BACKUP_WITHOUT_KEY',
+      produce: (operated) =>
+        operated.call('UserService/SetUserPassword', { name: 'users/alice', password: 'a-long-password' }),
+      async remedy(operated) {
+        for (const id of [1, 2]) await operated.restart(id, { 'remote.log.backup.encryption.key': BACKUP_KEY });
+      },
+    },
+  ],
+};

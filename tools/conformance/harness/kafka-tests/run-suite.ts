@@ -1,0 +1,35 @@
+// What the cases in kafka-tests/ have in common.
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect } from '../process.ts';
+import { findTests, runTests, selectTests } from './run-tests.ts';
+import { SUITES } from './suites.ts';
+
+/** A test fails its case only if it also fails on two fresh clusters. */
+const ATTEMPTS = 3;
+
+/**
+ * Runs the classes of a suite, and throws unless every result matches expected-failures.txt.
+ * @param {keyof typeof SUITES} suite
+ * @param {(text: string) => void} note
+ */
+export async function runSuite(suite, note) {
+  const all = findTests();
+  const inSuites = new Set(selectTests(all, Object.values(SUITES).flat()));
+  const unlisted = all.filter((test) => !inSuites.has(test)).map(({ name }) => name);
+  expect(unlisted.length === 0, `suites.ts does not list ${unlisted.join(', ')}`);
+  const tests = selectTests(all, SUITES[suite]);
+  /** @type {import('./run-tests.ts').TestResult[]} */
+  const results = [];
+  const logDirectory = mkdtempSync(join(tmpdir(), 'milena-kafka-tests-'));
+  const report = (result) => {
+    results.push(result);
+    if (result.attempt > 1) note(`${result.test.name} ran ${result.attempt} times`);
+  };
+  await runTests(tests, { jobs: 1, attempts: ATTEMPTS, logDirectory, report });
+  const problems = results.flatMap((result) => result.problems.map((problem) => `${result.test.name}: ${problem}`));
+  expect(problems.length === 0, `${problems.join('\n')}\nRepeat a test with: npm run kafka-tests -- CLASS#METHOD`);
+  const byKind = Map.groupBy(results, ({ test }) => test.expected.at(-1)?.kind.toLowerCase() ?? 'passed');
+  note([...byKind].map(([kind, { length }]) => `${kind}: ${length}`).join(', '));
+}

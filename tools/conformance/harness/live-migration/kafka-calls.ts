@@ -1,0 +1,27 @@
+// Single requests to one broker, without the retries and the metadata cache of a client library.
+import { loadSource } from '../../../generate/load-source.ts';
+import { expect } from '../process.ts';
+import { kafkaConnection } from '../request-costs/kafka-connection.ts';
+
+export const protocol = await loadSource('libs/format/kafka-protocol/src/index.ts');
+const { ZERO_UUID } = await loadSource('libs/foundation/model/src/uuid.ts');
+
+/** Sends one request on a new connection, and returns the response. */
+export async function callBroker(address, api, body) {
+  const connection = await kafkaConnection(address);
+  return connection.call(api, body).finally(connection.close);
+}
+
+/** Like `callBroker`, but throws if the response has an error code at any depth. */
+export async function callWithoutError(address, api, body) {
+  const response = await callBroker(address, api, body);
+  const text = JSON.stringify(response);
+  expect(!/"errorCode":(?!0)/.test(text), `${api.name} at ${address} returned ${text}`);
+  return response;
+}
+
+/** A Metadata request for the named topics, or for all topics if `names` is omitted. */
+export const metadataRequest = (names) => ({
+  topics: names?.map((name) => ({ name, topicId: ZERO_UUID })) ?? null,
+  allowAutoTopicCreation: false,
+});

@@ -1,0 +1,88 @@
+// The setup of the live migration cases: three brokers in ZooKeeper mode with ACLs, and clients that never stop.
+import { startApacheZookeeper } from '../apache-zookeeper.ts';
+import { withDetails } from '../process.ts';
+import { reservePort } from '../properties.ts';
+import { startZookeeperMode } from '../zookeeper-mode.ts';
+import { DENIED_USER_JAAS } from './denied-user.ts';
+import { createMetadataChanges } from './metadata-changes.ts';
+import { CONTROLLER_IDS, Operator, PAGE } from './operator.ts';
+import { startWorkload } from './workload.ts';
+
+export const MIGRATION_NEEDS = ['kcat', 'python', 'zookeeperTools'];
+export const MIGRATION_SOURCES = [
+  'libs/server/zookeeper-migration/',
+  'libs/core/zookeeper-controller/src/migration/',
+  'libs/server/zookeeper-controller-server/',
+  `docs/${PAGE}`,
+];
+
+const SHARED_KEYS = {
+  'super.users': 'User:ANONYMOUS;User:operator',
+  'allow.everyone.if.no.acl.found': 'true',
+  'min.insync.replicas': '2',
+};
+const BROKER_KEYS = {
+  'authorizer.class.name': 'kafka.security.authorizer.AclAuthorizer',
+  'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-512',
+  'sasl.jaas.config': DENIED_USER_JAAS,
+  'zookeeper.session.timeout.ms': '18000',
+  'offsets.topic.num.partitions': '3',
+  'transaction.state.log.num.partitions': '3',
+};
+
+/**
+ * Runs `scenario` while the clients run, and then checks every record. The scenario gets the operator, and
+ * `expectService(step)`, which changes metadata and waits until new records have passed through all clients.
+ * @param {(text: string) => void} note
+ * @param {(fixture: { operator: Operator, expectService: (step: string) => Promise<void> }) => Promise<void>} scenario
+ * @param {object} [options]
+ * @param {() => Promise<{ address: string, stop(): unknown }>} [options.startZookeeper]
+ * @param {Record<string, string>} [options.brokerKeys]
+ * @param {Record<string, string>} [options.controllerKeys]
+ * @param {string} [options.commandConfig]
+ */
+export async function migrateUnderLoad(note, scenario, options = {}) {
+  const { startZookeeper = startApacheZookeeper, brokerKeys, commandConfig } = options;
+  const set = Object.entries({ ...SHARED_KEYS, ...BROKER_KEYS, ...brokerKeys }).map((setting) => setting.join('='));
+  const brokers = await startZookeeperMode({ startZookeeper, set, extraListeners: ['SASL_PLAINTEXT'] });
+  const controllerAddresses = [];
+  while (controllerAddresses.length < CONTROLLER_IDS.length)
+    controllerAddresses.push(`127.0.0.1:${await reservePort()}`);
+  const controllerKeys = { ...SHARED_KEYS, ...options.controllerKeys };
+  const operator = new Operator({ brokers, controllerAddresses, controllerKeys, commandConfig });
+  const changeMetadata = createMetadataChanges(brokers.bootstrap.split(','));
+  let workload;
+  let lastStep = 'the start';
+  async function expectService(step) {
+    lastStep = step;
+    await changeMetadata();
+    await workload.expectProgress();
+  }
+  try {
+    workload = await startWorkload(brokers);
+    await expectService('the start of the clients');
+    await scenario({ operator, expectService });
+    note(await workload.finish());
+  } catch (error) {
+    throw withDetails(error, `after ${lastStep}\n${workload?.describe() ?? ''}`);
+  } finally {
+    workload?.kill();
+    // The brokers stop first, because their controlled shutdown needs the quorum.
+    await brokers.stop();
+    await operator.quorum.stop();
+  }
+}
+
+/** Steps 5 to 7 from the phase HYBRID on, and then the end of ZooKeeper. */
+export async function finishMigration({ operator, expectService }) {
+  await operator.expectPhase('HYBRID');
+  await expectService('the copy');
+  await operator.rollBrokers('kraft');
+  await operator.expectPhase('DUAL_WRITE');
+  await expectService('the restart in KRaft mode');
+  await operator.run(/^migrate finalize/);
+  await operator.rollControllersWithoutZookeeper();
+  await operator.brokers.zookeeper.stop();
+  await operator.expectPhase('FINALIZED');
+  await expectService('the end of ZooKeeper');
+}

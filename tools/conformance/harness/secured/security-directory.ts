@@ -1,0 +1,26 @@
+// Runs `milena init` in a temporary directory.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { milena } from '../cluster.ts';
+import { run } from '../process.ts';
+import { readProperties } from '../properties.ts';
+
+export async function makeSecurityDirectory() {
+  const directory = mkdtempSync(join(tmpdir(), 'milena-secured-'));
+  const file = (name) => join(directory, name);
+  await run(process.execPath, [milena, 'init', directory]);
+  const keys = readProperties(file('server.properties'));
+  return {
+    file,
+    keys,
+    /** The node's keystore and truststore settings. */
+    stores: Object.fromEntries(Object.entries(keys).filter(([key]) => key.startsWith('ssl.'))),
+    /** librdkafka settings that authenticate as the administrator. */
+    admin: readProperties(file('admin.kcat.conf')),
+    /** Issues a certificate and returns the path of its file. */
+    certificate: async (...args) =>
+      (await run(process.execPath, [milena, 'certificate', directory, ...args])).stdout.trim(),
+    remove: () => rmSync(directory, { recursive: true, force: true }),
+  };
+}

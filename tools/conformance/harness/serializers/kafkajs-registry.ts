@@ -1,0 +1,31 @@
+// Wrapper for @kafkajs/confluent-schema-registry (README.md), which has the settings `default` and `latest` only.
+import { loadPackage, registry, serveSerializer } from './serve-serializer.ts';
+
+const { SchemaRegistry } = loadPackage('@kafkajs/confluent-schema-registry');
+
+/** Each action has a new client, so that no cache hides a request. */
+const newClient = () => new SchemaRegistry({ host: registry.url, auth: registry.credentials, agent: registry.agent });
+
+async function register(subject, { type, schemas }) {
+  const client = newClient();
+  let references = [];
+  for (const { name, text } of schemas.slice(0, -1)) {
+    await client.register({ type, schema: text, references }, { subject: name });
+    // The client has no method that returns a version.
+    references = [{ name, subject: name, version: 1 }];
+  }
+  return (await client.register({ type, schema: schemas.at(-1).text, references }, { subject })).id;
+}
+
+await serveSerializer({
+  async serializer({ topic, format, setting }) {
+    const client = newClient();
+    const registered = await register(`${topic}-value`, format);
+    const id = setting === 'latest' ? await client.getLatestSchemaId(`${topic}-value`) : registered;
+    return (value) => client.encode(id, value);
+  },
+  deserializer() {
+    const client = newClient();
+    return (_, bytes) => client.decode(bytes);
+  },
+});

@@ -1,0 +1,27 @@
+import * as brokers from './areas/brokers.ts';
+import * as groups from './areas/groups.ts';
+import * as mirror from './areas/mirror.ts';
+import * as records from './areas/records.ts';
+import * as schemas from './areas/schemas.ts';
+import * as settings from './areas/settings.ts';
+import * as shareGroups from './areas/share-groups.ts';
+import * as tieredStorage from './areas/tiered-storage.ts';
+import * as transactions from './areas/transactions.ts';
+import * as znodes from './areas/znodes.ts';
+
+/**
+ * The content of a stored data directory, in the order in which it is written and checked. Archives have these names.
+ * @type {Record<string, { write(stored: any): Promise<unknown>, check(stored: any, written: any): Promise<void> }>}
+ */
+export const AREAS = {
+  brokers,
+  records,
+  transactions,
+  groups,
+  shareGroups,
+  znodes,
+  schemas,
+  mirror,
+  settings,
+  tieredStorage,
+};

@@ -1,0 +1,53 @@
+// Schemas of each type, a reference, deleted versions, a compatibility level and a mode.
+import { deepStrictEqual, equal } from 'node:assert/strict';
+import { registryCalls } from '../../schema-registry.ts';
+
+const MONEY = 'syntax = "proto3";\n\nmessage Money {\n  int64 cents = 1;\n}\n';
+const ORDER = 'syntax = "proto3";\n\nimport "money.proto";\n\nmessage Order {\n  Money price = 1;\n}\n';
+/** The schemas by subject, in the order of their ids. */
+const SCHEMAS = Object.entries({
+  'validated-value': { schema: '{"type":"record","name":"User","fields":[{"name":"name","type":"string"}]}' },
+  json: { schemaType: 'JSON', schema: '{"type":"string"}' },
+  money: { schemaType: 'PROTOBUF', schema: MONEY },
+  order: { schemaType: 'PROTOBUF', schema: ORDER, references: [{ name: 'money.proto', subject: 'money', version: 1 }] },
+  'soft-deleted': { schema: '"int"' },
+  'permanently-deleted': { schema: '"long"' },
+});
+
+async function call({ cluster }, method, path, /** @type {unknown} */ request = undefined) {
+  const { status, body } = await registryCalls(cluster)(method, path, request);
+  equal(status, 200, `${method} ${path}: ${JSON.stringify(body)}`);
+  return body;
+}
+
+/** @param {import('../stored-cluster.ts').StoredCluster} stored */
+export async function write(stored) {
+  for (const [subject, schema] of SCHEMAS) await call(stored, 'POST', `/subjects/${subject}/versions`, schema);
+  for (const path of ['soft-deleted', 'permanently-deleted', 'permanently-deleted?permanent=true'])
+    await call(stored, 'DELETE', `/subjects/${path}`);
+  await call(stored, 'PUT', '/config/order', { compatibility: 'FULL_TRANSITIVE' });
+  await call(stored, 'PUT', '/mode/money', { mode: 'READONLY' });
+  await stored.createTopic('validated', { 'confluent.value.schema.validation': 'true' });
+  await stored.milena('produce validated --value-subject validated-value', '{"name":"alice"}');
+}
+
+/** Checks the registry alone, which a cluster that was restored from the backup has too. */
+export async function checkRegistry(stored) {
+  for (const [index, [subject, schema]] of SCHEMAS.slice(0, 4).entries()) {
+    // A lookup by text also shows that the stored schema still has the same canonical form.
+    const { id, version } = await call(stored, 'POST', `/subjects/${subject}`, schema);
+    deepStrictEqual([id, version], [index + 1, 1]);
+  }
+  deepStrictEqual(await call(stored, 'GET', '/subjects'), ['json', 'money', 'order', 'validated-value']);
+  equal((await call(stored, 'GET', '/schemas/ids/5')).schema, '"int"');
+  equal((await call(stored, 'GET', '/config/order')).compatibilityLevel, 'FULL_TRANSITIVE');
+  equal((await call(stored, 'GET', '/mode/money')).mode, 'READONLY');
+  equal((await call(stored, 'POST', '/subjects/later/versions', { schema: '"double"' })).id, SCHEMAS.length + 1);
+}
+
+/** @param {import('../stored-cluster.ts').StoredCluster} stored */
+export async function check(stored) {
+  await checkRegistry(stored);
+  await stored.milena('produce validated --value-subject validated-value', '{"name":"bob"}');
+  equal(await stored.milena('consume validated --exit'), '{"name":"alice"}\n{"name":"bob"}\n');
+}

@@ -1,0 +1,69 @@
+// A tiered topic whose records are only in the store, a deleted tiered topic, and an encrypted backup.
+import { deepStrictEqual, equal, match } from 'node:assert/strict';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { newProducer } from '../../differential/kafka-protocol/producer-ids.ts';
+import { offsetOf } from '../../differential/kafka-protocol/topics.ts';
+import { until } from '../../process.ts';
+import { DAY_MS, newDirectory, startStoredCluster, WITHIN_MS } from '../stored-cluster.ts';
+import { checkRegistry } from './schemas.ts';
+
+const TOPIC = 'tiered';
+const TIERED = { 'remote.storage.enable': 'true', 'local.retention.ms': '1', 'remote.upload.interval.ms': '100' };
+const RECORDS = ['0 first', '3 second'];
+const EARLIEST_LOCAL = -4;
+
+function untilOnlyRemote(stored, topic, endOffset) {
+  return until(`the upload of ${topic}`, WITHIN_MS, async () => {
+    const { Topics } = await stored.request('ListOffsets', 8, offsetOf(topic, EARLIEST_LOCAL));
+    return Topics[0].Partitions[0].Offset === endOffset;
+  });
+}
+
+/** @param {import('../stored-cluster.ts').StoredCluster} stored */
+export async function write(stored) {
+  for (const topic of ['tiered-deleted', TOPIC]) {
+    await stored.createTopic(topic, TIERED);
+    await stored.produce(topic, ['first']);
+    await untilOnlyRemote(stored, topic, 1);
+  }
+  await stored.milena('topic delete tiered-deleted');
+  const TransactionalID = 'tiered';
+  const init = { ...newProducer, TransactionalID, TransactionTimeoutMillis: DAY_MS };
+  const { ProducerID, ProducerEpoch } = await stored.request('InitProducerID', 4, init);
+  const header = { attributes: 0x10, producerId: ProducerID, producerEpoch: ProducerEpoch, baseSequence: 0 };
+  await stored.produce(TOPIC, ['aborted'], { ...header, transactionalId: TransactionalID });
+  await stored.request('EndTxn', 5, { TransactionalID, ProducerID, ProducerEpoch, Commit: false });
+  await untilOnlyRemote(stored, TOPIC, 3);
+  await stored.produce(TOPIC, ['second']);
+  await untilOnlyRemote(stored, TOPIC, 4);
+  await stored.milena(`group reset-offsets archivists ${TOPIC} --to 3`);
+  await stored.milena('backup create');
+}
+
+/** @param {import('../stored-cluster.ts').StoredCluster} stored */
+export async function check(stored) {
+  await stored.produce(TOPIC, ['third']);
+  await untilOnlyRemote(stored, TOPIC, 5);
+  deepStrictEqual(await stored.read(TOPIC), [...RECORDS, '4 third']);
+  await stored.milena('backup create');
+}
+
+/** Restores the backup in the directory `store` into a new cluster, and checks that cluster. */
+export async function checkRestore(store, startMs) {
+  const data = newDirectory();
+  mkdirSync(join(data, 'remote'));
+  const set = [`remote.log.restore.url=${pathToFileURL(store)}`];
+  const restored = await startStoredCluster({ data, startMs, set, shims: 0 });
+  try {
+    await restored.milena('broker maintenance 2 --wait');
+    await restored.milena('restore');
+    deepStrictEqual(await restored.read(TOPIC), RECORDS);
+    equal((await restored.committed('archivists', TOPIC))[0], 3);
+    for (const list of ['user list', 'acl list', 'quota list']) match(await restored.milena(list), /alice/);
+    await checkRegistry(restored);
+  } finally {
+    await restored.stop();
+  }
+}

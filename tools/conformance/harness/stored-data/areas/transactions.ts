@@ -1,0 +1,65 @@
+// A committed, an aborted and an open transaction, each with a record and a group's offset.
+import { deepStrictEqual, equal } from 'node:assert/strict';
+import { newProducer } from '../../differential/kafka-protocol/producer-ids.ts';
+import { until } from '../../process.ts';
+import { DAY_MS, WITHIN_MS } from '../stored-cluster.ts';
+
+const TOPIC = 'transactions';
+const GROUP = 'transactional';
+const TRANSACTIONAL = 0x10;
+
+async function initProducer(stored, TransactionalID) {
+  const body = { ...newProducer, TransactionalID, TransactionTimeoutMillis: DAY_MS };
+  const { ProducerID, ProducerEpoch } = await stored.request('InitProducerID', 4, body);
+  return { TransactionalID, ProducerID, ProducerEpoch };
+}
+
+function produce(stored, producer, value, baseSequence) {
+  const { TransactionalID: transactionalId, ProducerID: producerId, ProducerEpoch: producerEpoch } = producer;
+  const header = { attributes: TRANSACTIONAL, producerId, producerEpoch, baseSequence };
+  return stored.produce(TOPIC, [value], { ...header, transactionalId });
+}
+
+/** Begins a transaction whose record and offset metadata are `name`. */
+async function begin(stored, name) {
+  const producer = await initProducer(stored, name);
+  const Offset = await produce(stored, producer, name, 0);
+  const Topics = [{ Topic: TOPIC, Partitions: [{ Partition: 0, Offset, LeaderEpoch: -1, Metadata: name }] }];
+  await stored.request('TxnOffsetCommit', 5, { ...producer, Group: GROUP, Generation: -1, Topics });
+  return producer;
+}
+
+async function end(stored, producer, Commit) {
+  await stored.request('EndTxn', 5, { ...producer, Commit });
+  await until('the markers', WITHIN_MS, async () => {
+    const described = await stored.request('DescribeTransactions', 0, { TransactionalIDs: [producer.TransactionalID] });
+    return described.TransactionStates[0].State.startsWith('Complete');
+  });
+}
+
+/** @param {import('../stored-cluster.ts').StoredCluster} stored */
+export async function write(stored) {
+  await stored.createTopic(TOPIC);
+  await stored.findCoordinator(0, GROUP);
+  await stored.findCoordinator(1, 'committed');
+  const committed = await begin(stored, 'committed');
+  await end(stored, committed, true);
+  await end(stored, await begin(stored, 'aborted'), false);
+  const open = await begin(stored, 'open');
+  await stored.produce(TOPIC, ['behind the open one']);
+  return { committed, open };
+}
+
+/** @param {import('../stored-cluster.ts').StoredCluster} stored */
+export async function check(stored, { committed, open }) {
+  const all = ['0 committed', '2 aborted', '4 open', '5 behind the open one'];
+  deepStrictEqual(await stored.read(TOPIC, { isolation: 'read_uncommitted' }), all);
+  deepStrictEqual(await stored.read(TOPIC), ['0 committed']);
+  deepStrictEqual(await stored.committed(GROUP, TOPIC), [0, 'committed']);
+
+  await produce(stored, open, 'still open', 1);
+  await end(stored, open, true);
+  deepStrictEqual(await stored.read(TOPIC), ['0 committed', '4 open', '5 behind the open one', '6 still open']);
+  deepStrictEqual(await stored.committed(GROUP, TOPIC), [4, 'open']);
+  equal((await initProducer(stored, 'committed')).ProducerID, committed.ProducerID);
+}

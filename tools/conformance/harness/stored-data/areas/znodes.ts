@@ -1,0 +1,58 @@
+// Persistent, sequential, ephemeral and protected znodes, with an open and a closed session.
+import { deepStrictEqual, equal } from 'node:assert/strict';
+import { ZookeeperSession } from '../../clients/zookeeper/session.ts';
+import { DAY_MS } from '../stored-cluster.ts';
+
+const EPHEMERAL = 1;
+const SEQUENTIAL = 2;
+const NO_AUTH = -102;
+
+async function connect({ cluster }, resumed = {}) {
+  const session = new ZookeeperSession(cluster.listener('zookeeper', 301, 'ZOOKEEPER'));
+  const { sessionId, password } = await session.begin({ timeoutMs: DAY_MS, ...resumed });
+  const request = async (operation, body = {}, error = 0) => {
+    const response = await session.request(operation, body);
+    equal(response.error, error, `${operation} ${body.path}`);
+    return response;
+  };
+  return { sessionId, password, request, drop: () => session.drop() };
+}
+
+const authenticate = ({ request }) => request('auth', { scheme: 'digest', auth: 'alice:secret' });
+
+/** @param {import('../stored-cluster.ts').StoredCluster} stored */
+export async function write(stored) {
+  const closed = await connect(stored);
+  await closed.request('create', { path: '/app', data: 'old' });
+  await closed.request('create', { path: '/app/closed', flags: EPHEMERAL });
+  await closed.request('closeSession');
+  const open = await connect(stored);
+  const steps = [
+    ['setData', { path: '/app', data: 'new' }],
+    ['create', { path: '/app/item-', flags: SEQUENTIAL }],
+    ['create', { path: '/app/open', flags: EPHEMERAL }],
+  ];
+  await open.request('multi', { steps });
+  await authenticate(open);
+  await open.request('create', { path: '/secret', acl: [{ permissions: 31, scheme: 'auth', id: '' }] });
+  open.drop();
+  return { sessionId: `${open.sessionId}`, password: open.password.toString('hex') };
+}
+
+/** @param {import('../stored-cluster.ts').StoredCluster} stored */
+export async function check(stored, { sessionId, password }) {
+  const resumed = await connect(stored, { sessionId: BigInt(sessionId), password: Buffer.from(password, 'hex') });
+  equal(`${resumed.sessionId}`, sessionId);
+  const { data, stat } = await resumed.request('getData', { path: '/app' });
+  deepStrictEqual([`${data}`, stat.version], ['new', 1]);
+  const children = async ({ request }) => (await request('getChildren', { path: '/app' })).children.sort();
+  deepStrictEqual(await children(resumed), ['item-0000000001', 'open']);
+  await resumed.request('getData', { path: '/secret' }, NO_AUTH);
+  await authenticate(resumed);
+  await resumed.request('getData', { path: '/secret' });
+  await resumed.request('create', { path: '/app/item-', flags: SEQUENTIAL });
+  await resumed.request('closeSession');
+  const later = await connect(stored);
+  deepStrictEqual(await children(later), ['item-0000000001', 'item-0000000003']);
+  later.drop();
+}

@@ -1,0 +1,96 @@
+// The object store of a case, and the options that make a cluster of any kind use it:
+//   const store = await startS3Store();
+//   const cluster = await startCluster(store.clusterOptions({ controllers: 1, set: [...] }));
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+import { loadSource } from '../../../generate/load-source.ts';
+import { expect } from '../process.ts';
+import { startS3Proxy } from './s3-proxy.ts';
+import { BUCKET, S3_CREDENTIALS, startSeaweedfs } from './seaweedfs.ts';
+
+const { openObjectStore } = await loadSource('libs/adapter/object-store/src/index.ts');
+
+const DEFAULT_PREFIX = 'cluster';
+/** With these intervals, uploads, local retention and deletions happen within a second or two. */
+const SHORT_INTERVALS = [
+  'remote.log.manager.task.interval.ms=500',
+  'remote.log.delete.delay.ms=1000',
+  'log.retention.check.interval.ms=500',
+  'log.segment.delete.delay.ms=500',
+];
+
+/** Waits for several rounds of retention and cleanup. A case that expects no deletion has no event to wait for. */
+export const waitForDeletions = () => delay(5_000);
+
+class TestStore {
+  /** @param {{ baseUrl: string, endpoint?: string, brokerEndpoint?: string, stop: () => Promise<void> }} options */
+  constructor({ baseUrl, endpoint, brokerEndpoint, stop }) {
+    this.baseUrl = baseUrl;
+    this.endpoint = endpoint;
+    this.brokerEndpoint = brokerEndpoint;
+    /** Stops the store and deletes its objects. */
+    this.stop = stop;
+  }
+
+  /** The `remote.log.storage.url` of a cluster with this prefix. */
+  url(prefix = DEFAULT_PREFIX) {
+    return `${this.baseUrl}/${prefix}`;
+  }
+
+  /**
+   * Adds tiered storage in this store, below `prefix`, to the options of `startCluster`. Entries of `set` take precedence.
+   * @param {import('../cluster.ts').ClusterOptions & { prefix?: string }} [options]
+   * @returns {import('../cluster.ts').ClusterOptions}
+   */
+  clusterOptions({ prefix, set = [], ...options } = {}) {
+    const endpoint = this.brokerEndpoint === undefined ? [] : [`remote.log.storage.s3.endpoint=${this.brokerEndpoint}`];
+    const store = ['remote.log.storage.system.enable=true', `remote.log.storage.url=${this.url(prefix)}`, ...endpoint];
+    return { ...options, set: [...store, ...SHORT_INTERVALS, ...set] };
+  }
+
+  /** Milena's `ObjectStore` for a prefix. It bypasses the proxy, unless `endpoint` is that of the proxy. */
+  open(prefix = DEFAULT_PREFIX, endpoint = this.endpoint) {
+    return openObjectStore({ url: this.url(prefix), timeoutMs: 30_000, s3: { endpoint } });
+  }
+
+  /**
+   * Lists the objects of the cluster with `prefix` whose keys begin with `keyPrefix`.
+   * @returns {Promise<{ key: string, sizeBytes: number }[]>}
+   */
+  async objects(keyPrefix = '', prefix = DEFAULT_PREFIX) {
+    const store = this.open(prefix);
+    const objects = [];
+    for (let hasMore = true; hasMore;) {
+      const page = await store.list(keyPrefix, objects.at(-1)?.key, new AbortController().signal);
+      expect(page.ok, page.error?.message);
+      objects.push(...page.value.objects);
+      ({ hasMore } = page.value);
+    }
+    return objects;
+  }
+}
+
+/** Creates a store in a temporary directory. */
+export function startDirectoryStore() {
+  const directory = mkdtempSync(join(tmpdir(), 'milena-remote-'));
+  const stop = async () => rmSync(directory, { recursive: true, force: true });
+  return Object.assign(new TestStore({ baseUrl: pathToFileURL(directory).href, stop }), { directory });
+}
+
+/**
+ * Starts SeaweedFS (`server`) and a proxy (`proxy`), which the brokers use unless `isProxied` is false. Puts the
+ * credentials into the environment of this process and its children. The case must list `seaweedfs` in its `needs`.
+ * @param {{ isProxied?: boolean, proxyHost?: string, proxyTls?: import('./s3-proxy.ts').TlsIdentity }} [options]
+ */
+export async function startS3Store({ isProxied = true, proxyHost = '127.0.0.1', proxyTls } = {}) {
+  for (const name of Object.keys(process.env)) if (name.startsWith('AWS_')) delete process.env[name];
+  Object.assign(process.env, S3_CREDENTIALS);
+  const server = await startSeaweedfs();
+  const proxy = await startS3Proxy(server.endpoint, { host: proxyHost, tls: proxyTls });
+  const stop = () => (proxy.stop(), server.stop());
+  const endpoints = { endpoint: server.endpoint, brokerEndpoint: (isProxied ? proxy : server).endpoint };
+  return Object.assign(new TestStore({ baseUrl: `s3://${BUCKET}`, ...endpoints, stop }), { server, proxy });
+}

@@ -1,0 +1,157 @@
+// Brokers in ZooKeeper mode, each one `milena server` process, started from the files of Kafka 3.x.
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { performance } from 'node:perf_hooks';
+import { startApacheZookeeper } from './apache-zookeeper.ts';
+import { loadMilenaClient } from './clients/milena-zookeeper.ts';
+import { Cluster, milena, root, startCluster } from './cluster.ts';
+import { expect, until } from './process.ts';
+import { reservePort, writeProperties } from './properties.ts';
+
+const host = '127.0.0.1';
+
+/**
+ * Starts a Milena cluster with two shims to serve as a ZooKeeper ensemble. Returns `address` and `stop`, like Apache's.
+ */
+export async function startShims() {
+  const cluster = await startCluster({ controllers: 1, brokers: 1, shims: 2 });
+  const servers = cluster.ids('zookeeper').map((id) => cluster.listener('zookeeper', id, 'ZOOKEEPER'));
+  return { address: servers.join(), stop: () => cluster.stop() };
+}
+
+/** A cluster whose active controller is whichever broker holds /controller. */
+class ZookeeperModeCluster extends Cluster {
+  #client;
+  #session;
+
+  constructor({ zookeeper, address, client, ready, data, errors, environment, log }) {
+    super({ ready, data, errors, environment, log });
+    this.zookeeper = zookeeper;
+    this.address = address;
+
+    this.#client = client;
+    this.#session = client.open(address);
+  }
+
+  /** @override */
+  get hasQuorum() {
+    return false;
+  }
+
+  /** Returns the data of a znode below the chroot as JSON, or undefined if it cannot be read. */
+  async znode(path) {
+    const { ok, value } = await this.#session.request(this.#client.callTo.getData(path));
+    return ok ? JSON.parse(value.data) : undefined;
+  }
+
+  async deleteZnode(path) {
+    const { ok } = await this.#session.request(this.#client.callTo.delete(path));
+    expect(ok, `failed to delete ${path}`);
+  }
+
+  /** Waits for a live controller in ZooKeeper, and returns its ID and the controller epoch. */
+  controllerAndEpoch(timeoutMs = 30_000) {
+    return until('a live controller in ZooKeeper', timeoutMs, async () => {
+      const [controller, epoch] = await Promise.all([this.znode('/controller'), this.znode('/controller_epoch')]);
+      if (controller === undefined || !this.isAlive('controller', controller.brokerid)) return undefined;
+      return { id: controller.brokerid, epoch };
+    });
+  }
+
+  /** @override */
+  async activeController(timeoutMs) {
+    return (await this.controllerAndEpoch(timeoutMs)).id;
+  }
+
+  /** The brokers whose metrics report them as the active controller. */
+  async #selfReportedControllers() {
+    const alive = this.ids('broker').filter((id) => this.isAlive('broker', id));
+    const says = async (id) => {
+      const page = await fetch(`http://${this.monitor('broker', id)}/metrics`).then((response) => response.text());
+      return /^kafka_controller_kafkacontroller_activecontrollercount(\{.*\})? 1$/m.test(page);
+    };
+    const responses = await Promise.all(alive.map((id) => says(id).catch(() => false)));
+    return alive.filter((_, index) => responses[index]);
+  }
+
+  /**
+   * Kills the active controller and starts it again; exactly one other broker must succeed it. Gives its id.
+   * @override
+   */
+  async killController() {
+    const { id, epoch } = await this.controllerAndEpoch();
+    await this.kill9('controller', id);
+    const successor = await this.controllerAndEpoch();
+    await until(
+      'the successor to be the only active controller',
+      30_000,
+      async () => (await this.#selfReportedControllers()).join() === `${successor.id}`,
+    );
+    this.restart('controller', id);
+    const now = await this.controllerAndEpoch();
+    expect(
+      successor.id !== id && now.epoch === epoch + 1,
+      `${id} was controller in epoch ${epoch}, ${successor.id} in ${successor.epoch}, now ${now.id} is in ${now.epoch}`,
+    );
+    return id;
+  }
+
+  /** @override */
+  async stop() {
+    await super.stop();
+    await this.#session.session.close();
+    await this.zookeeper.stop();
+  }
+}
+
+/**
+ * Starts `brokers` brokers, ids from 1, below a chroot of the ZooKeeper that `startZookeeper` starts, and resolves when clients
+ * see all of them. Takes the other options of `startCluster` as they are, but for kinds of processes that this mode has not.
+ * @param {Pick<import('./cluster.ts').ClusterOptions, 'brokers' | 'set' | 'env' | 'log'> & {
+ *   startZookeeper?: () => Promise<{ address: string, stop(): unknown }>,
+ *   extraListeners?: string[],
+ * }} [options]
+ */
+export async function startZookeeperMode({
+  startZookeeper = startApacheZookeeper,
+  brokers = 3,
+  set = [],
+  extraListeners = [],
+  env = {},
+  log,
+} = {}) {
+  const started = performance.now();
+  const [client, zookeeper] = await Promise.all([loadMilenaClient(), startZookeeper()]);
+  const address = `${zookeeper.address}/clusters/kafka`;
+  const data = mkdtempSync(join(tmpdir(), 'milena-zookeeper-mode-'));
+  const processes = [];
+  for (let id = 1; id <= brokers; id += 1) {
+    const listeners = {};
+    const names = ['PLAINTEXT', 'INTERNAL', ...extraListeners];
+    for (const name of [...names, 'monitor']) listeners[name] = `${host}:${await reservePort()}`;
+    const config = join(data, `broker-${id}.properties`);
+    writeProperties(config, {
+      'broker.id': `${id}`,
+      'zookeeper.connect': address,
+      'zookeeper.session.timeout.ms': '6000',
+      listeners: names.map((name) => `${name}://${listeners[name]}`).join(),
+      'monitor.listeners': `HTTP://${listeners.monitor}`,
+      'log.dirs': join(data, `broker-${id}`),
+      ...Object.fromEntries(set.map((setting) => setting.split(/=(.*)/s, 2))),
+    });
+    const argv = [process.execPath, milena, 'server', '--config', config];
+    for (const role of ['broker', 'controller']) processes.push({ role, id, listeners, argv, cwd: root });
+  }
+  const bootstrap = [...new Set(processes.map(({ listeners }) => listeners.PLAINTEXT))].join(',');
+  const environment = { ...process.env, ...env };
+  const common = { data, errors: [], environment, log, ready: { bootstrap, processes } };
+  const cluster = new ZookeeperModeCluster({ ...common, zookeeper, address, client });
+  for (const id of cluster.ids('broker')) cluster.restart('broker', id);
+  await cluster.seesBrokers(brokers, 60_000).catch(async (error) => {
+    await cluster.stop();
+    throw error;
+  });
+  cluster.readyAfterMs = performance.now() - started;
+  return cluster;
+}

@@ -1,0 +1,10 @@
+import { runSuite } from '../harness/kafka-tests/run-suite.ts';
+
+export const title =
+  "Kafka's own tests of metadata, produce, quota and controller requests pass, except for the listed failures";
+export const needs = ['kafkaTests'];
+export const tier = 'full';
+export const timeoutMs = 1_300_000;
+export const covers = ['libs/server/kafka-apis/src/cluster/', 'tools/conformance/harness/kafka-tests/'];
+
+export const run = (note) => runSuite('broker-requests', note);

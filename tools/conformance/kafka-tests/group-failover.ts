@@ -1,0 +1,13 @@
+import { runSuite } from '../harness/kafka-tests/run-suite.ts';
+
+export const title = "Kafka's own tests of loading groups from a compacted log pass, except for the listed failures";
+export const needs = ['kafkaTests'];
+export const tier = 'full';
+export const timeoutMs = 1_200_000;
+export const covers = [
+  'libs/core/groups/src/',
+  'libs/server/coordinator-runtime/src/',
+  'tools/conformance/harness/kafka-tests/',
+];
+
+export const run = (note) => runSuite('group-failover', note);

@@ -1,0 +1,9 @@
+import { runSuite } from '../harness/kafka-tests/run-suite.ts';
+
+export const title = "Kafka's own tests of the tools for groups pass, except for the listed failures";
+export const needs = ['kafkaTests'];
+export const tier = 'full';
+export const timeoutMs = 1_400_000;
+export const covers = ['libs/server/kafka-apis/src/groups/', 'tools/conformance/harness/kafka-tests/'];
+
+export const run = (note) => runSuite('group-tools', note);

@@ -1,0 +1,10 @@
+import { runSuite } from '../harness/kafka-tests/run-suite.ts';
+
+export const title =
+  "Kafka's own tests of preferred and unclean elections and of eligible leader replicas pass, except for the listed failures";
+export const needs = ['kafkaTests'];
+export const tier = 'full';
+export const timeoutMs = 1_200_000;
+export const covers = ['libs/core/controller/src/partitions/', 'tools/conformance/harness/kafka-tests/'];
+
+export const run = (note) => runSuite('leader-election', note);

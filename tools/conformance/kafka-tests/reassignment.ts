@@ -1,0 +1,14 @@
+import { runSuite } from '../harness/kafka-tests/run-suite.ts';
+
+export const title =
+  "Kafka's own tests of reassignments and cordoned log directories pass, except for the listed failures";
+export const needs = ['kafkaTests'];
+export const tier = 'full';
+export const timeoutMs = 1_200_000;
+export const covers = [
+  'libs/core/controller/src/partitions/',
+  'libs/server/replica-manager/src/log-dirs/',
+  'tools/conformance/harness/kafka-tests/',
+];
+
+export const run = (note) => runSuite('reassignment', note);

@@ -1,0 +1,14 @@
+import { runSuite } from '../harness/kafka-tests/run-suite.ts';
+
+export const title = "Kafka's own tests of share groups pass, except for the listed failures";
+export const needs = ['kafkaTests'];
+export const tier = 'full';
+export const timeoutMs = 1_200_000;
+export const covers = [
+  'libs/core/groups/src/share-groups/',
+  'libs/server/kafka-apis/src/share-groups/',
+  'libs/server/share-coordinator/src/',
+  'tools/conformance/harness/kafka-tests/',
+];
+
+export const run = (note) => runSuite('share-group-requests', note);

@@ -1,0 +1,9 @@
+import { runSuite } from '../harness/kafka-tests/run-suite.ts';
+
+export const title = "Kafka's own tests of streams groups pass, except for the listed failures";
+export const needs = ['kafkaTests'];
+export const tier = 'rotation';
+export const timeoutMs = 900_000;
+export const covers = ['libs/core/groups/src/streams-groups/', 'tools/conformance/harness/kafka-tests/'];
+
+export const run = (note) => runSuite('streams-group-requests', note);

@@ -1,0 +1,10 @@
+import { runSuite } from '../harness/kafka-tests/run-suite.ts';
+
+export const title =
+  "Kafka's own tests of the tools for Kafka Streams applications pass, except for the listed failures";
+export const needs = ['kafkaTests'];
+export const tier = 'full';
+export const timeoutMs = 1_200_000;
+export const covers = ['libs/core/groups/src/streams-groups/', 'tools/conformance/harness/kafka-tests/'];
+
+export const run = (note) => runSuite('streams-tools', note);

@@ -1,0 +1,15 @@
+import { withLinkedClusters } from '../harness/mirror/linked-clusters.ts';
+import { moveApplications } from '../harness/mirror/move-applications.ts';
+
+export const title = 'a consumer group and an exactly-once Streams application move from Apache Kafka 3.9 by a mirror';
+export const needs = ['kcat', 'kafkaStreams', 'kafka3'];
+export const clusterKinds = ['quorum', 'secured'];
+export const tier = 'rotation';
+export const timeoutMs = 400_000;
+export const covers = ['libs/core/mirror/', 'libs/server/mirror-fetcher/', 'libs/server/mirror-coordinator/'];
+
+export function run(note, { startCluster }) {
+  return withLinkedClusters({ startCluster, source: { version: '3.9' } }, (clusters) =>
+    moveApplications(clusters, note),
+  );
+}

@@ -1,0 +1,52 @@
+import { untilStatus, withLinkedClusters } from '../harness/mirror/linked-clusters.ts';
+import { moveApplications } from '../harness/mirror/move-applications.ts';
+
+export const title =
+  'applications move from three brokers of Apache Kafka 4.4 and lose and repeat nothing, with kill -9 on both sides';
+export const needs = ['kcat', 'kafkaStreams', 'kafkaTools'];
+export const clusterKinds = ['quorum', 'secured'];
+export const tier = 'full';
+export const timeoutMs = 900_000;
+export const covers = [
+  'libs/core/mirror/',
+  'libs/server/mirror-fetcher/',
+  'libs/server/mirror-coordinator/',
+  'libs/server/replica-manager/',
+];
+
+const REJOIN_WITHIN_MS = 180_000;
+
+async function sourcePartitions(source) {
+  return (await source.admin.fetchTopicMetadata({ topics: ['payments'] })).topics[0].partitions;
+}
+
+/** Kills the leaders of one partition on both sides at once. The mirror must advance before they return. */
+async function killLeaders(clusters, workload, partition) {
+  const { source, cluster } = clusters;
+  const { leader } = (await sourcePartitions(source)).find(({ partitionId }) => partitionId === partition);
+  const { leaderId } = (await clusters.partitions('payments'))[partition];
+  const node = source.nodes[leader - 1];
+  await Promise.all([node.kill(), cluster.kill9('broker', leaderId)]);
+  await workload.advances('acked');
+  await clusters.untilMirrored('payments');
+  cluster.restart('broker', leaderId);
+  await node.start();
+  await node.isReady();
+  await cluster.inEveryIsr('payments', leaderId, REJOIN_WITHIN_MS);
+  const isInSync = (partitions) => partitions.every(({ isr }) => isr.length === 3);
+  await untilStatus('the ISRs of the source', () => sourcePartitions(source), isInSync);
+}
+
+export function run(note, { startCluster, rounds = 3 }) {
+  const source = { brokers: 3, set: { 'min.insync.replicas': '2', 'transaction.state.log.min.isr': '2' } };
+  const cluster = { controllers: 3, brokers: 3, set: ['min.insync.replicas=2'] };
+  return withLinkedClusters({ startCluster, source, cluster }, (clusters) =>
+    moveApplications(clusters, note, {
+      async underLoad(workload) {
+        for (let round = 0; round < rounds; round += 1) await killLeaders(clusters, workload, round % 3);
+        note(`${rounds} leaders killed on each side`);
+      },
+      whilePromoting: () => clusters.cluster.killController(),
+    }),
+  );
+}

@@ -1,0 +1,30 @@
+import { milenaJson } from '../harness/cluster.ts';
+import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
+import { measureLatency } from '../harness/clients/latency.ts';
+import { expect } from '../harness/process.ts';
+
+export const title =
+  'a producer with acks=all, linger.ms=0 and 1,000 records per second never waits 2 s for a response';
+export const needs = ['python'];
+export const tier = 'rotation';
+export const timeoutMs = 180_000;
+export const covers = ['libs/server/replica-manager/src/produce/', 'libs/server/replica-manager/src/replication/'];
+export const isAlone = true;
+export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
+
+const topic = 'steady';
+const oldestMs = 2_000;
+
+export async function run(note, { startCluster }) {
+  const cluster = await startCluster();
+  try {
+    const at = ['--bootstrap-server', cluster.bootstrap];
+    await milenaJson('topic', 'create', topic, '--partitions', '3', '--replication-factor', '3', ...at);
+    const measured = await measureLatency({ bootstrap: cluster.bootstrap, topic, rate: 1_000, seconds: 30 });
+    note(JSON.stringify(measured));
+    expect(measured.failed === 0, `${measured.failed} records were not acknowledged: ${measured.errors}`);
+    expect(measured.max < oldestMs, `a record was acknowledged after ${measured.max} ms`);
+  } finally {
+    await cluster.stop();
+  }
+}

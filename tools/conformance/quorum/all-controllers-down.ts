@@ -1,0 +1,80 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { milenaJson } from '../harness/cluster.ts';
+import { readAll, readSome } from '../harness/clients/kcat.ts';
+import { verifyLoad, startLoad } from '../harness/clients/load.ts';
+import { expect, until } from '../harness/process.ts';
+
+export const title =
+  'two minutes without a controller: clients continue, admin writes fail with a clear error, and the cluster recovers';
+export const needs = ['kcat', 'python'];
+export const clusterKinds = ['quorum', 'secured'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/server/broker-lifecycle/src/', 'libs/server/metadata-follower/'];
+export const isQuiet = true;
+
+const topic = 'orphaned';
+const outageMs = 120_000;
+const stopWithinMs = 10_000;
+
+async function duringOutage(cluster, load, note) {
+  const before = load.rows().length;
+  const started = Date.now();
+  const rejection = await milenaJson(
+    'topic',
+    'create',
+    'impossible',
+    '--partitions',
+    '1',
+    '--bootstrap-server',
+    cluster.bootstrap,
+  ).then(
+    () => expect(false, 'a topic was created without a controller'),
+    (error) => error.message,
+  );
+  expect(
+    /NOT_CONTROLLER|REQUEST_TIMED_OUT|BROKER_NOT_AVAILABLE/.test(rejection),
+    `creating a topic returned: ${rejection}`,
+  );
+  note(
+    `creating a topic: ${/NOT_CONTROLLER|REQUEST_TIMED_OUT|BROKER_NOT_AVAILABLE/.exec(rejection)?.[0]} after ${Date.now() - started} ms`,
+  );
+  const fresh = await readSome(cluster.bootstrap, topic, 100);
+  expect(fresh.length === 100, `a new client read ${fresh.length} records`);
+  await delay(outageMs - (Date.now() - started));
+  const [leaving] = cluster.ids('broker').slice(-1);
+  const stopping = Date.now();
+  cluster.signal('broker', leaving, 'SIGTERM');
+  await cluster.exited('broker', leaving, stopWithinMs);
+  note(`broker ${leaving} stopped in ${Date.now() - stopping} ms`);
+  const during = load.rows().length - before;
+  expect(during > (outageMs / 1000) * 50, `only ${during} records were acknowledged in the outage`);
+  return leaving;
+}
+
+export async function run(note, { startCluster }) {
+  const cluster = await startCluster();
+  let load;
+  try {
+    const address = ['--bootstrap-server', cluster.bootstrap];
+    await milenaJson('topic', 'create', topic, '--partitions', '6', '--replication-factor', '3', ...address);
+    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions: 6, rate: 200, directory: cluster.data });
+    await until('the first acknowledgements', 10_000, () => load.rows().length > 100);
+    for (const id of cluster.ids('controller')) await cluster.kill9('controller', id);
+    const left = await duringOutage(cluster, load, note);
+    for (const id of cluster.ids('controller')) cluster.restart('controller', id);
+    cluster.restart('broker', left);
+    await cluster.activeController();
+    await until('a topic to be created', 30_000, () =>
+      milenaJson('topic', 'create', 'resumed', '--partitions', '3', '--replication-factor', '3', ...address).then(
+        () => true,
+        () => undefined,
+      ),
+    );
+    note(`broker ${left} back in every ISR after ${Math.round(await cluster.inEveryIsr(topic, left, 30_000))} ms`);
+    note(verifyLoad(await load.stop(), await readAll(cluster.bootstrap, topic)));
+  } finally {
+    load?.kill();
+    await cluster.stop();
+  }
+}

@@ -1,0 +1,176 @@
+import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync, chmodSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { untilQuorum } from '../harness/clients/controllers.ts';
+import { milena, milenaJson } from '../harness/cluster.ts';
+import { expect, run as runCommand, until } from '../harness/process.ts';
+import { fetchFrom } from '../harness/secured/client-security.ts';
+
+export const title =
+  'a controller with a corrupt file repairs it from its peers or exits naming the file, and the quorum stays available';
+export const needs = [];
+export const clusterKinds = ['quorum', 'secured'];
+export const tier = 'rotation';
+export const timeoutMs = 240_000;
+export const covers = ['libs/server/raft-driver/', 'libs/process/controller-process/'];
+export const isQuiet = true;
+
+const bootstrapCheckpoint = `${'0'.repeat(20)}-${'0'.repeat(10)}.checkpoint`;
+/** Longer than the delay with which a controller persists its committed offset. */
+const settledMs = 1_000;
+
+const logOf = (cluster, id) => join(cluster.data, `controller-${id}`, '__cluster_metadata-0');
+const inLog = (pick) => (cluster, id) => {
+  const directory = logOf(cluster, id);
+  const file = readdirSync(directory).findLast((name) => pick.test(name) && name !== bootstrapCheckpoint);
+  expect(file !== undefined, `no file matches ${pick} in ${directory}`);
+  return join(directory, file);
+};
+const named = (name) => (cluster, id) => join(logOf(cluster, id), name);
+
+/** Changes one bit of each byte at `positions`, counted from the end when negative. */
+function flip(path, ...positions) {
+  const bytes = readFileSync(path);
+  for (const position of positions) bytes[position < 0 ? bytes.length + position : position] ^= 0x04;
+  chmodSync(path, 0o644);
+  writeFileSync(path, bytes);
+}
+const half = (path) => Math.floor(statSync(path).size / 2);
+
+/** The corruptions to apply to the files of a stopped controller, each with its expected outcome. */
+const cells = [
+  {
+    what: 'a bit of a record in the log',
+    file: inLog(/\.log$/),
+    corrupt: (path) => flip(path, half(path)),
+    repaired: true,
+  },
+  { what: "a bit of a batch's offset", file: inLog(/\.log$/), corrupt: (path) => flip(path, 6), repaired: true },
+  { what: "a bit of a batch's epoch", file: inLog(/\.log$/), corrupt: (path) => flip(path, 13), repaired: true },
+  { what: 'half of the log', file: inLog(/\.log$/), corrupt: (path) => truncateSync(path, half(path)), repaired: true },
+  {
+    what: 'a bit of the newest snapshot',
+    file: inLog(/\.checkpoint$/),
+    corrupt: (path) => flip(path, half(path)),
+    repaired: true,
+  },
+  {
+    what: 'both copies of committed-mark',
+    file: named('committed-mark'),
+    corrupt: (path) => flip(path, 8, 520),
+    repaired: true,
+  },
+  {
+    what: 'a bit of quorum-state',
+    file: named('quorum-state'),
+    corrupt: (path) => flip(path, readFileSync(path).indexOf('leaderEpoch') + 13),
+  },
+  { what: 'half of quorum-state', file: named('quorum-state'), corrupt: (path) => truncateSync(path, half(path)) },
+  {
+    what: 'a bit of the bootstrap checkpoint',
+    file: named(bootstrapCheckpoint),
+    corrupt: (path) => flip(path, half(path)),
+  },
+  {
+    what: 'a bit of meta.properties',
+    file: (cluster, id) => join(cluster.data, `controller-${id}`, 'meta.properties'),
+    corrupt: (path) => flip(path, half(path)),
+  },
+];
+
+async function isReady(cluster, id) {
+  const monitor = cluster.monitor('controller', id);
+  return (
+    (await fetchFrom(monitor, '/readyz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200
+  );
+}
+
+const untilReady = (cluster, id) => until(`controller ${id} to be ready`, 30_000, () => isReady(cluster, id));
+
+let serial = 0;
+const createTopic = ({ bootstrap }) => {
+  const counts = ['--partitions', '1', '--replication-factor', '1'];
+  return milenaJson('topic', 'create', `topic-${serial++}`, ...counts, '--bootstrap-server', bootstrap);
+};
+
+/** Starts a controller and collects its stderr. */
+function start(cluster, id) {
+  const child = cluster.restart('controller', id);
+  const output = [];
+  child.stderr.on('data', (chunk) => output.push(chunk));
+  return { child, output: () => Buffer.concat(output).toString() };
+}
+
+async function refuses(cluster, id, { what, path, original }) {
+  const { child, output } = start(cluster, id);
+  const others = cluster.ids('controller').filter((each) => each !== id);
+  await until(`${what}: controller ${id} to refuse`, 30_000, () => child.exitCode !== null);
+  expect(child.exitCode === 1, `${what}: ended with code ${child.exitCode}\n${output()}`);
+  const last = output().trim().split('\n').at(-1) ?? '';
+  expect(last.includes(path), `${what}: the last line does not name ${path}: ${last}`);
+  await createTopic(cluster);
+  for (const other of others) expect(await isReady(cluster, other), `${what}: controller ${other} is not ready`);
+  writeFileSync(path, original);
+  start(cluster, id);
+  await untilReady(cluster, id);
+  return last.slice(0, 200);
+}
+
+async function repairs(cluster, id, { what }) {
+  const { child, output } = start(cluster, id);
+  await createTopic(cluster);
+  await untilReady(cluster, id).catch((error) => {
+    throw new Error(`${what}: ${error.message}, exit code ${child.exitCode}\n${output()}`);
+  });
+  const errorLine = output()
+    .split('\n')
+    .find((line) => line.includes('"error"'));
+  expect(errorLine !== undefined, `${what}: nothing was logged as an error:\n${output()}`);
+  return JSON.parse(errorLine).msg;
+}
+
+async function oneCell(cluster, cell) {
+  const ids = cluster.ids('controller');
+  const { leaderId } = await untilQuorum('all voters to be level', cluster, ids, ({ voters }) =>
+    voters.every(({ lag }) => lag >= 0 && lag < 50),
+  );
+  const id = ids.find((each) => each !== leaderId);
+  await createTopic(cluster);
+  await delay(settledMs);
+  await cluster.kill9('controller', id);
+  const path = cell.file(cluster, id);
+  const original = readFileSync(path);
+  cell.corrupt(path);
+  return (cell.repaired ? repairs : refuses)(cluster, id, { what: cell.what, path, original });
+}
+
+/** All metadata on a controller's disk as of `offset`. */
+function imageOf(cluster, { id, offset }) {
+  return until(`controller ${id} to have offset ${offset}`, 30_000, async () => {
+    const args = [milena, 'metadata', 'at', `${offset}`, logOf(cluster, id), '-o', 'ndjson'];
+    const { code, stdout } = await runCommand(process.execPath, args, { anyExit: true });
+    return code === 0 ? stdout.trim().split('\n').sort().join('\n') : undefined;
+  });
+}
+
+export async function run(note, { startCluster }) {
+  const set = ['metadata.log.max.record.bytes.between.snapshots=1000'];
+  const cluster = await startCluster({ controllers: 3, brokers: 1, set });
+  const ids = cluster.ids('controller');
+  try {
+    for (let count = 0; count < 10; count += 1) await createTopic(cluster);
+    await until('snapshots', 30_000, () =>
+      ids.every((id) => readdirSync(logOf(cluster, id)).filter((name) => name.endsWith('.checkpoint')).length > 1),
+    );
+    for (const cell of cells) note(`${cell.what}: ${await oneCell(cluster, cell)}`);
+    const { highWatermark } = await untilQuorum('a leader', cluster, ids, ({ leaderId }) => leaderId >= 0);
+    const images = [];
+    for (const id of ids) images.push(await imageOf(cluster, { id, offset: highWatermark - 1 }));
+    expect(new Set(images).size === 1, 'the controllers have different metadata');
+    const topics = images[0].split('\n').filter((line) => JSON.parse(line).type === 'TopicRecord').length;
+    expect(topics === serial, `${topics} topics are there of ${serial} that were created`);
+    note(`all ${topics} topics are on every disk`);
+  } finally {
+    await cluster.stop();
+  }
+}

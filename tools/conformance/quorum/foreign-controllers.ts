@@ -1,0 +1,65 @@
+import { configOf, describeQuorum, untilQuorum } from '../harness/clients/controllers.ts';
+import { milena } from '../harness/cluster.ts';
+import {
+  eraseControllers,
+  startServingCheck,
+  unmountControllers,
+  untilNotReady,
+  WAIT_MS,
+} from '../harness/lost-controllers.ts';
+import { expect, run as runCommand } from '../harness/process.ts';
+
+export const title =
+  'brokers keep serving and keep their metadata beside controllers that were formatted again, with any cluster id';
+export const needs = ['kcat'];
+export const clusterKinds = ['quorum', 'secured'];
+export const tier = 'rotation';
+export const timeoutMs = 240_000;
+export const covers = ['libs/server/raft-driver/', 'libs/server/broker-lifecycle/'];
+
+const OTHER_CLUSTER_ID = 'b3RoZXItY2x1c3Rlci4uLg';
+
+/** Starts the controller on a newly formatted disk, and restarts it until its epoch is at least `epochMin`. */
+async function foundAgain(cluster, clusterId, epochMin) {
+  const [id] = cluster.ids('controller');
+  await eraseControllers(cluster);
+  const format = ['storage', 'format', '--standalone', '--cluster-id', clusterId, '--config', configOf(cluster, id)];
+  await runCommand(process.execPath, [milena, ...format]);
+  for (;;) {
+    cluster.restart('controller', id);
+    const { leaderEpoch } = await untilQuorum('a leader', cluster, [id], ({ leaderId }) => leaderId === id);
+    if (leaderEpoch >= epochMin) return;
+    await cluster.kill9('controller', id);
+  }
+}
+
+export async function run(_note, { startCluster }) {
+  const cluster = await startCluster({ controllers: 1, brokers: 2, readyWithinMs: 2 * WAIT_MS });
+  const brokers = cluster.ids('broker');
+  try {
+    const checkServing = await startServingCheck(cluster);
+    const { clusterId, leaderEpoch } = await describeQuorum(cluster, cluster.ids('controller'));
+    const restoreControllers = await unmountControllers(cluster);
+
+    await foundAgain(cluster, OTHER_CLUSTER_ID, 1);
+    for (const id of brokers) await untilNotReady(cluster, 'broker', id, /belong to another cluster/);
+    await checkServing('beside another cluster');
+
+    // With a higher epoch, Raft alone would make the brokers follow the new leader.
+    await foundAgain(cluster, clusterId, leaderEpoch + 1);
+    for (const id of brokers) await untilNotReady(cluster, 'broker', id, /another metadata log/);
+    await checkServing('beside an empty quorum with the same cluster id');
+
+    await cluster.kill9('broker', brokers[0]);
+    cluster.restart('broker', brokers[0]);
+    const exitCode = await cluster.exited('broker', brokers[0], WAIT_MS);
+    expect(exitCode === 1, `a broker that starts beside the empty quorum exits with ${exitCode}`);
+
+    await restoreControllers();
+    cluster.restart('broker', brokers[0]);
+    for (const id of brokers) await cluster.isReady('broker', id, WAIT_MS);
+    await checkServing('after the return of the controller disk');
+  } finally {
+    await cluster.stop();
+  }
+}

@@ -1,0 +1,44 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { metadataOf, readAll } from '../harness/clients/kcat.ts';
+import { verifyLoad, startLoad } from '../harness/clients/load.ts';
+import { milenaJson } from '../harness/cluster.ts';
+import { fencingMetrics, untilFastFencingAllowed } from '../harness/hung-brokers.ts';
+import { expect, until } from '../harness/process.ts';
+
+export const title =
+  'a follower that stalls stays in an ISR that needs it for min.insync.replicas, so a producer writes no duplicates';
+export const needs = ['kcat', 'python'];
+export const clusterKinds = ['quorum', 'secured'];
+export const tier = 'rotation';
+export const timeoutMs = 120_000;
+export const covers = ['libs/core/controller/src/cluster/fast-fencing.ts', 'libs/server/broker-lifecycle/src/'];
+
+const topic = 'stall';
+/** Twice `broker.fast.fencing.timeout.ms`. */
+const stallMs = 4_000;
+
+export async function run(note, { startCluster }) {
+  const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=20000'] });
+  const { bootstrap } = cluster;
+  let load;
+  try {
+    const shape = ['--partitions', '1', '--replication-factor', '3', '--config', 'min.insync.replicas=3'];
+    await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
+    const set = { 'enable.idempotence': false };
+    load = await startLoad({ bootstrap, topic, partitions: 1, set, directory: cluster.data });
+    await until('the first write', 30_000, () => load.rows().length > 0);
+    await untilFastFencingAllowed(cluster);
+    const { leader } = (await metadataOf(bootstrap, topic)).topics[0].partitions[0];
+    const follower = cluster.ids('broker').find((id) => id !== leader);
+    cluster.signal('broker', follower, 'SIGSTOP');
+    await delay(stallMs);
+    cluster.signal('broker', follower, 'SIGCONT');
+    const rows = await load.stop();
+    note(verifyLoad(rows, await readAll(bootstrap, topic)));
+    const { fencings } = await fencingMetrics(cluster);
+    expect(fencings === 0, `the controller fenced ${fencings} brokers`);
+  } finally {
+    load?.kill();
+    await cluster.stop();
+  }
+}

@@ -1,0 +1,76 @@
+// Finds the conformance cases, tools/conformance/<area>/<behaviour>.ts, and validates what each one declares.
+import { existsSync, globSync } from 'node:fs';
+import { join } from 'node:path';
+import { needsOfKind } from '../harness/cluster-kinds.ts';
+import { root } from '../harness/cluster.ts';
+import { PREREQUISITES } from '../harness/prerequisites.ts';
+
+/** `core` runs in every CI gate, `rotation` in the gates that select it, `full` only in `.ci/run full`. */
+export const TIERS = ['core', 'rotation', 'full'];
+
+const directory = join(root, 'tools', 'conformance');
+
+/**
+ * @typedef {object} Case One case on one kind of cluster.
+ * @property {string} name `<area>/<behaviour>`, followed by `@<kind>` unless the kind is `quorum`.
+ * @property {string} file Path of the module, relative to the repository.
+ * @property {string} kind A key of `clusterKinds` in harness/cluster-kinds.ts.
+ * @property {string} title
+ * @property {string} tier One of {@link TIERS}.
+ * @property {number} timeoutMs
+ * @property {string[]} covers Files and directories whose changes select the case, its own file included.
+ * @property {string[]} needs Names of prerequisites (harness/prerequisites.ts).
+ * @property {'busy' | 'quiet' | 'alone'} lane A quiet case mostly waits, so it runs beside a busy one.
+ */
+
+/**
+ * Returns every case, sorted by name. Throws if a declaration is missing or wrong.
+ * @returns {Promise<Case[]>}
+ */
+export async function findCases() {
+  const files = globSync('*/*.ts', { cwd: directory, exclude: ['harness/*', 'runner/*'] }).sort();
+  const modules = await Promise.all(files.map((file) => import(join(directory, file))));
+  return files.flatMap((file, index) => casesOf(file, modules[index]));
+}
+
+/** @returns {Case[]} */
+function casesOf(path, declared) {
+  const file = `tools/conformance/${path}`;
+  const { clusterKinds = ['quorum'], gateClusterKinds = defaultGateKinds(clusterKinds, declared.tier) } = declared;
+  const problem = findProblem({ ...declared, clusterKinds, gateClusterKinds });
+  if (problem !== undefined) throw new Error(`${file}: ${problem}`);
+  const { title, tier, timeoutMs, covers, needs, isQuiet, isAlone } = declared;
+  return clusterKinds.map((kind) => ({
+    name: path.replace(/\.ts$/, kind === 'quorum' ? '' : `@${kind}`),
+    file,
+    kind,
+    title,
+    tier: gateClusterKinds.includes(kind) ? tier : 'full',
+    timeoutMs,
+    covers: [file, ...covers],
+    needs: [...needs, ...needsOfKind[kind]],
+    lane: isQuiet ? 'quiet' : isAlone ? 'alone' : 'busy',
+  }));
+}
+
+/** The first kind. In the rotation also `secured`, which costs no time there because it alternates with `quorum`. */
+function defaultGateKinds(clusterKinds, tier) {
+  if (!Array.isArray(clusterKinds)) return [];
+  return clusterKinds.filter((kind, index) => index === 0 || (kind === 'secured' && tier === 'rotation'));
+}
+
+function findProblem({ title, tier, timeoutMs, covers, needs, run, clusterKinds, gateClusterKinds }) {
+  const isAmong = (values, allowed) => Array.isArray(values) && values.every((value) => allowed.includes(value));
+  const kinds = Object.keys(needsOfKind);
+  if (typeof title !== 'string') return 'the case must export a `title`';
+  if (typeof run !== 'function') return 'the case must export a `run` function';
+  if (!isAmong(needs, PREREQUISITES)) return `\`needs\` must be a list of: ${PREREQUISITES.join(', ')}`;
+  if (!isAmong(clusterKinds, kinds)) return `\`clusterKinds\` must be a list of: ${kinds.join(', ')}`;
+  if (!isAmong(gateClusterKinds, clusterKinds)) return '`gateClusterKinds` must be a subset of `clusterKinds`';
+  if (!TIERS.includes(tier)) return `\`tier\` must be one of ${TIERS.join(', ')}`;
+  if (!(timeoutMs > 0)) return '`timeoutMs` must be a positive number';
+  if (!Array.isArray(covers) || covers.length === 0) return '`covers` must list at least one path';
+  // After a rename, a stale path would silently stop selecting the case.
+  const stale = covers.find((path) => !existsSync(join(root, path)));
+  return stale === undefined ? undefined : `\`covers\` lists ${stale}, which does not exist`;
+}

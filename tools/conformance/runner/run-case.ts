@@ -1,0 +1,92 @@
+// Runs one case in a process of its own, so that a hang or a crash fails only that case.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { performance } from 'node:perf_hooks';
+import { inOwnNetwork } from '../harness/firewall.ts';
+
+/** Keeps kcat and the `milena` commands of a case away from the developer's own cluster and credentials. */
+const NO_CLUSTER_SELECTED = {
+  KCAT_CONFIG: undefined,
+  MILENA_PROFILE: 'none',
+  MILENA_BOOTSTRAP_SERVER: '',
+  MILENA_ADMIN_SERVER: '',
+  MILENA_SCHEMA_REGISTRY: '',
+  MILENA_COMMAND_CONFIG: '',
+};
+
+/** KafkaJS causes this warning, which would otherwise be the first thing in the report of a failure. */
+const WITHOUT_KAFKAJS_WARNING = '--disable-warning=TimeoutNegativeWarning';
+
+/** Temporary directories of the cases in progress. */
+const inProgress = new Set();
+
+/**
+ * Runs a case and removes every process and temporary file that it leaves behind.
+ * With `rounds` the case runs its long version, to which its timeout does not apply.
+ * @param {Pick<import('./find-cases.ts').Case, 'file' | 'kind' | 'timeoutMs' | 'needs'>} testCase
+ * @param {number} [rounds]
+ * @returns {Promise<{ seconds: number, notes: string, error: string | undefined }>}
+ */
+export async function runCase({ file, kind, timeoutMs, needs }, rounds) {
+  const started = performance.now();
+  const directory = mkdtempSync(join(tmpdir(), 'milena-case-'));
+  inProgress.add(directory);
+  // Files instead of pipes: a process that exits at once loses what a full pipe has not taken.
+  const stdout = join(directory, 'stdout');
+  const stderr = join(directory, 'stderr');
+  const outputs = [openSync(stdout, 'a'), openSync(stderr, 'a')];
+  const args = [join(import.meta.dirname, 'case-process.ts'), file, kind, ...(rounds ? [`${rounds}`] : [])];
+  const node = [process.execPath, WITHOUT_KAFKAJS_WARNING, ...args];
+  const { command, env } = needs.includes('firewall') ? inOwnNetwork(node) : { command: node, env: {} };
+  const child = spawn(command[0], command.slice(1), {
+    stdio: ['ignore', ...outputs],
+    env: { ...process.env, ...NO_CLUSTER_SELECTED, ...env, TMPDIR: directory, CONFORMANCE_CASE: directory },
+    timeout: rounds ? undefined : timeoutMs,
+    killSignal: 'SIGKILL',
+  });
+  outputs.forEach(closeSync);
+  const [code, signal] = await once(child, 'exit');
+  const printed = readFileSync(stderr, 'utf8').trim();
+  const notes = readFileSync(stdout, 'utf8').trim();
+  cleanUp(directory);
+  const timeout = child.killed ? `timed out after ${timeoutMs / 1000} s\n` : '';
+  const cause = `${timeout}${printed}`.trim() || `exited with ${code ?? signal}`;
+  return { seconds: (performance.now() - started) / 1000, notes, error: code === 0 ? undefined : cause };
+}
+
+/** Stops the cases in progress, for a runner that is interrupted. */
+export function abortCases() {
+  inProgress.forEach(cleanUp);
+}
+
+function cleanUp(directory) {
+  for (let pids = processesOf(directory); pids.length > 0; pids = processesOf(directory)) {
+    for (const pid of pids) unlessGone(() => process.kill(pid, 'SIGKILL'));
+  }
+  inProgress.delete(directory);
+  try {
+    rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+  } catch (error) {
+    // A case that was killed may have left a file system mounted there.
+    console.error(`conformance: failed to remove ${directory}: ${error}`);
+  }
+}
+
+/** Services start sessions of their own and outlive their parents, so only the inherited variable identifies them. */
+function processesOf(directory) {
+  const pids = (unlessGone(() => readdirSync('/proc')) ?? []).filter((name) => /^\d+$/.test(name));
+  const environmentOf = (pid) => unlessGone(() => readFileSync(`/proc/${pid}/environ`, 'utf8')) ?? '';
+  return pids.filter((pid) => environmentOf(pid).includes(`CONFORMANCE_CASE=${directory}\0`)).map(Number);
+}
+
+/** A process may exit at any moment, or belong to another user. */
+function unlessGone(action) {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}

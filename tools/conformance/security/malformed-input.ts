@@ -1,0 +1,179 @@
+import { randomInt } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import { milenaJson, startCluster } from '../harness/cluster.ts';
+import { adminCallers } from '../harness/clients/admin-callers.ts';
+import { watchCommitted } from '../harness/clients/committed-offsets.ts';
+import { attack } from '../harness/clients/hostile.ts';
+import { startKazoo } from '../harness/clients/kazoo.ts';
+import { readAll } from '../harness/clients/kcat.ts';
+import { verifyLoad, startLoad } from '../harness/clients/load.ts';
+import { footprint } from '../harness/footprint.ts';
+import { expect, until, withDetails } from '../harness/process.ts';
+
+export const title =
+  '10,000 connections send malformed input: no process crashes, clients are served, memory and descriptors are freed';
+export const needs = ['kcat', 'python', 'grpcurl'];
+export const tier = 'rotation';
+export const timeoutMs = 180_000;
+export const covers = [
+  'libs/adapter/connection-admission/',
+  'libs/adapter/kafka-listener/',
+  'libs/adapter/rpc/',
+  'libs/adapter/zookeeper-sockets/',
+  'libs/format/kafka-protocol/',
+];
+export const isAlone = true;
+
+const topic = 'unbothered';
+const connections = 10_000;
+const calmWithinMs = 30_000;
+const rssGrowthMib = 32;
+const brokerRssGrowthMib = 20;
+/** An acknowledgement may be delayed by CPU spent on rejecting malformed input, but by nothing else. */
+const ackWithinMs = 5_000;
+
+/**
+ * The brokers run without V8's optimizing compilers. glibc retains a varying amount of the memory that these have freed,
+ * which looks like a leak (decision 52). An active controller needs them, or it is never idle enough to release its heap.
+ */
+const BROKERS_WITHOUT_OPTIMIZERS = `--import=data:text/javascript,${encodeURIComponent(`
+  import v8 from 'node:v8';
+  if (process.argv[1]?.endsWith('/broker/main.js')) v8.setFlagsFromString('--no-turbofan --no-maglev');
+`)}`;
+
+/** Every port of the cluster, with its protocol. */
+function targets(cluster) {
+  const kinds = { PLAINTEXT: 'kafka', ZOOKEEPER: 'zookeeper', HTTP: 'http', monitor: 'http' };
+  return cluster.ready.processes.flatMap(({ listeners }) =>
+    Object.entries(listeners).map(([name, address]) => {
+      const [host, port] = address.split(':');
+      return { kind: kinds[name] ?? 'grpc', host, port: Number(port) };
+    }),
+  );
+}
+
+const footprints = (cluster) =>
+  cluster.ready.processes.map(({ role, id }) => ({ name: `${role} ${id}`, ...footprint(cluster.pid(role, id)) }));
+
+/**
+ * Describes resource usage above the baseline. Under load the controllers may elect a new leader, and processes then
+ * connect to new peers, so one extra descriptor per peer is not a leak.
+ */
+function above(baseline, now) {
+  const peers = baseline.length - 1;
+  return now.flatMap(({ name, rssMib, descriptors }, index) => {
+    const before = baseline[index];
+    const hasGrown = rssMib - before.rssMib > (name.startsWith('broker') ? brokerRssGrowthMib : rssGrowthMib);
+    return [
+      ...(hasGrown ? [`${name}: RSS from ${Math.round(before.rssMib)} to ${Math.round(rssMib)} MiB`] : []),
+      ...(descriptors > before.descriptors + peers
+        ? [`${name}: ${before.descriptors} descriptors, now ${descriptors}`]
+        : []),
+    ];
+  });
+}
+
+/** Makes admin calls in sequence until stopped. `stop` returns the longest duration. */
+function keepCalling(call) {
+  let isStopped = false;
+  let worstMs = 0;
+  const calling = (async () => {
+    while (!isStopped) {
+      const started = performance.now();
+      await call('TopicService/GetTopic', { name: `topics/${topic}` }).catch((error) => {
+        throw new Error(`at ${new Date().toISOString()}: ${error.message}`);
+      });
+      worstMs = Math.max(worstMs, performance.now() - started);
+      await delay(100);
+    }
+  })();
+  calling.catch(() => {}); // stop() rethrows it
+  return { stop: async () => ((isStopped = true), await calling, worstMs) };
+}
+
+/**
+ * Creates __consumer_offsets before the baseline is taken. A random request can be a valid FindCoordinator, and the 50
+ * partitions that it creates would look like a leak.
+ */
+async function makeOffsetsTopic(cluster) {
+  const watched = watchCommitted({ bootstrap: cluster.bootstrap, topic, group: 'nobody' });
+  await watched.fresh();
+  await watched.stop();
+  for (const broker of cluster.ids('broker')) await cluster.inEveryIsr('__consumer_offsets', broker, 15_000);
+}
+
+export async function run(note) {
+  const cluster = await startCluster({
+    gateways: 1,
+    shims: 2,
+    set: ['auto.create.topics.enable=false', 'zookeeper.4lw.commands.whitelist=*'],
+    env: { NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} ${BROKERS_WITHOUT_OPTIMIZERS}` },
+  });
+  const open = [];
+  try {
+    const at = ['--bootstrap-server', cluster.bootstrap];
+    await milenaJson('topic', 'create', topic, '--partitions', '6', '--replication-factor', '3', ...at);
+    await makeOffsetsTopic(cluster);
+    const load = await startLoad({
+      bootstrap: cluster.bootstrap,
+      topic,
+      partitions: 6,
+      rate: 200,
+      directory: cluster.data,
+    });
+    open.push(load);
+    const kazoos = [];
+    for (const id of cluster.ids('zookeeper')) {
+      const kazoo = await startKazoo(cluster.listener('zookeeper', id, 'ZOOKEEPER'));
+      open.push(kazoo);
+      kazoos.push(kazoo);
+      // a shim's first sync opens a connection to the leader, which stays
+      await kazoo.result('sync', '/');
+    }
+    const http = cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP');
+    const call = adminCallers['JSON over HTTP']({ http });
+    // a gateway's first request to each broker also opens a lasting connection, and a random request may cause one
+    await call('GroupService/ListGroups', {});
+    const calls = keepCalling(call);
+    await until('the load to run', 15_000, () => load.rows().length > 1_000);
+    const baseline = footprints(cluster);
+
+    const seed = randomInt(2 ** 31);
+    const outcome = await attack({ targets: targets(cluster), connections, seconds: 120, seed });
+    note(`attack: ${JSON.stringify(outcome)}`);
+    expect(outcome.connections === connections, `only ${outcome.connections} connections in time (seed ${seed})`);
+    for (const { role, id } of cluster.ready.processes) expect(cluster.isAlive(role, id), `${role} ${id} is gone`);
+
+    const slowestCallMs = Math.round(await calls.stop());
+    note(`worst admin call meanwhile: ${slowestCallMs} ms`);
+    expect(slowestCallMs < ackWithinMs, `an admin call took ${slowestCallMs} ms`);
+    for (const kazoo of kazoos) {
+      await kazoo.result('children', '/brokers/ids');
+      expect(`${kazoo.connections}` === 'CONNECTED', `kazoo noticed: ${kazoo.connections}`);
+    }
+    const rows = await load.stop();
+    const failed = rows.filter(({ error }) => error !== undefined);
+    expect(failed.length === 0, `${failed.length} records failed, as ${JSON.stringify(failed[0])}`);
+    const slowest = Math.max(...rows.map(({ sent, done }) => done - sent));
+    expect(slowest < ackWithinMs, `a record was acknowledged after ${Math.round(slowest)} ms`);
+    note(
+      `${verifyLoad(rows, await readAll(cluster.bootstrap, topic))}; slowest acknowledgement ${Math.round(slowest)} ms`,
+    );
+
+    const over = performance.now();
+    let worst = footprints(cluster);
+    await until('memory and descriptors to come back', calmWithinMs, () => {
+      worst = footprints(cluster);
+      return above(baseline, worst).length === 0 ? true : undefined;
+    }).catch((error) => {
+      throw withDetails(error, `(seed ${seed})\n${above(baseline, worst).join('\n')}`);
+    });
+    const growth = worst.map(({ rssMib }, index) => rssMib - baseline[index].rssMib);
+    note(
+      `back after ${Math.round(performance.now() - over)} ms; RSS grew by at most ${Math.round(Math.max(...growth))} MiB`,
+    );
+  } finally {
+    for (const each of open) each.kill();
+    await cluster.stop();
+  }
+}

@@ -1,0 +1,115 @@
+import { deepStrictEqual } from 'node:assert';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { batchesIn, flip, HEADER_BYTES } from '../harness/bit-rot/segment-bytes.ts';
+import { milena, milenaJson } from '../harness/cluster.ts';
+import { RecordingKafkaClient } from '../harness/differential/kafka-protocol/recording-kafka-client.ts';
+import { expect, run as runTool, until } from '../harness/process.ts';
+
+export const title =
+  'after a flipped bit in the only copy of each internal topic and of an ordinary one, milena topic discard-corrupt restores service';
+export const needs = ['kcat', 'rawClient'];
+export const clusterKinds = ['quorum', 'secured'];
+export const tier = 'rotation';
+export const timeoutMs = 240_000;
+export const covers = [
+  'libs/engine/log-store/src/integrity/',
+  'libs/server/log-scrubber/',
+  'libs/server/coordinator-runtime/',
+  'libs/server/gateway-server/src/verification/',
+  'apps/milena/src/commands/topic/',
+];
+
+const TOPICS = ['__consumer_offsets', '__transaction_state', '__share_group_state', 'orders'];
+const COORDINATOR_LOAD_IN_PROGRESS = 14;
+const set = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic'].map(
+  (prefix) => `${prefix}.num.partitions=1`,
+);
+
+export async function run(note, { startCluster }) {
+  const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1, set });
+  try {
+    const [id] = cluster.ids('broker');
+    await fill(cluster);
+    cluster.signal('broker', id, 'SIGTERM');
+    await cluster.exited('broker', id, 30_000);
+    const directory = join(cluster.data, `broker-${id}`);
+    for (const topic of TOPICS) flip(batchesIn(join(directory, `${topic}-0`))[0], HEADER_BYTES + 6, 1);
+    // With these caches, the coordinators would not read the start of their logs.
+    for (const cache of ['.coordinator-state', '.transaction-state', '.share-state'])
+      rmSync(join(directory, cache), { recursive: true, force: true });
+    cluster.restart('broker', id);
+    await cluster.isReady('broker', id, 60_000);
+    await until('health to point to the command', 30_000, async () =>
+      (await admin(cluster, 'cluster', 'health')).stdout.includes('milena topic discard-corrupt'),
+    );
+    const { ErrorCode } = await request(cluster, 'OffsetFetch', 7, { Group: 'billing', Topics: null });
+    expect(ErrorCode === COORDINATOR_LOAD_IN_PROGRESS, `the corrupt record was skipped: error ${ErrorCode}`);
+    for (const topic of TOPICS) await discard(cluster, topic);
+    await expectService(cluster);
+    note(`discarded one batch in each of ${TOPICS.join(', ')}`);
+  } finally {
+    await cluster.stop();
+  }
+}
+
+function admin(cluster, ...args) {
+  const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
+  return runTool(process.execPath, [milena, ...args, '--admin-server', gateway], { anyExit: true });
+}
+
+async function request(cluster, api, version, body) {
+  const client = new RecordingKafkaClient(cluster.bootstrap, '');
+  try {
+    return await client.request(api, version, body);
+  } finally {
+    client.close();
+  }
+}
+
+const produce = (cluster, value, ...settings) =>
+  runTool('kcat', ['-b', cluster.bootstrap, '-P', '-t', 'orders', ...settings], { input: `${value}\n` });
+
+/** Writes at least two records for each key of the internal topics, so that the first one is overwritten. */
+async function fill(cluster) {
+  await milenaJson('topic', 'create', 'orders', '--partitions=1', '-b', cluster.bootstrap);
+  await produce(cluster, 'lost');
+  await produce(cluster, 'before', '-X', 'transactional.id=shop');
+  for (const offset of [0, 1]) {
+    await milenaJson('group', 'reset-offsets', 'billing', 'orders', '--to', `${offset}`, '-b', cluster.bootstrap);
+    const Topics = [{ Topic: 'orders', Partitions: [{ Partition: 0, StartOffset: offset }] }];
+    await until('the offset of the share group to be set', 30_000, async () => {
+      return (await request(cluster, 'AlterShareGroupOffsets', 0, { GroupID: 'jobs', Topics })).ErrorCode === 0;
+    });
+  }
+}
+
+/** Follows the steps of docs/operate/data-corruption.md. */
+async function discard(cluster, topic) {
+  const verify = async () => (await admin(cluster, 'topic', 'verify', topic, '--partition', '0')).code;
+  expect((await verify()) === 4, `verify did not find the corruption in ${topic}`);
+  for (const flags of [['--dry-run'], []]) {
+    const args = ['topic', 'discard-corrupt', topic, '--partition', '0', '-o', 'json', ...flags];
+    const { code, stdout, stderr } = await admin(cluster, ...args);
+    expect(code === 0, `discard-corrupt ${topic}: ${stderr}`);
+    const ends = JSON.parse(stdout).flatMap(({ lost }) => lost.map(({ endOffset }) => Number(endOffset)));
+    deepStrictEqual(ends, [1], `the lost offsets of ${topic}: ${stdout}`);
+  }
+  expect((await verify()) === 0, `${topic} is still corrupt`);
+}
+
+async function expectService(cluster) {
+  for (const group of ['billing', 'jobs']) {
+    await until(`group ${group} to have its latest offset`, 30_000, async () => {
+      const described = await milenaJson('group', 'describe', group, '-b', cluster.bootstrap).catch(() => []);
+      return described[0]?.offsets[0]?.committed === 1;
+    });
+  }
+  await produce(cluster, 'after', '-X', 'transactional.id=shop');
+  await until('the intact records to be readable', 30_000, async () => {
+    const { stdout } = await runTool('kcat', ['-b', cluster.bootstrap, '-C', '-t', 'orders', '-e', '-q']);
+    return stdout === 'before\nafter\n';
+  });
+  const { stdout } = await admin(cluster, 'cluster', 'health');
+  expect(!stdout.includes('corrupt'), `health still reports corruption: ${stdout}`);
+}

@@ -1,0 +1,138 @@
+import { readdirSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
+import { produceLines, readAll } from '../harness/clients/kcat.ts';
+import { milenaJson } from '../harness/cluster.ts';
+import { capture, expect, run as runProgram, until } from '../harness/process.ts';
+import {
+  bytesReadFromDisk,
+  cacheCode,
+  dropFromPageCache,
+  limitReads,
+  threadPoolOf,
+  traceMainThreadReads,
+} from '../harness/slow-disk.ts';
+import { fetchFrom } from '../harness/secured/client-security.ts';
+
+export const title =
+  'a consumer, a follower and a timestamp lookup that wait for a slow disk do not block the event loop of the broker';
+export const needs = ['kcat', 'slowDisk', 'strace'];
+export const clusterKinds = ['quorum', 'secured'];
+export const tier = 'rotation';
+export const timeoutMs = 150_000;
+export const covers = [
+  'libs/engine/log-store/src/disk-reads/',
+  'libs/server/replica-manager/src/fetch/',
+  'libs/server/replica-manager/src/replication/catch-up-reads.ts',
+];
+
+/** One topic for each reader, so that none finds its records in the page cache. */
+const topics = ['consumed', 'replicated', 'searched'];
+const records = 12_000;
+const valueOf = (index) => `${index}`.padEnd(1_000, '.');
+/** At this rate the first read of each reader takes minutes. */
+const stalledBytesPerSecond = 64;
+const slowBytesPerSecond = 10e6;
+const boundMs = 30_000;
+
+function produce(bootstrap, topic, from, upTo) {
+  const lines = Array.from({ length: upTo - from }, (_, index) => `${valueOf(from + index)}\n`).join('');
+  return produceLines(bootstrap, topic, lines, { batchRecords: 16, timeoutMs: boundMs });
+}
+
+/** Returns the segment and index files of the closed segments of a topic with one partition. */
+function closedSegmentFiles(logDir, topic) {
+  const directory = join(logDir, `${topic}-0`);
+  const names = readdirSync(directory).filter((name) => /\.(log|index|timeindex)$/.test(name));
+  const active = names.toSorted().at(-1)?.split('.')[0] ?? '';
+  return names.filter((name) => !name.startsWith(active)).map((name) => join(directory, name));
+}
+
+async function pendingReads(cluster, id) {
+  const response = await fetchFrom(cluster.monitor('broker', id), '/metrics', {
+    signal: AbortSignal.timeout(boundMs),
+  }).catch((error) =>
+    Promise.reject(new Error(`broker ${id} does not respond while its disk stalls`, { cause: error })),
+  );
+  return Number(capture(/^milena_disk_pending_reads\S* (\d+)/m, await response.text()));
+}
+
+/** Fills the topics while the follower is down. Returns a time between the two halves of `searched`. */
+async function prepare(cluster, { follower, bootstrap }) {
+  const create = (topic, replicas) =>
+    milenaJson(
+      ...['topic', 'create', topic, '--partitions', '1', '--replication-factor', `${replicas}`],
+      ...['--config', 'segment.bytes=4194304', '--config', 'min.insync.replicas=1', '--bootstrap-server', bootstrap],
+    );
+  await create('replicated', 2);
+  cluster.signal('broker', follower, 'SIGTERM');
+  await cluster.exited('broker', follower, boundMs);
+  await until('the follower to leave', boundMs, async () => {
+    const { stdout } = await runProgram('kcat', ['-b', bootstrap, '-L', '-J']);
+    return JSON.parse(stdout).brokers.length === 1;
+  });
+  for (const topic of ['consumed', 'searched', 'tail']) await create(topic, 1);
+  await produce(bootstrap, 'searched', 0, records / 2);
+  await produce(bootstrap, 'consumed', 0, records);
+  const middleMs = Date.now();
+  await produce(bootstrap, 'replicated', 0, records);
+  await produce(bootstrap, 'searched', records / 2, records);
+  await produce(bootstrap, 'tail', 0, 1);
+  return middleMs;
+}
+
+export async function run(note, { startCluster }) {
+  const cluster = await startCluster({ controllers: 1, brokers: 2 });
+  let disk;
+  let trace;
+  try {
+    const [leader, follower] = cluster.ids('broker');
+    const [bootstrap] = cluster.bootstrap.split(',');
+    const middleMs = await prepare(cluster, { follower, bootstrap });
+    const pid = cluster.pid('broker', leader);
+    const logDir = join(cluster.data, `broker-${leader}`);
+    const oldFiles = topics.flatMap((topic) => closedSegmentFiles(logDir, topic));
+    await dropFromPageCache(oldFiles);
+    // The main thread also reads pages of the executable and file system metadata, where one page would stall it for a
+    // minute. The limit therefore spares the main thread, and strace shows which files that thread reads.
+    cacheCode(pid);
+    trace = await traceMainThreadReads(pid);
+    const before = bytesReadFromDisk(pid);
+    disk = limitReads(threadPoolOf(pid), stalledBytesPerSecond);
+
+    cluster.restart('broker', follower);
+    await until('the follower to wait for the disk', boundMs, async () => (await pendingReads(cluster, leader)) >= 1);
+    const readers = Promise.all([
+      readAll(bootstrap, 'consumed', { timeoutMs: 3 * boundMs }),
+      runProgram('kcat', ['-b', bootstrap, '-Q', '-m', '60', '-t', `searched:0:${middleMs}`]),
+    ]);
+    readers.catch(() => undefined);
+    await until('all readers to wait for the disk', boundMs, async () => (await pendingReads(cluster, leader)) >= 3);
+    const began = performance.now();
+    await produce(bootstrap, 'tail', 1, 100);
+    const tail = await runProgram('kcat', ['-b', bootstrap, '-C', '-t', 'tail', '-o', '99', '-c', '1']);
+    expect(tail.stdout.trim() === valueOf(99), 'the consumer at the tail received another record');
+    note(`while reads stalled, kcat wrote and read the tail in ${Math.round(performance.now() - began)} ms`);
+    expect((await pendingReads(cluster, leader)) >= 3, 'the reads did not stall');
+
+    disk.setLimit(slowBytesPerSecond);
+    const [rows, search] = await readers;
+    const isIntact = rows.length === records && rows.every(([, , value], index) => value === valueOf(index));
+    expect(isIntact, `the consumer received ${rows.length} of ${records} records, or wrong ones`);
+    expect(search.stdout.trim().endsWith(`offset ${records / 2}`), `the timestamp lookup returned ${search.stdout}`);
+    await cluster.inEveryIsr('replicated', follower, boundMs);
+    const total = bytesReadFromDisk(pid) - before;
+    note(`the broker read ${total} bytes from disk`);
+    expect(total > records * 1_000, 'the records were not read from disk');
+    const readOnEventLoop = await trace.stop();
+    expect(
+      [...readOnEventLoop].some((file) => file.includes('/tail-0/')),
+      'strace did not see the read of the tail',
+    );
+    const blocking = oldFiles.filter((file) => readOnEventLoop.has(realpathSync(file)));
+    expect(blocking.length === 0, `the main thread read ${blocking.join(', ')}`);
+  } finally {
+    disk?.remove();
+    await trace?.stop();
+    await cluster.stop();
+  }
+}

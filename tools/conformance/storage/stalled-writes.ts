@@ -1,0 +1,119 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { FailingDisk } from '../harness/clients/failing-disk.ts';
+import { metadataOf, readAll } from '../harness/clients/kcat.ts';
+import { milenaJson } from '../harness/cluster.ts';
+import { expect, median, run as runProgram, until } from '../harness/process.ts';
+
+export const title =
+  'stalled syncs in one log directory do not delay another, and a broker whose writes stall loses its leaderships';
+export const needs = ['kcat', 'failingDisk'];
+export const clusterKinds = ['quorum', 'secured'];
+export const tier = 'rotation';
+export const timeoutMs = 120_000;
+export const covers = ['libs/adapter/platform-node/src/', 'apps/broker/src/'];
+
+const topic = 'spread';
+/** The stalled directory gets half of the partitions, which is more than the broker has threads. */
+const partitions = 40;
+const boundMs = 30_000;
+/** Longer than a broker's session, so that a broker without heartbeats would be fenced. */
+const stalledMs = 10_000;
+/** Well below the session timeout of 9 s, so that only fast fencing can meet it. */
+const fastFencedMs = 6_000;
+
+/** Restarts a broker with a second log directory. */
+async function addDirectory(cluster, id, directory) {
+  const file = join(cluster.data, `broker-${id}.properties`);
+  const without = readFileSync(file, 'utf8').replace(/^log\.dirs=.*$/m, '');
+  writeFileSync(file, `${without}\nlog.dirs=${join(cluster.data, `broker-${id}`)},${directory}\n`);
+  cluster.signal('broker', id, 'SIGTERM');
+  await cluster.exited('broker', id, boundMs);
+  cluster.restart('broker', id);
+  await cluster.isReady('broker', id, boundMs);
+}
+
+/** Produces `count` records with different keys and acks=all; resolves when all are acknowledged. */
+function produce(cluster, count, ...options) {
+  const lines = Array.from({ length: count }, (_, index) => `${index}:value\n`).join('');
+  const args = ['-b', cluster.bootstrap, '-P', '-t', topic, '-K', ':', '-X', 'enable.idempotence=true', ...options];
+  return runProgram('kcat', args, { input: lines, timeoutMs: boundMs * 2 });
+}
+
+async function ledBy(cluster, id) {
+  const { topics } = await metadataOf(cluster.bootstrap, topic);
+  return topics[0].partitions.filter(({ leader }) => leader === id).map(({ partition }) => partition);
+}
+
+/** Returns the number of records that it produced. */
+async function stallSyncs({ cluster, disk, id, slow, note }) {
+  const led = await ledBy(cluster, id);
+  const healthy = led.find((partition) => !readdirSync(slow).includes(`${topic}-${partition}`));
+  expect(healthy !== undefined, `broker ${id} leads no partition in its first log directory`);
+  disk.fail('hang', `${slow}/`);
+  const stalled = produce(cluster, 400);
+  stalled.catch(() => undefined);
+  await until('syncs to stall', boundMs, async () => disk.calls().length >= 4);
+  const latencies = [];
+  for (const end = performance.now() + stalledMs; performance.now() < end;) {
+    const began = performance.now();
+    let timer;
+    const late = new Promise((resolve) => (timer = setTimeout(resolve, stalledMs, 'late')));
+    const outcome = await Promise.race([produce(cluster, 1, '-p', `${healthy}`), late]);
+    clearTimeout(timer);
+    expect(outcome !== 'late', `a record for the healthy directory waited for ${disk.calls().length} stalled syncs`);
+    latencies.push(performance.now() - began);
+  }
+  expect((await ledBy(cluster, id)).length === led.length, `broker ${id} lost leaderships`);
+  const [middle, slowest] = [median(latencies), Math.max(...latencies)].map(Math.round);
+  note(
+    `${disk.calls().length} stalled syncs; kcat wrote to the other directory in ${middle} ms, at most ${slowest} ms`,
+  );
+  disk.heal();
+  await stalled;
+  return 400 + latencies.length;
+}
+
+/** Returns the number of records that it produced. */
+async function stallWrites({ cluster, disk, id, slow, note }) {
+  disk.fail('halt', `${slow}/`);
+  const stalled = produce(cluster, 400);
+  stalled.catch(() => undefined);
+  await until('a write to stall', boundMs, async () => disk.calls().length > 0);
+  const began = performance.now();
+  const address = cluster.bootstrap.split(',')[1];
+  await until('the other brokers to lead all partitions', boundMs, async () => {
+    const { topics } = await metadataOf(address, topic);
+    return topics[0].partitions.every(({ leader }) => leader >= 0 && leader !== id);
+  });
+  const replacedMs = Math.round(performance.now() - began);
+  note(`broker ${id} lost its leaderships ${replacedMs} ms after a write stalled`);
+  expect(replacedMs < fastFencedMs, `broker ${id} was not fenced early, but after ${replacedMs} ms`);
+  disk.heal();
+  await stalled;
+  await cluster.inEveryIsr(topic, id, boundMs);
+  return 400;
+}
+
+export async function run(note, { startCluster }) {
+  const disk = new FailingDisk();
+  // The broker isolates devices from each other, so the second directory must be on another file system.
+  const slow = mkdtempSync('/dev/shm/milena-conformance-');
+  const cluster = await startCluster({ controllers: 1, brokers: 3, env: disk.environment });
+  try {
+    const [id] = cluster.ids('broker');
+    await addDirectory(cluster, id, slow);
+    const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
+    const configs = ['--config', 'flush.messages=1', '--config', 'min.insync.replicas=2'];
+    await milenaJson('topic', 'create', topic, ...shape, ...configs, '--bootstrap-server', cluster.bootstrap);
+    await produce(cluster, 400);
+    const setting = { cluster, disk, id, slow, note };
+    const produced = 400 + (await stallSyncs(setting)) + (await stallWrites(setting));
+    const { length } = await readAll(cluster.bootstrap, topic);
+    expect(length === produced, `${produced} records were acknowledged, and the topic has ${length}`);
+  } finally {
+    disk.remove();
+    await cluster.stop();
+    rmSync(slow, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,57 @@
+import { milena, startCluster as startPlaintextCluster } from '../harness/cluster.ts';
+import { run as runCommand, until } from '../harness/process.ts';
+import { administer } from '../harness/tiered-storage/restore.ts';
+import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
+
+export const title =
+  'Jaeger shows the promotion of a mirror link as one trace, from the request to the metadata change';
+export const needs = ['jaeger'];
+export const clusterKinds = ['quorum', 'secured'];
+export const tier = 'rotation';
+export const timeoutMs = 180_000;
+export const covers = ['libs/server/mirror-coordinator/src/promotion/'];
+
+const STEPS = [
+  'wait for source-idle',
+  'sync topics',
+  'sync configs',
+  'sync group offsets',
+  'check end offsets',
+  'make writable',
+];
+
+export async function run(note, { startCluster }) {
+  const source = await startPlaintextCluster({ controllers: 1, brokers: 1 });
+  try {
+    const atSource = (args, input) =>
+      runCommand(process.execPath, [milena, ...args, '-b', source.bootstrap], { input });
+    await atSource(['topic', 'create', 'orders']);
+    await atSource(['produce', 'orders'], 'a\nb\n');
+    await atSource(['consume', 'orders', '--group', 'billing', '-o', 'start', '-e']);
+    await withTracedCluster({ startCluster, controllers: 1, brokers: 2, gateways: 1 }, async ({ cluster, jaeger }) => {
+      const mirror = (...args) => administer(cluster, ['mirror', ...args]);
+      await mirror('create', 'prod', '--source', source.bootstrap, '--topics', 'orders');
+      await until('the mirror', 30_000, async () =>
+        /^orders +mirroring/m.test((await mirror('describe', 'prod')).stdout),
+      );
+      await mirror('promote', 'prod', '--idle', '1s');
+      const search = { role: 'broker', operation: 'mirror promotion', tags: { 'milena.mirror.link': 'prod' } };
+      const trace = await expectTrace(jaeger, search, (spans) => {
+        const promotion = spans.find(({ operation }) => operation === 'mirror promotion');
+        const has = (role, name) =>
+          spans.some(({ service, operation }) => service.startsWith(role) && operation === name);
+        return {
+          'the request as the first span': spans[0].service.startsWith('gateway'),
+          'a promotion of one topic without an error':
+            !promotion?.tags.error && Number(promotion?.tags['milena.mirror.topic_count']) === 1,
+          ...Object.fromEntries(STEPS.map((step) => [step, has('broker', step)])),
+          'the commit of the group offsets': has('broker', 'CommitMirrorOffsets'),
+          'the change on the controller': has('controller', 'CompleteMirrorPromotion'),
+        };
+      });
+      note(`promotion:\n${outline(trace)}`);
+    });
+  } finally {
+    await source.stop();
+  }
+}

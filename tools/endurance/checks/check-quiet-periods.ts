@@ -1,0 +1,41 @@
+// In a quiet period nothing happens, and from one to the next the use of resources levels off.
+import { DISTURBANCES } from '../history.ts';
+import { findingOf } from './finding.ts';
+
+const MiB = 1024 * 1024;
+/** Retention and the caches need this long to reach their size. */
+const WARM_UP_MS = 4 * 60_000;
+/** A resource has not levelled off if its last sample exceeds the first one after the warm-up by half, plus this. */
+const MARGINS_PER_PROCESS = { memoryBytes: 64 * MiB, descriptors: 50, diskBytes: 32 * MiB };
+
+/** Compares the sum over the nodes of each role, because a balance moves the load between them. */
+function checkResources(samples, periods, startedAt) {
+  const settled = periods.filter(({ until }) => until > startedAt + WARM_UP_MS);
+  if (settled.length < 2) return [];
+  const during = ({ from, until }, entries) => entries.filter(({ at }) => at >= from && at <= until);
+  return [...Map.groupBy(samples, ({ role }) => role)].flatMap(([role, entries]) =>
+    Object.entries(MARGINS_PER_PROCESS).flatMap(([resource, margin]) => {
+      const sum = (period, field = resource) =>
+        during(period, entries).reduce((total, entry) => total + entry[field], 0);
+      const first = sum(settled[0]);
+      const last = sum(settled.at(-1));
+      if (last <= first * 1.5 + margin * sum(settled[0], 'processCount')) return [];
+      return [{ message: `${resource} of the role ${role} grew from ${first} to ${last}`, at: settled.at(-1).until }];
+    }),
+  );
+}
+
+/**
+ * @param {import('../history.ts').History} history
+ * @param {import('../run-step.ts').Period[]} timeline
+ */
+export function checkQuietPeriods(history, timeline) {
+  const periods = timeline.filter(({ type }) => type === 'quiet');
+  const disturbances = DISTURBANCES.flatMap((type) => history.of(type)).filter(({ at }) =>
+    periods.some(({ from, until }) => at >= from && at <= until),
+  );
+  return [
+    ...findingOf('things happened in a quiet period', disturbances, ({ client, message }) => `${client}: ${message}`),
+    ...checkResources(history.of('sample'), periods, timeline[0]?.from),
+  ];
+}

@@ -1,0 +1,33 @@
+// The loop of a client whose progress is a round of calls to the admin gateway.
+import { setTimeout as delay } from 'node:timers/promises';
+
+const PAUSE_MS = 2_000;
+
+/** Returns the flow of history.ts in which the rounds of a client are progress. */
+export const gatewayFlow = (client) => `${client} calls the gateway`;
+
+/**
+ * Runs one round after another until the returned function is called. A round that throws counts as an error.
+ * @param {import('../history.ts').History} history
+ * @param {string} client
+ * @param {(round: number) => Promise<void>} runRound
+ */
+export function repeatGatewayCalls(history, client, runRound) {
+  let isStopped = false;
+  const repeat = async () => {
+    for (let round = 0; !isStopped; round += 1) {
+      const sentAt = Date.now();
+      try {
+        await runRound(round);
+        history.add({ type: 'call', client, at: Date.now(), sentAt });
+      } catch (error) {
+        history.report('error', client, error.message);
+      }
+      await delay(PAUSE_MS);
+    }
+  };
+  void repeat();
+  return () => {
+    isStopped = true;
+  };
+}

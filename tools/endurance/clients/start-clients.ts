@@ -1,0 +1,117 @@
+// Starts the client programs, and turns their output into entries of the history.
+import { spawn } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { python } from '../../conformance/harness/prerequisites.ts';
+import { onHost } from '../../conformance/harness/hosts/network.ts';
+import { javaClassPath } from '../prerequisites.ts';
+import { callGateway, GATEWAY_FLOW } from './call-gateway.ts';
+import { produceValidated, VALIDATED_FLOW } from './produce-validated.ts';
+import { registerSchemas } from './register-schemas.ts';
+import { CLIENTS, COMMITTING_GROUPS, flowsOf, PAUSE_MS, TOPICS } from './workload.ts';
+
+/**
+ * Real clients have their own cores. Here they would take the CPU from the nodes just when these need it: after a fault,
+ * dozens of Java threads reconnect at once, and librdkafka polls in a busy loop during a TLS handshake.
+ */
+const LOW_PRIORITY = ['nice', '-n', '5'];
+const JAVA_CLIENTS = [
+  ...[...LOW_PRIORITY, 'java', '-Xmx768m', '-XX:+UseSerialGC'],
+  '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn',
+  // The Java client logs a lost connection at this level.
+  '-Dorg.slf4j.simpleLogger.log.org.apache.kafka.clients.NetworkClient=info',
+  '-Dorg.slf4j.simpleLogger.showShortLogName=true',
+  ...['-cp', javaClassPath, 'Clients'],
+];
+const LIBRDKAFKA_CLIENTS = [...LOW_PRIORITY, python(), join(import.meta.dirname, 'clients.py')];
+/** A warning or a lost connection, in the log of the Java clients or of librdkafka, or an exception in Python. */
+const PROBLEM = /\] (WARN|ERROR) |disconnected|^%[0-4]\||\|FAIL\||^Traceback/;
+/** Retries that Apache Kafka causes too, whenever a request arrives before the markers of a transaction are written. */
+const EXPECTED = /UNSTABLE_OFFSET_COMMIT|retrying .* CONCURRENT_TRANSACTIONS/;
+
+function startProgram({ name, argv, history, logs, onEntry }) {
+  const child = spawn(argv[0], argv.slice(1));
+  const log = logs.open(name);
+  createInterface({ input: child.stdout }).on('line', (line) =>
+    line.startsWith('{"') ? onEntry(JSON.parse(line)) : log(line),
+  );
+  createInterface({ input: child.stderr }).on('line', (line) => {
+    log(line);
+    if (PROBLEM.test(line) && !EXPECTED.test(line)) history.report('error', name, line);
+  });
+  child.on('exit', (code, signal) => {
+    if (!child.stdin.writableEnded) history.report('violation', name, `exited with ${code ?? signal}`);
+  });
+  child.stdin.on('error', () => {}); // the exit is reported above
+  return child;
+}
+
+function writeWorkload(cluster, name, clients) {
+  const path = join(cluster.directory, `${name}.json`);
+  const [shim] = cluster.withRole('shim');
+  const workload = {
+    ...cluster.operator.credentials,
+    bootstrap: cluster.operator.bootstrap,
+    zookeeper: shim === undefined ? undefined : `${shim.host.address}:2181`,
+    topics: TOPICS,
+    groups: COMMITTING_GROUPS,
+    pauseMs: PAUSE_MS,
+    clients,
+  };
+  writeFileSync(path, JSON.stringify(workload));
+  return path;
+}
+
+/**
+ * Starts the observers, which pass the state of the partitions to `cluster` and the committed offsets to `history`. They
+ * run on the operator's host, so that no network fault hides the cluster from them.
+ */
+export function startObservers({ cluster, history, logs }) {
+  const observers = ['partition-observer', 'offset-observer'].map((kind) => ({ name: kind, kind, library: 'java' }));
+  const argv = [...JAVA_CLIENTS, writeWorkload(cluster, 'observers', observers)];
+  const onEntry = (entry) => (entry.type === 'partitions' ? cluster.observe(entry) : history.add(entry));
+  startProgram({ name: 'observers', argv, history, logs, onEntry });
+}
+
+/** Starts all clients for which the cluster has a service. `flows` are those in which they must make progress. */
+export function startClients({ cluster, history, logs }) {
+  const hasGateway = cluster.withRole('gateway').length > 0;
+  const clients = CLIENTS.filter(({ kind }) => kind !== 'lock' || cluster.withRole('shim').length > 0);
+  const workload = writeWorkload(cluster, 'clients', clients);
+  const start = (name, command) =>
+    startProgram({
+      name,
+      argv: onHost(cluster.clientHost, ...command, workload),
+      history,
+      logs,
+      onEntry: (entry) => history.add(entry),
+    });
+  const programs = [start('java-clients', JAVA_CLIENTS), start('librdkafka-clients', LIBRDKAFKA_CLIENTS)];
+  const stops = hasGateway ? [callGateway(cluster, history), produceValidated(cluster, history)] : [];
+  let pauseMs = PAUSE_MS;
+  const schemas = registerSchemas(cluster, history, () => 2 * pauseMs);
+  /** @param {`pause-ms ${number}` | 'stop-writing' | 'audit'} command */
+  const send = (command) => programs.forEach(({ stdin }) => stdin.write(`${command}\n`));
+  return {
+    flows: [
+      ...new Set(clients.flatMap(flowsOf)),
+      ...(hasGateway ? [GATEWAY_FLOW, VALIDATED_FLOW] : []),
+      ...schemas.flows,
+    ],
+    auditSchemas: schemas.audit,
+    producerCount: clients.filter(({ kind }) => kind === 'producer').length,
+    send,
+    /** Sets the pause between two rounds of the client programs. The writers of schemas change their pace with it. */
+    setPause(ms) {
+      pauseMs = ms;
+      send(`pause-ms ${ms}`);
+    },
+    /** Makes the programs log the stack of every thread. */
+    logStacks: () => programs.forEach((program) => program.kill('SIGQUIT')),
+    stop() {
+      for (const stop of stops) stop();
+      for (const { stdin } of programs) stdin.end();
+    },
+  };
+}

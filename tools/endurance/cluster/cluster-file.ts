@@ -1,0 +1,43 @@
+// The input of `milena cluster init`, for Milena and for Apache Kafka. All timeouts are the defaults.
+
+const MiB = 1024 * 1024;
+
+/** These make retention, compaction of the internal topics and metadata snapshots happen within minutes. */
+const SMALL_FILES = {
+  'log.retention.check.interval.ms': 10_000,
+  'offsets.topic.segment.bytes': MiB,
+  'transaction.state.log.segment.bytes': MiB,
+  'share.coordinator.state.topic.segment.bytes': MiB,
+  'metadata.log.max.record.bytes.between.snapshots': 64 * 1024,
+  'metadata.log.segment.ms': 60_000,
+  'metadata.max.retention.ms': 120_000,
+};
+
+/** The keys of tiered storage. The cache is so small that old records come from the store again. */
+function tieredStorage(store) {
+  return {
+    'remote.log.storage.system.enable': true,
+    'remote.log.storage.url': store.url(),
+    'remote.log.storage.s3.endpoint': store.proxy.endpoint,
+    'remote.log.manager.task.interval.ms': 5_000,
+    'remote.log.cache.bytes': MiB,
+    'remote.log.backup.interval.ms': 20_000,
+    'remote.log.backup.encryption.key': 'the key of the backups of the endurance test',
+  };
+}
+
+/**
+ * Returns the text of `cluster.yaml`. It is JSON, which is valid YAML.
+ * @param {Pick<import('./cluster.ts').Cluster, 'nodes' | 'store'>} cluster
+ */
+export function clusterFile({ nodes, store }) {
+  const hosts = nodes.map(({ name, host, processRole, id, brokerCount, logDirectory }) => ({
+    name,
+    address: host.address,
+    roles: [processRole],
+    brokers: brokerCount,
+    ...(id !== undefined && { [`${processRole}Id`]: id, config: { [processRole]: { 'log.dirs': logDirectory } } }),
+  }));
+  const broker = { ...SMALL_FILES, ...(store !== undefined && tieredStorage(store)) };
+  return JSON.stringify({ hosts, config: { broker, controller: SMALL_FILES } }, undefined, 2);
+}

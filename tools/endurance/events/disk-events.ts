@@ -1,0 +1,122 @@
+// Faults of a volume.
+import { closeSync, fsyncSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
+import { seededRandom } from '../../conformance/harness/seeded-random.ts';
+import { run } from '../../conformance/harness/process.ts';
+import { sleepSeconds, waitFor } from '../wait-for.ts';
+import { cutOff } from './network-events.ts';
+
+/**
+ * Each of these makes a node fail, and returns the function that brings it back.
+ * @type {Record<string, (node: import('../cluster/node.ts').Node, cluster: any) => Promise<() => unknown>>}
+ */
+export const DISK_FAULTS = {
+  /** The host falls silent, without closing a connection, and loses what it has not synced. */
+  async 'power-failure'(node, cluster) {
+    const reconnect = await cutOff({ cluster, node, how: 'drop', peers: 'nodes and clients' });
+    node.signal('SIGSTOP');
+    await node.volume.drop();
+    await node.stop('SIGKILL');
+    return async () => {
+      await node.volume.remount();
+      await reconnect();
+      node.start();
+    };
+  },
+  /** The volume fails under the running service, and returns without what was not synced. The host does not reboot. */
+  async 'drop-volume'(node) {
+    node.mayExit = true;
+    await node.volume.drop();
+    return async () => {
+      await node.stop('SIGKILL');
+      node.mayExit = false;
+      await node.volume.remount();
+      node.start();
+    };
+  },
+  async 'replace-disk'(node, cluster) {
+    await node.stop('SIGKILL');
+    await cluster.replaceDisk(node);
+    return () => cluster.startOnNewDisk(node);
+  },
+  async 'freeze-disk'(node) {
+    await run('fsfreeze', ['--freeze', node.volume.directory]);
+    return () => run('fsfreeze', ['--unfreeze', node.volume.directory]);
+  },
+  /** Another program uses up the volume. Milena exits once its metadata log has no space, and Apache Kafka at once. */
+  async 'fill-disk'(node) {
+    const filler = join(node.volume.directory, 'filler');
+    node.mayExit = true;
+    const script = 'fallocate -l $(($(df -B1 --output=avail "$1" | tail -1) - 4000000)) "$0"; cat /dev/zero >> "$0"';
+    await run('sh', ['-c', script, filler, node.volume.directory], { anyExit: true });
+    return async () => {
+      rmSync(filler);
+      // A node that is about to exit needs a moment for that.
+      await sleepSeconds(3);
+      node.mayExit = false;
+      // A supervisor may have given up on some of its brokers.
+      if (node.ids.length > 1) node.signalSupervisor('SIGHUP');
+      node.start();
+    };
+  },
+};
+
+/**
+ * Chooses first a kind of file and then a file, so that the few files of most kinds are hit too. Consumers would
+ * use a corrupt transaction index until Milena's scrubber finds it; Apache Kafka never finds it.
+ */
+function chooseFile(directory, random) {
+  const paths = readdirSync(directory, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile() && !entry.name.endsWith('.txnindex'))
+    .map((entry) => join(entry.parentPath, entry.name))
+    .sort();
+  const kindOf = (path) => `${path.includes('__cluster_metadata')} ${basename(path).replaceAll(/\d+/g, '')}`;
+  const kinds = Map.groupBy(paths, kindOf);
+  return random.pick(random.pick([...kinds.values(), paths.filter((path) => path.endsWith('.log'))]));
+}
+
+/** Flips one bit of a file on disk, and returns the file's path. */
+function flipRandomBit(directory, random) {
+  for (;;) {
+    const path = chooseFile(directory, random);
+    const bytes = readFileSync(path);
+    // Index files are preallocated with zeros.
+    const usedBytes = bytes.findLastIndex((byte) => byte !== 0) + 1;
+    if (usedBytes === 0) continue;
+    const position = random.below(usedBytes);
+    const file = openSync(path, 'r+');
+    writeSync(file, Buffer.of(bytes[position] ^ (1 << random.below(8))), 0, 1, position);
+    fsyncSync(file);
+    closeSync(file);
+    return { path: relative(directory, path), position };
+  }
+}
+
+/**
+ * Flips a bit while the node is stopped. The operator then follows docs/operate/data-corruption.md: replace the disk of
+ * a node that does not start, and verify the topic, which starts the repair.
+ */
+export async function flipBit({ cluster, node, draw, note }) {
+  await node.stop('SIGTERM');
+  const { path, position } = flipRandomBit(node.logDirectory, seededRandom(draw));
+  note(`flipped a bit of byte ${position} in ${path}`);
+  node.mayExit = true;
+  const { brokerExitCount } = node;
+  const hasFailed = () => !node.isRunning || node.brokerExitCount > brokerExitCount;
+  node.start();
+  await waitFor(() => (hasFailed() ? undefined : cluster.system.whyNotReady(node, cluster.operator)));
+  if (hasFailed()) {
+    note(`${node.name} did not start, so the operator replaced its disk`);
+    await node.stop('SIGTERM');
+    await cluster.replaceDisk(node);
+    await cluster.startOnNewDisk(node);
+  }
+  node.mayExit = false;
+  await cluster.waitUntilHealthy();
+  const [, topic] = /^(?:brokers\/\d+\/)?(?!__cluster_metadata)([^/]+)-\d+\//.exec(path) ?? [];
+  if (topic === undefined) return;
+  await waitFor(async () => {
+    const { code, stdout, stderr } = await cluster.operator.milena(['topic', 'verify', topic], { anyExit: true });
+    return code === 0 ? undefined : `${topic} is not repaired: ${stdout}${stderr}`;
+  });
+}

@@ -1,0 +1,99 @@
+// What each kind of event of the schedule does, and what Apache Kafka promises during it.
+import { sleepSeconds } from '../wait-for.ts';
+import { DISK_FAULTS, flipBit } from './disk-events.ts';
+import { failover } from './failover.ts';
+import { chooseMachines, lastReplica } from './last-replica.ts';
+import { cut, delay } from './network-events.ts';
+import * as operator from './operator-events.ts';
+import { jumpClock, killAll, killBroker, pauseBroker, PROCESS_FAULTS, SUPERVISOR_FAULTS } from './process-events.ts';
+import { killStore, storeFault } from './store-events.ts';
+
+/**
+ * @typedef {object} EventKind
+ * @property {(event: any) => Promise<unknown>} run Takes the parameters of the event with `cluster`, `history`, the
+ *   target `node`, the `brokerIds` that it hits and `note(text)`. Resolves when the fault has ended.
+ * @property {(event: any) => boolean} mayLoseAcks1 Whether Apache Kafka may lose records of a partition that were
+ *   acknowledged with `acks=1`. It does whenever the partition gets another leader, even in a controlled shutdown, because
+ *   the old leader acknowledges records until it learns of the change. `isLeader` says whether it hits the leader.
+ * @property {boolean} [isMilenaOnly] Apache Kafka lacks the feature, or does not survive the fault.
+ */
+
+/** A broker of Apache Kafka keeps its session of 9 s through such an outage: it sends a heartbeat every 2 s. */
+const HARMLESS_OUTAGE_SECONDS = 5;
+
+const never = () => false;
+const always = () => true;
+const onLeader = ({ isLeader }) => isLeader;
+const ifSessionEnds = ({ isLeader, seconds }) => isLeader && seconds > HARMLESS_OUTAGE_SECONDS;
+
+/** Runs a fault of `PROCESS_FAULTS` or `DISK_FAULTS` for the event's time. */
+const lasting =
+  (fail) =>
+  async ({ cluster, node, seconds }) => {
+    const bringBack = await fail(node, cluster);
+    await sleepSeconds(seconds);
+    await bringBack();
+  };
+const cutBy = (how) => ({ run: (event) => cut({ ...event, how }), mayLoseAcks1: ifSessionEnds });
+
+/** @type {Record<string, EventKind>} */
+export const EVENTS = {
+  kill: { run: lasting(PROCESS_FAULTS.kill), mayLoseAcks1: onLeader },
+  pause: { run: lasting(PROCESS_FAULTS.pause), mayLoseAcks1: ifSessionEnds },
+  restart: { run: lasting(PROCESS_FAULTS.restart), mayLoseAcks1: onLeader },
+  'kill-all': { run: killAll, mayLoseAcks1: always },
+  failover: { run: failover, mayLoseAcks1: onLeader, isMilenaOnly: true },
+  'kill-broker': { run: killBroker, mayLoseAcks1: onLeader, isMilenaOnly: true },
+  'pause-broker': { run: pauseBroker, mayLoseAcks1: ifSessionEnds, isMilenaOnly: true },
+  'kill-supervisor': { run: lasting(SUPERVISOR_FAULTS.kill), mayLoseAcks1: onLeader, isMilenaOnly: true },
+  'pause-supervisor': { run: lasting(SUPERVISOR_FAULTS.pause), mayLoseAcks1: never, isMilenaOnly: true },
+  drop: cutBy('drop'),
+  reject: cutBy('reject'),
+  reset: cutBy('reset'),
+  'brief-cut': { run: cut, mayLoseAcks1: ifSessionEnds },
+  delay: { run: delay, mayLoseAcks1: never },
+  'power-failure': { run: lasting(DISK_FAULTS['power-failure']), mayLoseAcks1: onLeader },
+  'drop-volume': { run: lasting(DISK_FAULTS['drop-volume']), mayLoseAcks1: onLeader },
+  'freeze-disk': { run: lasting(DISK_FAULTS['freeze-disk']), mayLoseAcks1: ifSessionEnds },
+  'fill-disk': { run: lasting(DISK_FAULTS['fill-disk']), mayLoseAcks1: onLeader },
+  'replace-disk': { run: lasting(DISK_FAULTS['replace-disk']), mayLoseAcks1: onLeader },
+  'flip-bit': { run: flipBit, mayLoseAcks1: onLeader, isMilenaOnly: true },
+  'clock-jump': { run: jumpClock, mayLoseAcks1: never },
+  'store-fault': { run: storeFault, mayLoseAcks1: never, isMilenaOnly: true },
+  'kill-store': { run: killStore, mayLoseAcks1: never, isMilenaOnly: true },
+  'last-replica': { run: lastReplica, mayLoseAcks1: always },
+  'rolling-restart': { run: operator.rollingRestart, mayLoseAcks1: always },
+  'rotate-certificates': { run: operator.rotateCertificates, mayLoseAcks1: never, isMilenaOnly: true },
+  'rotate-password': { run: operator.rotatePassword, mayLoseAcks1: never },
+  maintenance: { run: operator.maintenance, mayLoseAcks1: onLeader, isMilenaOnly: true },
+  balance: { run: operator.balance, mayLoseAcks1: always },
+  decommission: { run: operator.decommission, mayLoseAcks1: always, isMilenaOnly: true },
+  'change-topics': { run: operator.changeTopics, mayLoseAcks1: never },
+};
+
+/**
+ * The brokers that may lose their partitions in `event` without learning of it at once. Until they do, their
+ * coordinators may return the offsets that they had.
+ */
+export function isolatedBrokerIds(cluster, event) {
+  if (event.kind === 'last-replica') {
+    const { first, intact } = chooseMachines(cluster, event);
+    return [...(event.firstFails === 'pause' ? first.ids : []), ...(event.intactFails === 'pause' ? intact.ids : [])];
+  }
+  const isolates = ['pause', 'pause-broker', 'drop', 'reject', 'reset', 'freeze-disk'].includes(event.kind);
+  return isolates && event.seconds > HARMLESS_OUTAGE_SECONDS ? event.brokerIds : [];
+}
+
+/** The partitions that may lose records with `acks=1` in a step of `events`, given their leaders before the step. */
+export function partitionsAtRisk(partitions, events) {
+  const outages = events.filter(
+    ({ kind, node }) => !['clock-jump', 'pause-supervisor'].includes(kind) && node !== undefined,
+  );
+  // Harmless outages of a broker and of a controller can add up to one that ends the broker's session.
+  const hitsController = outages.some(({ node }) => node.role === 'controller');
+  return Object.keys(partitions).filter((name) => {
+    const leads = ({ brokerIds = [] }) => brokerIds.includes(partitions[name].leader);
+    if (hitsController && outages.some(leads)) return true;
+    return events.some((event) => EVENTS[event.kind].mayLoseAcks1({ ...event, isLeader: leads(event) }));
+  });
+}

@@ -1,0 +1,179 @@
+// Runs one step of the schedule, and waits until the cluster and the clients have recovered from it.
+import { ACKS_1_TOPIC, PAUSE_MS, QUIET_PAUSE_MS } from './clients/workload.ts';
+import { EVENTS, isolatedBrokerIds, partitionsAtRisk } from './events/events.ts';
+import { DISTURBANCES } from './history.ts';
+import { describeEvent } from './schedule.ts';
+import { sleepSeconds, waitFor } from './wait-for.ts';
+
+/**
+ * A period of the timeline, in epoch milliseconds.
+ * @typedef {object} Period
+ * @property {'fault' | 'election' | 'quiet'} type
+ * @property {string} title
+ * @property {number} from
+ * @property {number} [healedAt] When the last fault ended. The recovery lasts from then to `until`.
+ * @property {number} until
+ * @property {string[]} mayLoseAcks1In Partitions, as `topic-partition`.
+ * @property {number[]} [isolatedBrokerIds] See `isolatedBrokerIds` in events/events.ts.
+ * @property {boolean} [keepsClients] Whether the only event is a cut between nodes, which leaves the clients connected.
+ * @property {string[]} notes
+ *
+ * @typedef {object} Run
+ * @property {import('./cluster/cluster.ts').Cluster} cluster
+ * @property {import('./history.ts').History} history
+ * @property {{ flows: string[], setPause: (ms: number) => void }} clients
+ * @property {Period[]} timeline
+ * @property {(line: string) => void} print
+ */
+
+/** A quiet period begins after this long without a disturbance, because clients notice a dead connection late. */
+const LULL_MS = 10_000;
+
+/** Adds a period to the timeline while `work` runs, so that a step that fails is in the report too. */
+async function during({ timeline, print }, { type, title, mayLoseAcks1In }, work) {
+  /** @type {Period} */
+  const period = { type, title, mayLoseAcks1In, from: Date.now(), until: Date.now(), notes: [] };
+  timeline.push(period);
+  print(title);
+  try {
+    await work(period);
+  } finally {
+    period.until = Date.now();
+  }
+}
+
+/** The brokers of `node` that an event hits: all, or with `brokerIndex` only one. */
+function brokerIdsOf(cluster, node, { target, brokerIndex }) {
+  if (node?.role !== 'broker') return [];
+  if (brokerIndex === undefined) return node.ids;
+  const isLeaderHit = target === 'acks=1 leader' && node.ids.includes(acks1Leader(cluster));
+  return [isLeaderHit ? acks1Leader(cluster) : node.ids[brokerIndex % node.ids.length]];
+}
+
+const acks1Leader = ({ partitions }) => partitions[`${ACKS_1_TOPIC}-0`].leader;
+
+/** Gives each event its node. Two events of a step get different nodes. An event whose role the system lacks has none. */
+async function withNodes(cluster, events) {
+  const needsQuorum = events.some(({ target }) => target?.endsWith(' controller'));
+  const activeId = needsQuorum ? (await cluster.operator.describeQuorum()).leaderId : undefined;
+  const choose = {
+    'active controller': () => cluster.withId(activeId),
+    'standby controller': () => cluster.withRole('controller').find(({ id }) => id !== activeId),
+    'acks=1 leader': () => cluster.withId(acks1Leader(cluster)),
+  };
+  const taken = new Set();
+  return events.map((event) => {
+    if (event.target === undefined) return event;
+    const wanted = choose[event.target]?.() ?? cluster.nodes.find(({ name }) => name === event.target);
+    const node = taken.has(wanted) ? cluster.withRole(wanted?.role).find((each) => !taken.has(each)) : wanted;
+    taken.add(node);
+    return { ...event, node, brokerIds: brokerIdsOf(cluster, node, event) };
+  });
+}
+
+/** Waits until every client has completed work that it began after this call. @param {Run} run */
+export function waitForClients({ history, clients }) {
+  const since = Date.now();
+  return waitFor(() => {
+    const behind = history.behind(clients.flows, since);
+    return behind.length === 0
+      ? undefined
+      : `${behind.length} flows have no progress: ${behind.slice(0, 12).join(', ')}`;
+  });
+}
+
+/** Otherwise the controller does this every five minutes, also in a quiet period. @param {Run} run */
+async function electPreferredLeaders(run) {
+  const { cluster } = run;
+  const isPreferred = ({ leader, replicas }) => leader === replicas[0];
+  const moving = Object.keys(cluster.partitions).filter((name) => !isPreferred(cluster.partitions[name]));
+  if (moving.length === 0) return;
+  await during(run, { type: 'election', title: 'elect the preferred leaders', mayLoseAcks1In: moving }, async () => {
+    await cluster.operator.milena(['topic', 'elect-leader']);
+    await cluster.waitForPartitions('do not have their preferred leader', isPreferred);
+    await waitForClients(run);
+  });
+}
+
+/** @param {Run} run */
+async function runEvents(run, planned) {
+  const { cluster, history, print } = run;
+  const applies = ({ kind, target, node }) =>
+    (cluster.system.isMilena || !EVENTS[kind].isMilenaOnly) && (target === undefined || node !== undefined);
+  const events = (await withNodes(cluster, planned)).filter(applies);
+  if (events.length === 0) return print(`skipped, as it does not apply: ${planned.map(describeEvent).join('; ')}`);
+  /** @param {import('./schedule.ts').Event} event */
+  const describe = ({ node, target, brokerIds, brokerIndex, ...event }) =>
+    describeEvent({
+      ...event,
+      target: target === node?.name ? target : `${node.name} (${target})`,
+      ...(brokerIndex !== undefined && (brokerIds === undefined ? { brokerIndex } : { broker: brokerIds[0] })),
+    });
+  const mayLoseAcks1In = partitionsAtRisk(cluster.partitions, events);
+  await during(run, { type: 'fault', title: events.map(describe).join('; '), mayLoseAcks1In }, async (period) => {
+    period.isolatedBrokerIds = events.flatMap((event) => isolatedBrokerIds(cluster, event));
+    period.keepsClients = events.length === 1 && events[0].peers === 'nodes';
+    const note = (text) => {
+      period.notes.push(text);
+      print(`  ${text}`);
+    };
+    await Promise.all(
+      events.map(async (event) => {
+        await sleepSeconds(event.afterSeconds);
+        await EVENTS[event.kind].run({ ...event, cluster, history, note });
+      }),
+    );
+    period.healedAt = Date.now();
+    await Promise.all([waitForClients(run), cluster.waitUntilHealthy()]);
+    print(`  recovered after ${((Date.now() - period.healedAt) / 1000).toFixed(1)} s`);
+  });
+  await electPreferredLeaders(run);
+}
+
+/** The quorum's epoch and the system's counters of changes, as lines. */
+async function readCounters({ nodes, system, operator }) {
+  const lines = [`quorum epoch ${(await operator.describeQuorum()).leaderEpoch}`];
+  for (const node of nodes)
+    for (const line of await system.changeCounters(node, operator)) lines.push(`${node.name}: ${line}`);
+  return lines;
+}
+
+/** A broker sets a replica aside if it has lost its topic id, or was moved while the broker was down. @param {Run} run */
+async function deleteStrayDirectories({ cluster, history, print }) {
+  const isReported = ({ at, message }) => at > Date.now() - LULL_MS && message.startsWith('STRAY_DIRECTORIES');
+  if (!history.of('warning').some(isReported)) return;
+  print('delete the stray directories');
+  for (const id of cluster.withRole('broker').flatMap(({ ids }) => ids))
+    await cluster.operator.milena(['broker', 'delete-strays', `${id}`, '--all']);
+}
+
+/** @param {Run} run */
+async function runQuietPeriod(run, seconds) {
+  const { cluster, history, clients } = run;
+  clients.setPause(QUIET_PAUSE_MS);
+  await deleteStrayDirectories(run);
+  await waitFor(() => {
+    const recent = DISTURBANCES.flatMap((type) => history.of(type).slice(-1)).find(
+      ({ at }) => at > Date.now() - LULL_MS,
+    );
+    return recent === undefined ? undefined : `the cluster is not quiet: ${recent.client}: ${recent.message}`;
+  });
+  await during(run, { type: 'quiet', title: `quiet for ${seconds} s`, mayLoseAcks1In: [] }, async () => {
+    const before = await readCounters(cluster);
+    await sleepSeconds(seconds);
+    for (const line of await readCounters(cluster))
+      if (!before.includes(line)) history.report('change', 'metrics', `a counter has changed: ${line}`);
+    await waitForClients(run);
+    for (const node of cluster.nodes)
+      history.add({ type: 'sample', client: node.name, at: Date.now(), role: node.role, ...node.measure() });
+  });
+  clients.setPause(PAUSE_MS);
+}
+
+/**
+ * Throws if the cluster or a client does not recover in time, or if a command of the operator fails.
+ * @param {Run} run
+ * @param {import('./schedule.ts').Step} step
+ */
+export const runStep = (run, step) =>
+  'events' in step ? runEvents(run, step.events) : runQuietPeriod(run, step.quietSeconds);

@@ -1,0 +1,42 @@
+import { EVENT_KINDS, planSchedule } from './schedule.ts';
+
+const SEEDS = Array.from({ length: 200 }, (_, seed) => seed * 7_919);
+const eventsOf = (options) => planSchedule(options).flatMap((step) => ('events' in step ? step.events : []));
+
+it('gives the same events for a seed, whatever the length', () => {
+  const short = eventsOf({ seed: 5, minutes: 10 });
+  expect(eventsOf({ seed: 5, minutes: 60 }).slice(0, short.length)).toEqual(short);
+  expect(eventsOf({ seed: 6, minutes: 10 })).not.toEqual(short);
+});
+
+it('has at least one event, and ends with a quiet period', () => {
+  for (const seed of SEEDS) {
+    const steps = planSchedule({ seed, minutes: 1 });
+    expect(steps).toEqual([{ events: expect.any(Array) }, { quietSeconds: 60 }]);
+  }
+});
+
+it('measures a failover in every run', () => {
+  for (const seed of SEEDS) expect(eventsOf({ seed, minutes: 2 })[0].kind).toBe('failover');
+});
+
+it('has every kind of event within 40 minutes', () => {
+  for (const seed of SEEDS)
+    expect(new Set(eventsOf({ seed, minutes: 40 }).map(({ kind }) => kind))).toEqual(new Set(EVENT_KINDS));
+});
+
+it('repeats the situations that have lost records within 20 minutes', () => {
+  for (const seed of SEEDS) {
+    const events = eventsOf({ seed, minutes: 20 });
+    expect(events).toContainEqual(expect.objectContaining({ kind: 'brief-cut', how: 'reset' }));
+    const lossyFails = expect.stringMatching(/drop-volume|power-failure/);
+    expect(events).toContainEqual(expect.objectContaining({ kind: 'last-replica', lossyFails, returnsFirst: 'lossy' }));
+  }
+});
+
+it('never lets two nodes crash or lose writes in one step', () => {
+  const isDestructive = ({ kind }) => /kill|failover|power|volume|disk|flip|last-replica/.test(kind);
+  for (const seed of SEEDS)
+    for (const step of planSchedule({ seed, minutes: 60 }))
+      if ('events' in step) expect(step.events.filter(isDestructive).length).toBeLessThanOrEqual(1);
+});

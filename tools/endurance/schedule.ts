@@ -1,0 +1,190 @@
+// The schedule of a run: a pure function of the seed and the length, so that Milena and Apache Kafka get the same one.
+import { seededRandom } from '../conformance/harness/seeded-random.ts';
+
+/**
+ * @typedef {{ kind: string, afterSeconds: number, seconds?: number, target?: string } & Record<string, any>} Event
+ *   `afterSeconds` counts from the start of the step. `target` is a node's name or one of `ROLE_TARGETS`. An event hits all
+ *   brokers of a machine, unless `brokerIndex` selects one.
+ * @typedef {{ events: Event[] } | { quietSeconds: number }} Step
+ */
+
+/** Targets that mean another node from time to time. The runner resolves them when a step begins. */
+const ROLE_TARGETS = ['active controller', 'standby controller', 'acks=1 leader'];
+const MACHINES = ['machine-1', 'machine-2', 'machine-3'];
+const BROKERS_PER_MACHINE = 4;
+const WITH_DISK = [...MACHINES, ...ROLE_TARGETS];
+const ANY_NODE = [...WITH_DISK, 'active controller', 'gateway', 'shim', 'registry-1', 'registry-2'];
+
+const STORE_FAULTS = ['slow', 'throttled', 'denied', 'hang', 'reset', 'lost-response'];
+
+const QUIET_SECONDS = 60;
+/** Planned time between two quiet periods. */
+const BUSY_SECONDS = 300;
+/** Planned time for the cluster and the clients to recover from a step. */
+const RECOVERY_SECONDS = 15;
+/** Planned time of the events that have no `seconds`, or that take much longer than those. */
+const WORK_SECONDS = {
+  'last-replica': 45,
+  'rolling-restart': 50,
+  failover: 15,
+  maintenance: 15,
+  decommission: 60,
+  balance: 15,
+  'kill-all': 15,
+  'flip-bit': 20,
+  'kill-store': 20,
+};
+
+const between = (random, min, max) => min + random.below(max - min + 1);
+/** Half of the outages end well within `broker.session.timeout.ms` (9 s), and the others outlast it. */
+const outageSeconds = (random) => (random.chance(0.5) ? between(random, 1, 5) : between(random, 10, 20));
+const onNode = (targets) => (random) => ({ target: random.pick(targets), seconds: outageSeconds(random) });
+const onMachine = (random) => ({ target: random.pick(MACHINES) });
+const onBroker = (random) => ({
+  target: random.pick([...MACHINES, 'acks=1 leader']),
+  brokerIndex: random.below(BROKERS_PER_MACHINE),
+});
+const cut = (random) => ({
+  ...onNode(ANY_NODE)(random),
+  direction: random.pick(['both ways', 'both ways', 'inbound', 'outbound']),
+  peers: random.pick(['nodes', 'nodes and clients']),
+});
+
+/** For each kind of event, how to draw its parameters. */
+const KINDS = {
+  kill: onNode(ANY_NODE),
+  pause: onNode(ANY_NODE),
+  restart: onNode(ANY_NODE),
+  'kill-all': (random) => ({ seconds: between(random, 1, 5) }),
+  failover: onMachine,
+  'kill-broker': onBroker,
+  'pause-broker': (random) => ({ ...onBroker(random), seconds: outageSeconds(random) }),
+  'kill-supervisor': onNode(MACHINES),
+  'pause-supervisor': onNode(MACHINES),
+  drop: cut,
+  reject: cut,
+  reset: cut,
+  // The situation in which a guess about a failure does most harm: the leader is healthy and clients still reach it.
+  'brief-cut': (random, decks) => ({
+    target: 'acks=1 leader',
+    how: decks.briefCuts(),
+    seconds: between(random, 3, 5),
+  }),
+  delay: (random) => ({ target: random.pick(ANY_NODE), seconds: between(random, 5, 20) }),
+  'power-failure': onNode(WITH_DISK),
+  'drop-volume': onNode(WITH_DISK),
+  'freeze-disk': onNode(WITH_DISK),
+  'fill-disk': onNode(WITH_DISK),
+  'replace-disk': onNode(WITH_DISK),
+  'flip-bit': (random) => ({ target: random.pick(WITH_DISK), draw: random.below(2 ** 30) }),
+  'clock-jump': (random) => ({
+    ...onNode(ANY_NODE)(random),
+    bySeconds: random.pick([-1, 1]) * random.pick([5, 30, 120, 900]),
+  }),
+  'store-fault': (random) => ({ how: random.pick(STORE_FAULTS), seconds: between(random, 5, 20) }),
+  'kill-store': () => ({}),
+  'last-replica': (random, decks) => ({
+    firstFails: random.pick(['restart', 'kill']),
+    intactFails: random.pick(['restart', 'restart', 'pause']),
+    lossyFails: decks.losses(),
+    isLossyLast: random.chance(0.3),
+    isLossyLeader: random.chance(0.5),
+    returnsFirst: decks.firstToReturn(),
+  }),
+  'rolling-restart': () => ({}),
+  'rotate-certificates': () => ({}),
+  'rotate-password': () => ({}),
+  maintenance: onMachine,
+  balance: (random) => ({ brokerIndex: random.below(BROKERS_PER_MACHINE) }),
+  decommission: onMachine,
+  'change-topics': () => ({}),
+};
+
+/** The names of all kinds of event. */
+export const EVENT_KINDS = Object.keys(KINDS);
+
+/** The kinds that may follow another event at once. None of them can lose a write, so no pair loses two replicas. */
+const SECOND_KINDS = [
+  'pause',
+  'pause-broker',
+  'restart',
+  'drop',
+  'reject',
+  'reset',
+  'delay',
+  'clock-jump',
+  'store-fault',
+];
+const OVERLAPPABLE = new Set([
+  ...SECOND_KINDS,
+  ...['kill', 'kill-supervisor', 'power-failure', 'drop-volume', 'freeze-disk', 'fill-disk', 'replace-disk'],
+]);
+/** The kinds that have lost records before. They get every third step. */
+const FREQUENT_KINDS = ['last-replica', 'brief-cut'];
+
+/** Draws without replacement and reshuffles when empty, so that a run of moderate length meets every item. */
+function deck(random, items) {
+  const left = [];
+  return () => {
+    if (left.length === 0) left.push(...items);
+    return left.splice(random.below(left.length), 1)[0];
+  };
+}
+
+/** @param {Event[]} events */
+const plannedSeconds = (events) =>
+  RECOVERY_SECONDS +
+  Math.max(...events.map(({ kind, afterSeconds, seconds = 0 }) => afterSeconds + seconds + (WORK_SECONDS[kind] ?? 0)));
+
+/**
+ * Plans about `minutes` of steps, of which the last is a quiet period. A longer schedule begins with the events of a
+ * shorter one.
+ * @param {{ seed: number, minutes: number, only?: string[] }} options `only` limits the kinds, and disables overlaps.
+ * @returns {Step[]}
+ */
+export function planSchedule({ seed, minutes, only }) {
+  const random = seededRandom(seed);
+  const decks = {
+    briefCuts: deck(random, ['reset', 'reset', 'reject']),
+    losses: deck(random, ['drop-volume', 'drop-volume', 'power-failure', 'replace-disk']),
+    firstToReturn: deck(random, ['lossy', 'lossy', 'lossy', 'first', 'intact']),
+  };
+  const frequent = deck(random, FREQUENT_KINDS);
+  const other = deck(random, only ?? EVENT_KINDS.filter((kind) => ![...FREQUENT_KINDS, 'failover'].includes(kind)));
+  const draw = (kind, afterSeconds) => ({ kind, afterSeconds, ...KINDS[kind](random, decks) });
+  const steps = [];
+  let elapsedSeconds = 0;
+  let busySeconds = 0;
+  for (let index = random.below(3); steps.length === 0 || elapsedSeconds < minutes * 60 - QUIET_SECONDS; index += 1) {
+    const isNearEnd = elapsedSeconds > minutes * 60 - 3 * QUIET_SECONDS;
+    if (busySeconds >= BUSY_SECONDS && !isNearEnd) {
+      steps.push({ quietSeconds: QUIET_SECONDS });
+      elapsedSeconds += QUIET_SECONDS;
+    }
+    if (busySeconds >= BUSY_SECONDS) busySeconds = 0;
+    // A failover begins a run and follows each quiet period, where it need not wait for an earlier fencing to expire.
+    const nextKind = () => (busySeconds === 0 ? 'failover' : index % 3 === 0 ? frequent() : other());
+    const first = draw(only === undefined ? nextKind() : other(), 0);
+    const events = [first];
+    if (only === undefined && OVERLAPPABLE.has(first.kind) && random.chance(0.4))
+      events.push(draw(random.pick(SECOND_KINDS), random.below(first.seconds + 1)));
+    steps.push({ events });
+    elapsedSeconds += plannedSeconds(events);
+    busySeconds += plannedSeconds(events);
+  }
+  return [...steps, { quietSeconds: QUIET_SECONDS }];
+}
+
+/** One line that states an event with all its parameters. @param {Event} event */
+export function describeEvent({ kind, afterSeconds, target, seconds, ...others }) {
+  const details = Object.entries(others).map(([key, value]) => `${key}=${value}`);
+  return [
+    afterSeconds > 0 ? `after ${afterSeconds} s,` : '',
+    kind,
+    target ?? '',
+    seconds === undefined ? '' : `for ${seconds} s`,
+    details.length > 0 ? `(${details.join(', ')})` : '',
+  ]
+    .filter((part) => part !== '')
+    .join(' ');
+}

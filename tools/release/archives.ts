@@ -1,0 +1,37 @@
+// The release archives: their names, and what each contains.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../build/input-hash.ts';
+import { SERVICES } from '../build/services.ts';
+
+/** The version of this checkout. */
+export const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+
+/** Every bundle refers to these packages, because all services share one platform adapter. Only a broker loads them. */
+const BROKER_PACKAGES = ['rocksdb-native', 'snappy', 'lz4-napi'];
+
+/**
+ * @typedef {object} Archive
+ * @property {string} service The name in the file name, and of the sample configuration.
+ * @property {string} command The name of the launcher in bin/.
+ * @property {string[]} apps The bundled directories of apps/. The launcher runs the first.
+ * @property {string[]} unused Packages that the bundles refer to, but that this service never loads.
+ */
+
+/** @type {Archive[]} */
+export const ARCHIVES = [
+  ...SERVICES.map((service) => ({
+    service,
+    command: `milena-${service}`,
+    apps: [service],
+    unused: service === 'broker' ? [] : BROKER_PACKAGES,
+  })),
+  // `milena dev` starts the bundles of the services as child processes.
+  { service: 'cli', command: 'milena', apps: ['milena', ...SERVICES], unused: [] },
+];
+
+/**
+ * The name of the directory in an archive, which is also its file name without `.tar.gz`.
+ * @param {string} service
+ */
+export const archiveName = (service) => `milena-${service}-${version}-linux-${process.arch}`;

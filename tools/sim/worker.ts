@@ -1,0 +1,55 @@
+// Worker of tools/sim: runs the seeds that it receives, one at a time, and returns their reports.
+import { createRequire } from 'node:module';
+import { PATCHED_BUGS } from './patched-sources.ts';
+
+/** The name of the patch that is switched on in the current run, if any. */
+let activePatch;
+Object.assign(globalThis, { isPlanted: (bug) => bug === activePatch });
+
+const { runSeed, CRASH_SCENARIOS, countEffects, playCrash } = createRequire(import.meta.url)(process.argv[2]);
+const LEVELS = ['debug', 'info', 'warn', 'error'];
+const LINES_MAX = 200;
+/** Most buffers of a run are small, and slicing them from a pool costs a third of a separate allocation. */
+Buffer.poolSize = 128 * 1024;
+
+function text({ atMs, level, message, facts }) {
+  const { host, ...rest } = facts;
+  const shown = JSON.stringify(rest, (_, value) => (value instanceof Error ? value.stack : value));
+  return `${atMs.toFixed(1).padStart(9)} ${level.padEnd(5)} ${host ?? ''} ${message} ${shown === '{}' ? '' : shown}`;
+}
+
+async function play(task) {
+  activePatch = PATCHED_BUGS.find(({ bug }) => bug === task.plantedBug)?.bug;
+  const { options, lines } = recorder(task);
+  const report = await (task.crashPoints === undefined ? playSeed(task, options) : playScenario(task, options));
+  process.send?.({ ...report, ...(report.violation && lines.length > 0 && { log: lines }) });
+}
+
+process.on('message', (task) => void play(task));
+
+/** Receives the nodes' log lines at or above a level, and prints them or retains the last ones. */
+function recorder({ log, always }) {
+  const lines = [];
+  const onLog = (line) => {
+    if (LEVELS.indexOf(line.level) < LEVELS.indexOf(log)) return;
+    if (always) console.log(text(line));
+    else lines.push(text(line));
+    if (lines.length > LINES_MAX) lines.shift();
+  };
+  return { lines, options: log === undefined ? {} : { onLog } };
+}
+
+function playScenario({ crashPoints, at, mode }, options) {
+  const scenario = CRASH_SCENARIOS.find(({ name }) => name === crashPoints);
+  return at === undefined ? countEffects(scenario, options) : playCrash(scenario, at, mode, options);
+}
+
+async function playSeed({ profile, seed, plantedBug, script, withChoices }, onLog) {
+  const options = {
+    ...(plantedBug !== undefined && activePatch === undefined && { plantedBug }),
+    ...(script !== undefined && { script }),
+    ...onLog,
+  };
+  const { choices, ...report } = await runSeed(profile, seed, options);
+  return { ...report, ...(withChoices && { choices }) };
+}
