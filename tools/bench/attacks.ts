@@ -5,6 +5,7 @@
 // ATTACKS_ONLY: run only the attacks whose name contains this word
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { kafkaTool } from '../conformance/harness/clients/kafka-tools.ts';
 import { footprint } from '../conformance/harness/footprint.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
@@ -25,7 +26,7 @@ const rate = 500;
 const steadily = ['linger.ms=0', 'socket.nagle.disable=true', `rate=${rate}`];
 
 /** Creates a user who may write to the topic `own`, and returns the credentials. */
-async function hostileUser(node, directory, { requestPercentage }) {
+async function hostileUser(node, directory: string, { requestPercentage }) {
   const address = node.at.CLIENTS;
   const user = 'mallory';
   const topic = 'own';
@@ -39,7 +40,7 @@ async function hostileUser(node, directory, { requestPercentage }) {
 }
 
 /** Measures one attack on a fresh node. The attack starts together with the workload. */
-async function measure(name, directory) {
+async function measure(name: string, directory) {
   const node = await startSecuredNode(directory);
   try {
     const clientKeys = Object.entries(directory.admin).map((each) => each.join('='));
@@ -66,20 +67,19 @@ async function measure(name, directory) {
   }
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const missing = await unmet(['recordClient', 'kafkaTools']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const directory = await makeSecurityDirectory();
   const wanted = Object.keys(attacks).filter((name) => name === 'none' || name.includes(only));
-  /** @type {Map<string, Awaited<ReturnType<typeof measure>>[]>} */
-  const measured = new Map(wanted.map((name) => [name, []]));
+  const measured: Map<string, Awaited<ReturnType<typeof measure>>[]> = new Map(wanted.map((name) => [name, []]));
   try {
     for (let round = 0; round < rounds; round += 1)
       for (const [name, all] of measured) all.push(await measure(name, directory));
   } finally {
     directory.remove();
   }
-  const p99Of = (name) => median(measured.get(name)?.map((each) => each['p99 ms']));
+  const p99Of = (name: string) => median(measured.get(name)?.map((each) => each['p99 ms']));
   for (const [name, all] of measured) {
     const summary = Object.keys(all[0]).map((figure) => `${figure} ${all.map((each) => each[figure]).join(' / ')}`);
     print(`${name}: ${summary.join(', ')}; median p99 ${p99Of(name)} ms, ${(p99Of(name) / p99Of('none')).toFixed(2)}x`);

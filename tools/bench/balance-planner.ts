@@ -2,6 +2,7 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { build } from 'esbuild';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { root } from '../conformance/harness/cluster.ts';
 import { seededRandom } from '../conformance/harness/seeded-random.ts';
 
@@ -78,7 +79,7 @@ function copiesToEvenOut(partitions, groups) {
 }
 
 /** A lower bound for even topics and totals. With as many racks as replicas, no replica can leave its rack. */
-function lowerBound({ brokers, topics }, racks) {
+function lowerBound({ brokers, topics }, racks: number) {
   const groups = racks === FACTOR ? [...Map.groupBy(brokers, ({ rack }) => rack).values()] : [brokers];
   const forTopics = Object.values(topics).reduce((sum, partitions) => sum + copiesToEvenOut(partitions, groups), 0);
   return Math.max(forTopics, copiesToEvenOut(Object.values(topics).flat(), groups));
@@ -97,7 +98,7 @@ function measure(steps) {
   }
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const { afterPlan, copiedReplicas, planBalance, planDecommission, requestOf } = await loadPlanner();
   for (const shape of SHAPES) {
     const { topics, racks, used, removed, skew } = shape;
@@ -105,7 +106,7 @@ export async function run(print) {
     const { plan, time } = measure((removed ? planDecommission : planBalance)(requestOf(cluster)));
     const again = measure((removed ? planDecommission : planBalance)(requestOf(afterPlan(cluster, plan))));
     const loads = plan.brokers.slice(0, BROKERS - (removed ?? 0)).map(({ after }) => after);
-    const range = (key, unit = 1) =>
+    const range = (key: string, unit = 1) =>
       [Math.min, Math.max].map((of) => Math.round(of(...loads.map((load) => load[key])) / unit)).join('-');
     const bound = removed
       ? plan.brokers.slice(-removed).reduce((sum, { before }) => sum + before.replicas, 0)

@@ -4,12 +4,13 @@
 // --write stores the results in tools/bench/results/compare, and regenerates docs/reference/performance.md from the
 // stored results of all workloads. --page only regenerates the page. compare/workloads.ts lists the workloads.
 import { parseArgs } from 'node:util';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { expect } from '../conformance/harness/process.ts';
 import { startKafka, startMilena } from './compare/peers.ts';
 import { KAFKA_WARM_UP_SECONDS, printFigures, warmUp } from './compare/rounds.ts';
 import { describeConditions, storeResults, writePage } from './compare/stored-results.ts';
-import { loadWorkload, workloadNames } from './compare/workloads.ts';
+import { loadWorkload, workloadNames, type Figures } from './compare/workloads.ts';
 
 export const title = 'the same workloads on Apache Kafka and Milena, in interleaved rounds';
 
@@ -36,7 +37,7 @@ function readOptions() {
   return { ...values, rounds, kafkaWarmUpSeconds, names: positionals.length > 0 ? positionals : workloadNames };
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const { names, rounds, kafkaWarmUpSeconds, only, write, page } = readOptions();
   if (page) return writePage();
   const missing = await unmet(only === 'milena' ? ['recordClient'] : ['recordClient', 'kafkaTools']);
@@ -48,9 +49,8 @@ export async function run(print) {
     print(`${name}: ${reason === undefined ? workload.title : `skipped: ${reason}`}`);
     if (reason !== undefined) continue;
     const conditions = write ? await describeConditions({ usesLibrdkafka: true }) : undefined;
-    /** @type {import('./compare/workloads.ts').Figures} */
-    const figures = {};
-    const indented = (line) => print(`  ${line}`);
+    const figures: Figures = {};
+    const indented = (line: string) => print(`  ${line}`);
     /** Stays empty if the workload has a warm-up of its own. */
     let warmedUp = {};
     const warmUpPeers = (peers, load) => {

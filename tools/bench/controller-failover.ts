@@ -4,6 +4,7 @@
 // CONTROLLER_FAILOVER_ROUNDS (30)
 // CONTROLLER_FAILOVER_PARTITIONS (0): partitions created beforehand
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { milenaJson, startCluster } from '../conformance/harness/cluster.ts';
 import { spread, until } from '../conformance/harness/process.ts';
 import { disturbances, failController, sayWhatIsMissing } from './outside/fail-controller.ts';
@@ -19,7 +20,7 @@ const width = 1_000;
 const settleMs = 1_000;
 
 /** Waits until every controller is leader or follower and has caught up with the log. */
-function allLevel(listeners) {
+function allLevel(listeners: string[]) {
   return until('all controllers to be level', 60_000, async () => {
     const described = await milenaJson('quorum', 'describe', '--bootstrap-controller', listeners.join()).catch(
       () => undefined,
@@ -31,7 +32,7 @@ function allLevel(listeners) {
   });
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const cluster = await startCluster({ controllers: 3, brokers: 1 });
   const ids = cluster.ids('controller');
   const listeners = ids.map((id) => cluster.listener('controller', id, 'CONTROLLER'));

@@ -5,6 +5,8 @@
 // CONTROLLER_SCALE_ROUNDS (3): failovers of each kind
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ProcessRole } from '@milena/model';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { milenaJson, startCluster } from '../conformance/harness/cluster.ts';
 import { capture, spread, until } from '../conformance/harness/process.ts';
 import { disturbances, endsProcess, failController, sayWhatIsMissing } from './outside/fail-controller.ts';
@@ -19,14 +21,15 @@ export const title = `three controllers with ${partitions} partitions (RF 3, 10 
 const width = 5_000;
 const brokers = 10;
 
-const residentMiB = (pid) => Number(capture(/VmRSS:\s+(\d+) kB/, readFileSync(`/proc/${pid}/status`, 'utf8'))) / 1024;
+const residentMiB = (pid: number) =>
+  Number(capture(/VmRSS:\s+(\d+) kB/, readFileSync(`/proc/${pid}/status`, 'utf8'))) / 1024;
 
-async function isReady(cluster, role, id) {
+async function isReady(cluster, role: ProcessRole, id: number) {
   return (await fetch(`http://${cluster.monitor(role, id)}/readyz`).catch(() => undefined))?.ok === true;
 }
 
 /** Milliseconds until a process that was started just now is ready. */
-async function readyAfter(cluster, role, id) {
+async function readyAfter(cluster, role: ProcessRole, id: number) {
   const started = performance.now();
   await until(`${role} ${id} to be ready`, 120_000, () => {
     if (!cluster.isAlive(role, id)) throw new Error(`${role} ${id} has ended\n${cluster.recentLog()}`);
@@ -42,7 +45,7 @@ function listen({ cluster, heard }) {
 }
 
 /** Snapshot durations in ms by node, from the log messages that start with `verb`. */
-function snapshotTimes({ heard }, verb) {
+function snapshotTimes({ heard }, verb: string) {
   const byNode = new Map();
   for (const line of heard) {
     const { service, node_id: id, tookMs, msg } = JSON.parse(line);
@@ -53,9 +56,9 @@ function snapshotTimes({ heard }, verb) {
   return [...byNode].sort().map(([node, times]) => `${node}: ${times.join(', ')}`);
 }
 
-const text = (ms) => (ms >= 10_000 ? `${(ms / 1000).toFixed(1)} s` : `${ms.toFixed(0)} ms`);
+const text = (ms: number) => (ms >= 10_000 ? `${(ms / 1000).toFixed(1)} s` : `${ms.toFixed(0)} ms`);
 
-export async function run(print) {
+export async function run(print: Note) {
   const cluster = await startCluster({ controllers: 3, brokers: 1 });
   const ids = cluster.ids('controller');
   const listeners = ids.map((id) => cluster.listener('controller', id, 'CONTROLLER'));

@@ -8,7 +8,8 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
-import { startCluster } from '../conformance/harness/cluster.ts';
+import type { Note } from '../conformance/harness/case-context.ts';
+import { startCluster, type Cluster } from '../conformance/harness/cluster.ts';
 import { footprint } from '../conformance/harness/footprint.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { spread } from '../conformance/harness/process.ts';
@@ -21,12 +22,12 @@ const topicOfOffsets = '__consumer_offsets';
 
 export const title = `failover of a coordinator with ${groups * offsetsPerGroup} committed offsets, each written ${times} times, ${rounds} rounds`;
 
-function memory(cluster) {
+function memory(cluster: Cluster) {
   return cluster.ids('broker').map((id) => `${Math.round(footprint(cluster.pid('broker', id)).rssMib)} MiB`);
 }
 
 /** Kills the coordinator and returns the ms until another broker responds. */
-async function failOver(cluster, brokers, round) {
+async function failOver(cluster: Cluster, brokers: Brokers, round: number) {
   const coordinator = await brokers.coordinator();
   const others = cluster.ids('broker').filter((id) => id !== coordinator);
   await Promise.all(others.map((id) => brokers.at(id).request('ApiVersions', 0)));
@@ -42,7 +43,7 @@ async function failOver(cluster, brokers, round) {
 }
 
 /** Kills all brokers, deletes the files `removed` and restarts them. Returns the ms until offsets can be fetched. */
-async function startAgain(cluster, brokers, removed) {
+async function startAgain(cluster: Cluster, brokers: Brokers, removed) {
   const ids = cluster.ids('broker');
   brokers.close();
   for (const id of ids) await cluster.kill9('broker', id);
@@ -55,7 +56,7 @@ async function startAgain(cluster, brokers, removed) {
   return Math.round(performance.now() - began);
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const missing = await unmet(['rawClient']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const cluster = await startCluster({ controllers: 1, brokers: 3, set: oneCoordinator });

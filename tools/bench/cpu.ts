@@ -1,12 +1,13 @@
 // Replays fixed requests and reports the brokers' CPU time per thread (docs/internals/testing.md).
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { expect } from '../conformance/harness/process.ts';
 import { KAFKA_WARM_UP_SECONDS } from './compare/rounds.ts';
 import { describeConditions, storeResults } from './compare/stored-results.ts';
 import { apacheKafka, builtRevision, workingTree } from './cpu/clusters.ts';
-import { measureSetup } from './cpu/measure.ts';
+import { measureSetup, type Results } from './cpu/measure.ts';
 import { confirmedRegressions, ROUNDS_MIN } from './cpu/regression.ts';
 import { reportLines } from './cpu/report.ts';
 import { WORKLOADS } from './cpu/workloads.ts';
@@ -51,13 +52,12 @@ function readOptions() {
 }
 
 /** Measures the named workloads and those that they are relative to, and prints the results. */
-async function measure(names, options) {
+async function measure(names: string[], options) {
   const named = WORKLOADS.filter(({ name }) => names.includes(name));
   const needed = WORKLOADS.filter((each) =>
     named.some(({ name, relativeTo }) => [name, relativeTo].includes(each.name)),
   );
-  /** @type {import('./cpu/measure.ts').Results} */
-  const results = {};
+  const results: Results = {};
   for (const workloads of Map.groupBy(needed, ({ setup }) => setup).values()) {
     Object.assign(results, await measureSetup(workloads, options));
     for (const workload of workloads) for (const line of reportLines(workload, results)) options.print(line);
@@ -65,7 +65,7 @@ async function measure(names, options) {
   return results;
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const { names, against, check, kafka, profile, write, help, rounds, kafkaWarmUpSeconds } = readOptions();
   if (help) return console.log(USAGE);
   const missing = await unmet(kafka ? ['kcat', 'kafkaTools'] : ['kcat']);

@@ -6,8 +6,9 @@
 import { spawn } from 'node:child_process';
 import { availableParallelism, cpus, loadavg } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { startLoad } from '../conformance/harness/clients/load.ts';
-import { milenaJson } from '../conformance/harness/cluster.ts';
+import { milenaJson, type Cluster } from '../conformance/harness/cluster.ts';
 import { startCombinedNodes } from '../conformance/harness/combined-nodes.ts';
 import { fencingMetrics, untilFastFencingAllowed } from '../conformance/harness/hung-brokers.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
@@ -23,13 +24,13 @@ export const title = `${minutes} minutes of ${rate} records a second while busy 
 
 /** Idle and total time of all cores since boot, in milliseconds. */
 function cpuTimes() {
-  const sum = (values) => values.reduce((total, value) => total + value);
+  const sum = (values: number[]) => values.reduce((total, value) => total + value);
   const all = cpus().map(({ times }) => times);
   return { idle: sum(all.map(({ idle }) => idle)), total: sum(all.flatMap((times) => Object.values(times))) };
 }
 
 /** Prints the counts since the start every minute, and returns the number of fencings. */
-async function observe(cluster, print) {
+async function observe(cluster: Cluster, print: Note) {
   const first = await fencingMetrics(cluster);
   let fencings = 0;
   for (let minute = 1; minute <= minutes; minute += 1) {
@@ -47,7 +48,7 @@ async function observe(cluster, print) {
   return fencings;
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const missing = await unmet(['kcat', 'python']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const cluster = await startCombinedNodes();

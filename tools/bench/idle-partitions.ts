@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { milenaJson } from '../conformance/harness/cluster.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { acknowledged } from './compare/loads.ts';
@@ -11,7 +12,7 @@ const partitions = 1000;
 const settleSeconds = 15;
 const idleSeconds = 15;
 
-export async function run(print) {
+export async function run(print: Note) {
   const missing = await unmet(['recordClient']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const peer = await startMilena(3);

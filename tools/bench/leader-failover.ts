@@ -4,8 +4,9 @@
 // LEADER_FAILOVER_ROUNDS (5)
 // CLUSTER_BUNDLE: path of `apps/milena/main.js` in another build, to compare two versions
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { startLoad } from '../conformance/harness/clients/load.ts';
-import { milenaJson } from '../conformance/harness/cluster.ts';
+import { milenaJson, type Cluster } from '../conformance/harness/cluster.ts';
 import { startCombinedNodes } from '../conformance/harness/combined-nodes.ts';
 import { electPreferredLeaders, failLeader } from '../conformance/harness/fail-leader.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
@@ -19,9 +20,9 @@ const calmMs = 2_500;
 
 export const title = `failover of a partition leader with three replicas, median (worst) of ${rounds} rounds`;
 
-const summary = (values) => `${Math.round(median(values))} (${Math.round(Math.max(...values))}) ms`;
+const summary = (values: number[]) => `${Math.round(median(values))} (${Math.round(Math.max(...values))}) ms`;
 
-async function measure(cluster, load, { signal, controller }) {
+async function measure(cluster: Cluster, load, { signal, controller }) {
   const results = [];
   for (let round = 0; round < rounds; round += 1) {
     await electPreferredLeaders(cluster.bootstrap);
@@ -34,7 +35,7 @@ async function measure(cluster, load, { signal, controller }) {
   return `new leader ${newLeader}, writes resume ${summary(results.map(({ writesMs }) => writesMs))}`;
 }
 
-async function measureAcks(acks, print) {
+async function measureAcks(acks: string, print: Note) {
   // The rounds pause the same broker several times a minute.
   const cluster = await startCombinedNodes({ set: { 'broker.fast.fencing.backoff.ms': '0' } });
   const { bootstrap } = cluster;
@@ -55,7 +56,7 @@ async function measureAcks(acks, print) {
   }
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const missing = await unmet(['kcat', 'python']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   for (const acks of ['all', '1']) await measureAcks(acks, print);

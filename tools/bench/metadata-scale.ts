@@ -5,6 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { root } from '../conformance/harness/cluster.ts';
 
 export const title =
@@ -31,7 +32,7 @@ async function bundle() {
   return outfile;
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const path = process.env.METADATA_SCALE_BUNDLE ?? (await bundle());
   const script = join(root, 'tools', 'bench', 'metadata-scale', 'measure.ts');
   for (const shape of shapes) {

@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { startApacheZookeeper } from '../conformance/harness/apache-zookeeper.ts';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { expect, run as runCommand, spread, until } from '../conformance/harness/process.ts';
 import { reservePort, writeProperties } from '../conformance/harness/properties.ts';
@@ -48,8 +49,7 @@ async function timeLoad(controller, cluster) {
   await runCommand(controller.program, controller.formatArgs(config, cluster.id), { timeoutMs: withinMs });
   const child = spawn(controller.program, controller.startArgs(config), { stdio: ['ignore', 'pipe', 'pipe'] });
   const exited = once(child, 'exit');
-  /** @type {{ line: string, atMs: number } | undefined} */
-  let loaded;
+  let loaded: { line: string; atMs: number } | undefined;
   let log = '';
   for (const input of [child.stdout, child.stderr]) {
     createInterface({ input }).on('line', (line) => {
@@ -73,7 +73,7 @@ async function timeLoad(controller, cluster) {
   }
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const problem = await unmet(['kafka3', 'zookeeperTools']);
   if (problem !== undefined) return print(`skipped: ${problem}`);
   const zookeeper = await startApacheZookeeper({ javaOptions: [] });
@@ -81,8 +81,9 @@ export async function run(print) {
   const cluster = await openClusterZnodes(zookeeper.address);
   try {
     await cluster.create({ topics: partitions / width, width, brokerPort: listener.port });
-    /** @type {{ controller: { name: string }, times: number[] }[]} */
-    const results = [kafkaController(), milenaController].map((controller) => ({ controller, times: [] }));
+    const results: { controller: { name: string }; times: number[] }[] = [kafkaController(), milenaController].map(
+      (controller) => ({ controller, times: [] }),
+    );
     for (let round = 0; round < rounds; round += 1) {
       // The order alternates, because ZooKeeper's JVM gets faster with use.
       for (const { controller, times } of round % 2 === 0 ? results.toReversed() : results) {

@@ -1,5 +1,6 @@
 // A mirror topic against MirrorMaker 2, in turns: both copy the same lz4 batches from one Apache Kafka broker to one Milena
 // broker. MIRROR_ROUNDS sets the number of rounds, MIRROR_MB the compressed megabytes of each.
+import type { Note } from '../conformance/harness/case-context.ts';
 import { startCluster } from '../conformance/harness/cluster.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { median, spread } from '../conformance/harness/process.ts';
@@ -22,7 +23,7 @@ const LAG_SECONDS = 10;
 /** Keyed JSON records of about 230 bytes, in batches of 16 KiB before compression. */
 const WORKLOAD = { compression: 'lz4', partitions: 12, recordsPerBatch: 72, eventsPerRecord: 1, batchesPerRequest: 12 };
 
-const megabytes = (bytes) => (bytes / 1e6).toFixed(0);
+const megabytes = (bytes: number) => (bytes / 1e6).toFixed(0);
 
 /** Returns a function that gives the CPU seconds per GB that each process has used since. */
 function startCpu(pids) {
@@ -41,7 +42,7 @@ async function catchUp({ topic, pause, resume, pids }) {
   return { rate, source, broker, cpu: broker + mirrorMaker };
 }
 
-async function printLag({ name, topic, pids }, rate, print) {
+async function printLag({ name, topic, pids }, rate: number, print: Note) {
   const bytes = Math.min(rate * LAG_SECONDS, 5 * ROUND_BYTES);
   touchPageCache(2 * bytes);
   const cpuPerGb = startCpu(pids);
@@ -53,8 +54,8 @@ async function printLag({ name, topic, pids }, rate, print) {
   print(`${name} at ${load}: CPU ${(broker + mirrorMaker).toFixed(2)} s/GB, lag ${spread(lagsMs)}`);
 }
 
-async function measure(sides, print) {
-  const results = sides.map(() => /** @type {Awaited<ReturnType<typeof catchUp>>[]} */ ([]));
+async function measure(sides, print: Note) {
+  const results = sides.map(() => [] as Awaited<ReturnType<typeof catchUp>>[]);
   for (const { topic } of sides) await topic.untilCopied();
   for (let round = -WARM_UP_ROUNDS; round < ROUNDS; round += 1) {
     for (const [index, side] of sides.entries()) {
@@ -62,7 +63,7 @@ async function measure(sides, print) {
       if (round >= 0) results[index].push(result);
     }
   }
-  const medianOf = (index, figure) => median(results[index].map((result) => result[figure]));
+  const medianOf = (index: number, figure: string) => median(results[index].map((result) => result[figure]));
   for (const [index, { name }] of sides.entries()) {
     const [cpu, broker, source] = ['cpu', 'broker', 'source'].map((figure) => medianOf(index, figure).toFixed(2));
     const rate = megabytes(medianOf(index, 'rate'));
@@ -76,11 +77,10 @@ async function measure(sides, print) {
   for (const [index, side] of sides.entries()) await printLag(side, medianOf(index, 'rate') / 2, print);
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const missing = await unmet(['kafkaTools', 'mirrorMaker']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
-  /** @type {(() => unknown)[]} */
-  const cleanUps = [];
+  const cleanUps: (() => unknown)[] = [];
   const clientOf = ({ bootstrap }) => {
     const [host, port] = bootstrap.split(':');
     const client = createClient({ host, port: Number(port) });
@@ -95,7 +95,8 @@ export async function run(print) {
     const clients = { source: clientOf(kafka), target: clientOf(cluster) };
     const linked = await createCopiedTopic(clients, 'linked', WORKLOAD);
     const copied = await createCopiedTopic(clients, 'copied', WORKLOAD);
-    const mirror = (command, ...options) => administer(cluster, ['mirror', command, 'bench', ...options]);
+    const mirror = (command: string, ...options: string[]) =>
+      administer(cluster, ['mirror', command, 'bench', ...options]);
     await mirror('create', '--source', kafka.bootstrap, '--topics', 'linked');
     const mirrorMaker = startCopying({
       source: kafka.bootstrap,

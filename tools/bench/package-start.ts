@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { startApacheKafka } from '../conformance/harness/apache-kafka.ts';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { shareOfMemory } from '../conformance/harness/footprint.ts';
 import { withPackage } from '../conformance/harness/package/install.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
@@ -11,15 +12,15 @@ import { runRounds, printFigures } from './compare/rounds.ts';
 
 export const title = 'from nothing to the first record that kafkajs has written and read';
 
-const firstRecord = async (cwd, how) =>
+const firstRecord = async (cwd: string, how: string) =>
   JSON.parse((await runCommand(process.execPath, ['first-record.mjs', how], { cwd })).stdout);
 
-function milena(cwd, how) {
+function milena(cwd: string, how) {
   if (how.startsWith('first')) rmSync(join(cwd, 'node_modules', '.cache'), { recursive: true, force: true });
   return firstRecord(cwd, how);
 }
 
-async function apacheKafka(cwd) {
+async function apacheKafka(cwd: string) {
   const began = performance.now();
   const kafka = await startApacheKafka({
     set: { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.num.partitions': '1' },
@@ -33,7 +34,7 @@ async function apacheKafka(cwd) {
   }
 }
 
-export const run = (print) =>
+export const run = (print: Note) =>
   withPackage(async ({ project }) => {
     const figures = {};
     const ways = ['first after installing', 'alone', 'shared'].map((name) => ({ name }));

@@ -1,7 +1,8 @@
 // Milena's schema registry and Karapace, in turns, on one topic with 50,000 schemas. Set CONFORMANCE_KARAPACE to the
 // command that starts Karapace.
 import { performance } from 'node:perf_hooks';
-import { startCluster } from '../conformance/harness/cluster.ts';
+import type { Note } from '../conformance/harness/case-context.ts';
+import { startCluster, type Cluster } from '../conformance/harness/cluster.ts';
 import { footprint } from '../conformance/harness/footprint.ts';
 import { startKarapace } from '../conformance/harness/karapace.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
@@ -19,7 +20,7 @@ const ROUNDS = 3;
 const LOAD = { connections: 16, seconds: 4 };
 
 /** Version `(id - 1) % 5 + 1` of a subject: an Avro record with 9 to 13 fields, of about 700 bytes. */
-function schemaOf(id) {
+function schemaOf(id: number) {
   const number = Math.ceil(id / VERSIONS_PER_SUBJECT);
   const version = ((id - 1) % VERSIONS_PER_SUBJECT) + 1;
   const fields = Array.from({ length: 8 + version }, (_, index) => ({
@@ -42,7 +43,7 @@ const LOOKUPS = {
   'of latest': SAMPLE.map(({ subject }) => ({ line: `GET /subjects/${subject}/versions/latest` })),
 };
 
-function fillTopic(bootstrap) {
+function fillTopic(bootstrap: string) {
   const lines = Array.from({ length: SCHEMAS }, (_, index) => {
     const value = { ...schemaOf(index + 1), deleted: false };
     const key = { keytype: 'SCHEMA', subject: value.subject, version: value.version, magic: 1 };
@@ -53,7 +54,7 @@ function fillTopic(bootstrap) {
   return runCommand('kcat', [...args, '-X', 'enable.idempotence=true'], { input: lines.join(''), timeoutMs: 300_000 });
 }
 
-async function startMilena(cluster) {
+async function startMilena(cluster: Cluster) {
   const [id] = cluster.ids('registry');
   const { pid } = cluster.restart('registry', id);
   await cluster.isReady('registry', id, 120_000);
@@ -84,7 +85,7 @@ async function measure({ start }) {
   }
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const set = ['group.initial.rebalance.delay.ms=0'];
   const cluster = await startCluster({ controllers: 1, brokers: 3, registries: 1, set });
   try {

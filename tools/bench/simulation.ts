@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { root } from '../conformance/harness/cluster.ts';
 import { bundleSimulation } from '../sim/bundle-simulation.ts';
 import { WORKER_FLAGS } from '../sim/workers.ts';
@@ -19,7 +20,7 @@ async function bundle() {
   return bundleSimulation(join(directory, 'simulation.cjs'));
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const path = process.env.SIMULATION_BUNDLE ?? (await bundle());
   const script = join(import.meta.dirname, 'simulation', 'measure.ts');
   for (const profile of ['quorum', 'controller', 'zookeeper', 'cluster', 'balancing', 'zookeeper-mode', 'migration']) {

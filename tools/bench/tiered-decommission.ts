@@ -10,9 +10,10 @@ import { performance } from 'node:perf_hooks';
 import { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { gatewayCaller } from '../conformance/harness/admin-api-page/run-section.ts';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { addBroker } from '../conformance/harness/clients/brokers.ts';
 import { produceLines } from '../conformance/harness/clients/kcat.ts';
-import { startCluster } from '../conformance/harness/cluster.ts';
+import { startCluster, type Cluster } from '../conformance/harness/cluster.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { expect, until } from '../conformance/harness/process.ts';
 import { startDirectoryStore } from '../conformance/harness/tiered-storage/test-store.ts';
@@ -28,13 +29,13 @@ const POLL_MS = 50;
 
 export const title = `decommission of a broker with ${megabytes} MB in ${partitions} partitions, segments of ${segmentBytes / MIB} MiB`;
 
-function fill(cluster) {
+function fill(cluster: Cluster) {
   const megabyte = Array.from({ length: 1_000 }, (_, key) => `${key}:${randomBytes(495).toString('hex')}\n`).join('');
   const write = (stdin) => Readable.from(Array(megabytes).fill(megabyte)).pipe(stdin);
   return produceLines(cluster.bootstrap, topic, write, { isKeyed: true, timeoutMs: boundMs });
 }
 
-function bytesOn(cluster, id) {
+function bytesOn(cluster: Cluster, id: number) {
   const files = globSync(join(cluster.data, `broker-${id}`, `${topic}-*`, '*.log'));
   return files.reduce((sum, path) => sum + statSync(path).size, 0);
 }
@@ -47,7 +48,7 @@ function untilUploaded(call) {
   return until('the uploads', boundMs, async () => (await plannedBytes()) <= partitions * segmentBytes);
 }
 
-async function measure(isTiered) {
+async function measure(isTiered: boolean) {
   const store = startDirectoryStore();
   let cluster;
   try {
@@ -73,10 +74,10 @@ async function measure(isTiered) {
   }
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const missing = await unmet(['kcat']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
-  const report = async (name, isTiered) => {
+  const report = async (name: string, isTiered: boolean) => {
     const { seconds, copiedBytes } = await measure(isTiered);
     print(`${name}: ${seconds.toFixed(2)} s, ${Math.round(copiedBytes / 1e6)} MB copied`);
     return seconds;

@@ -1,9 +1,11 @@
 // One consumer of remote records against a plain download of the same objects from the same SeaweedFS, in turns.
 // TIERED_READ_MB sets the size of the topic, which must be several times `remote.log.cache.bytes`.
 import { performance } from 'node:perf_hooks';
+import type { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { GetObjectCommand } from '@aws-sdk/client-s3';
-import { startCluster } from '../conformance/harness/cluster.ts';
+import type { Note } from '../conformance/harness/case-context.ts';
+import { startCluster, type Cluster } from '../conformance/harness/cluster.ts';
 import { recordClient, unmet } from '../conformance/harness/prerequisites.ts';
 import { expect, median, run as runCommand } from '../conformance/harness/process.ts';
 import { BUCKET, s3Client } from '../conformance/harness/tiered-storage/seaweedfs.ts';
@@ -23,7 +25,7 @@ const SEGMENT_BYTES = 128 * MIB;
 /** The first round warms up, and does not count. */
 const ROUNDS = 4;
 
-async function fill(cluster) {
+async function fill(cluster: Cluster) {
   const configs = { 'segment.bytes': SEGMENT_BYTES, 'remote.upload.interval.ms': 5_000, 'local.retention.ms': 1 };
   await createTieredTopic(cluster, topic, { configs });
   const args = ['produce', cluster.bootstrap, topic, `${RECORD_BYTES}`, `${RECORDS}`, 'acks=all', 'linger.ms=5'];
@@ -36,7 +38,7 @@ async function download(endpoint, keys) {
   const client = s3Client(endpoint);
   for (const key of keys) {
     const { Body } = await client.send(new GetObjectCommand({ Bucket: BUCKET, Key: key }));
-    await finished(/** @type {import('node:stream').Readable} */ (Body).resume());
+    await finished((Body as Readable).resume());
   }
   client.destroy();
 }
@@ -59,7 +61,7 @@ async function consumeBatches({ bootstrap }) {
 }
 
 /** Without latency, the broker and the download bypass the proxy, which would slow the download. */
-async function measure(store, latencyMs, print) {
+async function measure(store, latencyMs: number, print: Note) {
   const { proxy, server } = store;
   const { endpoint } = latencyMs > 0 ? proxy : server;
   const prefix = `latency-${latencyMs}`;
@@ -71,14 +73,12 @@ async function measure(store, latencyMs, print) {
     const gigabytes = segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) / 1e9;
     const keys = segments.map(({ key }) => `${prefix}/${key}`);
     proxy.latencyMs = latencyMs;
-    /** @type {[string, () => Promise<number | void>][]} */
-    const readers = [
+    const readers: [string, () => Promise<number | void>][] = [
       ['plain download', () => download(endpoint, keys)],
       ['consumer of batches', () => consumeBatches(cluster)],
       ['librdkafka consumer', () => consumeByLibrdkafka(cluster)],
     ];
-    /** @type {{ rate: number, gets: number }[][]} */
-    const results = readers.map(() => []);
+    const results: { rate: number; gets: number }[][] = readers.map(() => []);
     for (let round = 0; round < ROUNDS; round += 1) {
       for (const [index, [, read]] of readers.entries()) {
         const startMs = performance.now();
@@ -100,7 +100,7 @@ async function measure(store, latencyMs, print) {
   }
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const missing = await unmet(['recordClient', 'seaweedfs']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const store = await startS3Store();

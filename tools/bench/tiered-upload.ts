@@ -1,8 +1,9 @@
 // A producer's latency on a tiered topic against that on a local topic of the same cluster, in turns, and the requests that
 // the uploads to SeaweedFS cost. TIERED_UPLOAD_ROUNDS sets the number of rounds.
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { monitorPage, valueOf } from '../conformance/harness/clients/metrics-page.ts';
-import { startCluster } from '../conformance/harness/cluster.ts';
+import { startCluster, type Cluster } from '../conformance/harness/cluster.ts';
 import { recordClient, unmet } from '../conformance/harness/prerequisites.ts';
 import { expect, median, run as runCommand, until } from '../conformance/harness/process.ts';
 import { startS3Store } from '../conformance/harness/tiered-storage/test-store.ts';
@@ -29,14 +30,14 @@ const SETTINGS = [
 const OPERATIONS = ['put', 'get', 'list', 'delete'];
 
 /** Returns the sum of a series over all brokers. */
-async function total(cluster, name, labels = {}) {
+async function total(cluster: Cluster, name: string, labels = {}) {
   const pages = await Promise.all(
     cluster.ids('broker').map((id) => monitorPage(cluster.monitor('broker', id), '/metrics')),
   );
   return pages.reduce((sum, { text }) => sum + (valueOf(text, name, labels) ?? 0), 0);
 }
 
-async function produce(cluster, topic, { count, settings }) {
+async function produce(cluster: Cluster, topic: string, { count, settings }) {
   const all = ['acks=all', 'enable.idempotence=true', 'socket.nagle.disable=true', 'linger.ms=5', ...settings];
   const args = ['produce', cluster.bootstrap, topic, `${RECORD_BYTES}`, `${count}`, ...all];
   const figures = JSON.parse((await runCommand(recordClient(), args, { timeoutMs: 120_000 })).stdout);
@@ -44,10 +45,10 @@ async function produce(cluster, topic, { count, settings }) {
   return figures;
 }
 
-const uploadedBytes = (cluster) => total(cluster, 'kafka_server_brokertopicmetrics_remotecopybytes_total');
+const uploadedBytes = (cluster: Cluster) => total(cluster, 'kafka_server_brokertopicmetrics_remotecopybytes_total');
 
 /** Produces at a fixed rate; a latency counts from the time at which the record was due. Then waits for the uploads. */
-async function round(cluster, topic) {
+async function round(cluster: Cluster, topic: string) {
   await produce(cluster, topic, { count: RECORDS_PER_SECOND * BACKLOG_SECONDS, settings: [] });
   const cpuSeconds = () =>
     cluster.ids('broker').reduce((sum, id) => sum + processSeconds(cluster.pid('broker', id)), 0);
@@ -62,7 +63,7 @@ async function round(cluster, topic) {
   return { p50: p50 / 1e3, p99: p99 / 1e3, cpu, uploadedShare };
 }
 
-async function measure(cluster, print) {
+async function measure(cluster: Cluster, print: Note) {
   // Both topics delete their segments at the same pace, so that the uploads are the only difference.
   const retained = 2 * SEGMENT_BYTES;
   const sides = {
@@ -74,13 +75,12 @@ async function measure(cluster, print) {
       partitions: PARTITIONS,
       configs: { 'segment.bytes': SEGMENT_BYTES, ...configs },
     });
-  /** @type {Record<string, Awaited<ReturnType<typeof round>>[]>} */
-  const results = { local: [], tiered: [] };
+  const results: Record<string, Awaited<ReturnType<typeof round>>[]> = { local: [], tiered: [] };
   // This round warms up, and does not count.
   await round(cluster, 'tiered');
   for (let index = 0; index < ROUNDS; index += 1)
     for (const [topic, rounds] of Object.entries(results)) rounds.push(await round(cluster, topic));
-  const medianOf = (topic, figure) => median(results[topic].map((result) => result[figure]));
+  const medianOf = (topic: string, figure: string) => median(results[topic].map((result) => result[figure]));
   for (const [topic, rounds] of Object.entries(results)) {
     const [p50, p99, cpu] = ['p50', 'p99', 'cpu'].map((figure) => medianOf(topic, figure).toFixed(1));
     print(
@@ -93,7 +93,7 @@ async function measure(cluster, print) {
   print(`while the latency was measured, the brokers uploaded ${share} % as much as was produced`);
 }
 
-async function printRequests(cluster, print) {
+async function printRequests(cluster: Cluster, print: Note) {
   const gigabytes = (await uploadedBytes(cluster)) / 1e9;
   const perGigabyte = [];
   for (const operation of OPERATIONS) {
@@ -103,7 +103,7 @@ async function printRequests(cluster, print) {
   print(`per GB, with ${gigabytes.toFixed(2)} GB in segments of ${SEGMENT_BYTES / MIB} MiB: ${perGigabyte.join(', ')}`);
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const missing = await unmet(['recordClient', 'seaweedfs']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const store = await startS3Store({ isProxied: false });

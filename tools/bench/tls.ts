@@ -1,4 +1,5 @@
 // What TLS costs: one broker of each kind with two listeners, the same load through both in turns, by librdkafka and by Java.
+import type { Note } from '../conformance/harness/case-context.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { reservePort, withListener } from '../conformance/harness/properties.ts';
 import { makeSecurityDirectory } from '../conformance/harness/secured/security-directory.ts';
@@ -26,7 +27,7 @@ async function bothWays(start, directory) {
   return [plain, secured];
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const missing = await unmet(['recordClient', 'kafkaTools']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const directory = await makeSecurityDirectory();

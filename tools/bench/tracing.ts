@@ -1,6 +1,8 @@
 // What tracing costs a producer: two equal clusters, one with tracing off and one with its defaults, loaded in turns.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { startCluster } from '../conformance/harness/cluster.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { median } from '../conformance/harness/process.ts';
@@ -20,24 +22,24 @@ async function startSink() {
     request.on('data', (chunk) => (bytes += chunk.length)).on('end', () => response.end());
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  const { port } = server.address() as AddressInfo;
   return { endpoint: `http://127.0.0.1:${port}`, receivedBytes: () => bytes, close: () => server.close() };
 }
 
-async function startPeer(name, endpoint) {
+async function startPeer(name: string, endpoint) {
   const set = Object.entries(settings(3)).map(([key, value]) => `${key}=${value}`);
   const cluster = await startCluster({ controllers: 1, set, env: { OTEL_EXPORTER_OTLP_ENDPOINT: endpoint } });
   const pids = cluster.ids('broker').map((id) => cluster.pid('broker', id));
   return new Peer(name, { bootstrap: cluster.bootstrap, pids, stop: () => cluster.stop() });
 }
 
-const loadOf = (count) => (peer) =>
+const loadOf = (count: number) => (peer) =>
   withTopic(peer, {}, async (topic) => {
     const { seconds, cpu } = await produce(peer, topic, { size: 100, count, set: smallBatches });
     return { 'records/s': count / seconds, 'broker CPU, µs per record': (1e6 * cpu) / count };
   });
 
-export async function run(print, { rounds = 11, records = 500_000 } = {}) {
+export async function run(print: Note, { rounds = 11, records = 500_000 } = {}) {
   const missing = await unmet(['recordClient']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const sink = await startSink();

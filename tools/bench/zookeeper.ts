@@ -2,6 +2,7 @@
 // throughout and are measured in turn; the clients share the same cores.
 // ZOOKEEPER_ROUNDS (5): rounds per workload, and number of leader kills
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { footprint, shareOfMemory } from '../conformance/harness/footprint.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { median, spread, until } from '../conformance/harness/process.ts';
@@ -20,7 +21,7 @@ const steadyMs = 1_000;
 
 export const title = `znodes of 256 bytes, three nodes each, ${rounds} rounds`;
 
-async function measureLoad(ensembles, print) {
+async function measureLoad(ensembles, print: Note) {
   const loads = new Map();
   for (const ensemble of ensembles) loads.set(ensemble, await Load.start(ensemble.addresses));
   for (const operation of operations) {
@@ -33,7 +34,7 @@ async function measureLoad(ensembles, print) {
   for (const load of loads.values()) load.stop();
 }
 
-function measureMemory({ name, processes }, print) {
+function measureMemory({ name, processes }, print: Note) {
   const pids = Object.values(processes()).flat();
   const resident = pids.map((pid) => Math.round(footprint(pid).rssMib));
   const together = Math.round(pids.reduce((sum, pid) => sum + shareOfMemory(pid), 0));
@@ -49,7 +50,8 @@ async function longestGap(ensemble) {
 }
 
 async function killUnder(writers, { killLeader }) {
-  const haveWritten = (what, times) => until(what, 60_000, () => writers.every(({ written }) => written >= times));
+  const haveWritten = (what: string, times: number) =>
+    until(what, 60_000, () => writers.every(({ written }) => written >= times));
   await haveWritten('all clients to write', writes);
   await delay(steadyMs);
   for (const writer of writers) writer.longestMs = 0;
@@ -62,7 +64,7 @@ async function killUnder(writers, { killLeader }) {
   return Math.max(...writers.map(({ longestMs }) => longestMs));
 }
 
-export async function run(print) {
+export async function run(print: Note) {
   const missing = await unmet(['zookeeperTools']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const ensembles = [];
@@ -70,7 +72,7 @@ export async function run(print) {
     for (const start of [startZookeeperEnsemble, startMilenaEnsemble]) ensembles.push(await start());
     await measureLoad(ensembles, print);
     for (const ensemble of ensembles) measureMemory(ensemble, print);
-    const gaps = new Map(ensembles.map((ensemble) => [ensemble, /** @type {number[]} */ ([])]));
+    const gaps = new Map(ensembles.map((ensemble) => [ensemble, [] as number[]]));
     for (let round = 0; round < rounds; round += 1)
       for (const [ensemble, measured] of gaps) measured.push(await longestGap(ensemble));
     for (const [{ name }, each] of gaps)

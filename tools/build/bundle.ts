@@ -23,17 +23,15 @@ const FORBIDDEN = [/\.spec\.ts$/, /\/testing\//, /^node_modules\/(?:@swc|jest|fa
 const FORBIDDEN_BY_APP = { 'controller-quorum': [/^libs\/server\/broker-server\//] };
 
 const APPS_WITH_CONSOLE = ['admin-gateway', 'milena'];
-/** @type {ReturnType<typeof buildConsole> | undefined} */
-let consoleBuild;
-/** @type {ReturnType<typeof buildSchemaWorker> | undefined} */
-let schemaWorkerBuild;
+let consoleBuild: ReturnType<typeof buildConsole> | undefined;
+let schemaWorkerBuild: ReturnType<typeof buildSchemaWorker> | undefined;
 
 /**
  * The text of main.js. Old versions of Node must be able to parse it. SIGHUP must not stop a service even while it
  * loads, and Node resets a disposition that nohup or a shell has set. A service writes its compile cache at startup,
  * because Node writes none if the process is killed. A read-only installation, as under systemd or in Docker, has no cache.
  */
-const mainScript = (name) => `'use strict';
+const mainScript = (name: string) => `'use strict';
 function fail(problem) {
   console.error('${name}: ' + problem);
   process.exit(1);
@@ -59,14 +57,14 @@ ${SERVICES.includes(name) ? 'flushCompileCache();' : ''}
 `;
 
 /** Writes atomically: Jest's workers build at the same time, and one may start a bundle while another is still writing it. */
-function replaceFile(path, contents) {
+function replaceFile(path: string, contents) {
   const temporary = `${path}.${process.pid}.tmp`;
   writeFileSync(temporary, contents);
   renameSync(temporary, path);
 }
 
 /** Writes the web console into `directory`, removes the assets of earlier builds, and returns esbuild's metafile. */
-async function writeConsole(directory) {
+async function writeConsole(directory: string) {
   const { files, metafile } = await (consoleBuild ??= buildConsole());
   mkdirSync(join(directory, 'assets'), { recursive: true });
   for (const [path, contents] of files) replaceFile(join(directory, path), contents);
@@ -77,13 +75,13 @@ async function writeConsole(directory) {
 }
 
 /** Writes the worker of the schema engine into `directory`, and returns esbuild's metafile. */
-async function writeSchemaWorker(directory) {
+async function writeSchemaWorker(directory: string) {
   const { text, metafile } = await (schemaWorkerBuild ??= buildSchemaWorker());
   replaceFile(join(directory, SCHEMA_WORKER_FILE), text);
   return metafile;
 }
 
-function writeSystemdFiles(directory) {
+function writeSystemdFiles(directory: string) {
   const source = join(root, 'docker', 'systemd');
   mkdirSync(directory, { recursive: true });
   for (const name of readdirSync(source)) replaceFile(join(directory, name), readFileSync(join(source, name)));

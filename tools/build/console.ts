@@ -30,9 +30,10 @@ export async function buildConsole() {
   });
   // esbuild also writes a stylesheet for each page, but the main stylesheet contains them all.
   const used = outputFiles.filter(({ path }) => !/-page-\w+\.css$/.test(path));
-  /** @type {Map<string, string | Uint8Array>} */
-  const files = new Map(used.map(({ path, contents }) => [`assets/${basename(path)}`, contents]));
-  const assetOf = (name, extension) =>
+  const files: Map<string, string | Uint8Array> = new Map(
+    used.map(({ path, contents }) => [`assets/${basename(path)}`, contents]),
+  );
+  const assetOf = (name: string, extension) =>
     [...files.keys()].find((path) => new RegExp(`/${name}-\\w+\\.${extension}$`).test(path));
   const page = readFileSync(join(root, SOURCES, 'index.html'), 'utf8');
   files.set(

@@ -23,4 +23,4 @@ export function inputHash() {
 }
 
 /** File that holds the hash an app's bundle was built from. */
-export const stampOf = (app) => join(root, 'dist', app, '.inputs');
+export const stampOf = (app: string) => join(root, 'dist', app, '.inputs');

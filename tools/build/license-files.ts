@@ -2,6 +2,7 @@
 // bundled packages require their notices in every copy.
 import { copyFileSync, globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Metafile } from 'esbuild';
 import { root } from './input-hash.ts';
 
 const INTRODUCTION = `Milena includes the third-party software below. The text of the Apache License 2.0 is in the file LICENSE.
@@ -17,24 +18,19 @@ INDIRECT, OR CONSEQUENTIAL DAMAGES OR ANY DAMAGES WHATSOEVER RESULTING FROM LOSS
 ACTION OF CONTRACT, NEGLIGENCE OR OTHER TORTIOUS ACTION, ARISING OUT OF OR IN CONNECTION WITH THE USE OR PERFORMANCE OF
 THIS SOFTWARE.`;
 
-/** @param {string[]} path relative to the repository */
-const read = (...path) => readFileSync(join(root, ...path), 'utf8');
+/** @param path relative to the repository */
+const read = (...path: string[]) => readFileSync(join(root, ...path), 'utf8');
 
-/**
- * The distinct copyright comments of source files.
- * @param {string[]} files
- */
-function copyrightHeaders(files) {
+/** The distinct copyright comments of source files. */
+function copyrightHeaders(files: string[]) {
   const headers = files.flatMap((file) => /^\/\/ Copyright.*\n(?:\/\/.*\n)*/m.exec(read(file))?.[0] ?? []);
   return [...new Set(headers)].sort().map((header) => header.replace(/^\/\/ ?/gm, ''));
 }
 
 /**
  * The notice of one package: its licence and NOTICE files, or else the headers of its bundled sources. Throws without any.
- * @param {string} directory
- * @param {string[]} bundledFiles
  */
-function packageNotice(directory, bundledFiles) {
+function packageNotice(directory: string, bundledFiles: string[]) {
   const { name, version, license, author } = JSON.parse(read(directory, 'package.json'));
   const files = readdirSync(join(root, directory)).filter((file) => /^(licen[cs]e|copying|notice)/i.test(file));
   const texts = files.length > 0 ? files.sort().map((file) => read(directory, file)) : copyrightHeaders(bundledFiles);
@@ -47,14 +43,14 @@ function packageNotice(directory, bundledFiles) {
 
 /**
  * Writes Milena's licence and the notices of all third-party code in the bundles.
- * @param {string} directory absolute path of the directory that holds the bundles
- * @param {import('esbuild').Metafile[]} metafiles of builds whose working directory is the repository
- * @returns {string[]} the directories of the bundled packages, relative to the repository
+ * @param directory absolute path of the directory that holds the bundles
+ * @param metafiles of builds whose working directory is the repository
+ * @returns the directories of the bundled packages, relative to the repository
  */
-export function writeLicenseFiles(directory, metafiles) {
+export function writeLicenseFiles(directory: string, metafiles: Metafile[]): string[] {
   const outputs = metafiles.flatMap((metafile) => Object.values(metafile.outputs));
   const files = [...new Set(outputs.flatMap(({ inputs }) => Object.keys(inputs)))];
-  const directoryOf = (/** @type {string} */ file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0];
+  const directoryOf = (file: string) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0];
   const packages = [...new Set(files.flatMap((file) => directoryOf(file) ?? []))].sort();
   const notices = [
     [INTRODUCTION],

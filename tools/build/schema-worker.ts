@@ -1,5 +1,5 @@
 // Bundles the worker thread of the schema engine, with the parsers of all schema formats (decision 85).
-import { build } from 'esbuild';
+import { build, type Metafile } from 'esbuild';
 import { root } from './input-hash.ts';
 
 const SOURCES = 'libs/adapter/schema-formats/src';
@@ -9,9 +9,9 @@ export const SCHEMA_WORKER_FILE = 'schema-worker.js';
 
 /**
  * Whether a build contains the schema engine, and so needs the worker's file beside it.
- * @param {import('esbuild').Metafile} metafile of a build whose working directory is the repository
+ * @param metafile of a build whose working directory is the repository
  */
-export const needsSchemaWorker = ({ outputs }) =>
+export const needsSchemaWorker = ({ outputs }: Metafile) =>
   Object.values(outputs).some(({ inputs }) => inputs[`${SOURCES}/engine/schema-engine.ts`]?.bytesInOutput > 0);
 
 /** Builds the worker as one CommonJS script that loads only Node's own modules. `milena-kafka` runs it on Node 20. */

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { performance } from 'node:perf_hooks';
 
 // The rule for layer boundaries reads the project graph that Nx has cached.
-const withGraph = (command) => `nx show projects > /dev/null && ${command}`;
+const withGraph = (command: string) => `nx show projects > /dev/null && ${command}`;
 // One TypeScript program for all libs, in about 3 GB. With a program per lib, the lower layers are analysed many times.
 const ONE_PROGRAM = '--parser-options projectService:false --parser-options project:tools/lint/tsconfig.libs.json';
 

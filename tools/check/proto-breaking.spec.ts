@@ -5,11 +5,8 @@ import { join } from 'node:path';
 
 const root = join(__dirname, '..', '..');
 
-/**
- * Runs the check on a copy of proto/ in which the field `Broker.rack` is replaced.
- * @param {string} replacement
- */
-function checkWithRackField(replacement) {
+/** Runs the check on a copy of proto/ in which the field `Broker.rack` is replaced. */
+function checkWithRackField(replacement: string) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-proto-'));
   try {
     for (const name of ['buf.yaml', 'proto']) cpSync(join(root, name), join(directory, name), { recursive: true });

@@ -6,9 +6,9 @@ const SECONDS_PER_DAY = 86_400;
 /** Stands in for the last release until there is one (RELEASING.md). */
 const BASELINE_COMMIT = '55f9a417';
 
-const git = (...args) => execFileSync('git', args, { encoding: 'utf8', maxBuffer: 64 << 20 }).trim();
+const git = (...args: string[]) => execFileSync('git', args, { encoding: 'utf8', maxBuffer: 64 << 20 }).trim();
 /** For commands that look for a commit: the output is empty when there is none. */
-const findCommit = (...args) => spawnSync('git', args, { encoding: 'utf8' }).stdout.trim();
+const findCommit = (...args: string[]) => spawnSync('git', args, { encoding: 'utf8' }).stdout.trim();
 
 /**
  * A number below 2^28 that differs from commit to commit. It comes from the hash of the commit's tree, so a commit

@@ -8,7 +8,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 let files = 0;
 
 /** A step that writes `text` as its report and exits with `code`. */
-function reporting(text, code) {
+function reporting(text: string, code: number) {
   const script = join(directory, `${(files += 1)}.sh`);
   const report = join(directory, `${files}.report`);
   writeFileSync(script, `cat > ${report} <<'END'\n${text}\nEND\nexit ${code}`);

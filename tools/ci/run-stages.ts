@@ -6,27 +6,30 @@ import { performance } from 'node:perf_hooks';
 /** A step that takes this long is considered hung. */
 const STEP_TIMEOUT_MS = 90 * 60_000;
 
-/**
- * @typedef {object} Step
- * @property {string | ((elapsedSeconds: number) => string)} command Words separated by spaces, without quoting.
- * @property {string} [report] Where the command writes its test counts: Jest's JSON, or JUnit XML.
- *
- * @typedef {object} Stage
- * @property {string} name
- * @property {Step[]} steps
- * @property {boolean} [failFast] Whether a failed step ends the whole run.
- *
- * @typedef {{ passed: number, failed: number, skipped: number }} Counts
- */
+export interface Step {
+  /** Words separated by spaces, without quoting. */
+  command: string | ((elapsedSeconds: number) => string);
+  /** Where the command writes its test counts: Jest's JSON, or JUnit XML. */
+  report?: string;
+}
+export interface Stage {
+  name: string;
+  steps: Step[];
+  /** Whether a failed step ends the whole run. */
+  failFast?: boolean;
+}
+export interface Counts {
+  passed: number;
+  failed: number;
+  skipped: number;
+}
 
 /**
  * Runs the stages in order, then prints the time of each stage and step, and last `N passed, N failed, N skipped`.
  * A step counts as the tests in its report, or as one test if it has no report or is not run.
- * @param {Stage[]} stages
- * @param {(line: string) => void} [print]
- * @returns {boolean} Whether everything passed.
+ * @returns Whether everything passed.
  */
-export function runStages(stages, print = console.log) {
+export function runStages(stages: Stage[], print: (line: string) => void = console.log): boolean {
   const started = performance.now();
   const elapsed = () => (performance.now() - started) / 1000;
   const total = { passed: 0, failed: 0, skipped: 0 };
@@ -52,10 +55,10 @@ export function runStages(stages, print = console.log) {
   return total.failed === 0;
 }
 
-const clock = (seconds) => `${Math.floor(seconds / 60)}:${`${Math.floor(seconds % 60)}`.padStart(2, '0')}`.padStart(6);
+const clock = (seconds: number) =>
+  `${Math.floor(seconds / 60)}:${`${Math.floor(seconds % 60)}`.padStart(2, '0')}`.padStart(6);
 
-/** @returns {Counts} */
-function runStep(command, report, print) {
+function runStep(command: string, report, print): Counts {
   if (report !== undefined) rmSync(report, { force: true });
   const [program = '', ...args] = command.split(' ');
   const { status, error } = spawnSync(program, args, { stdio: 'inherit', timeout: STEP_TIMEOUT_MS });
@@ -70,8 +73,7 @@ function runStep(command, report, print) {
   return status === 0 ? counts : { ...counts, failed: Math.max(1, counts.failed) };
 }
 
-/** @returns {Counts | undefined} */
-function readCounts(report) {
+function readCounts(report): Counts | undefined {
   const text = existsSync(report) ? readFileSync(report, 'utf8') : '';
   const junit = /<testsuite [^>]*tests="(\d+)" failures="(\d+)" skipped="(\d+)"/.exec(text);
   if (junit !== null) {

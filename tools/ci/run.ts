@@ -1,7 +1,7 @@
 // `.ci/run`: the CI gate and the full run. Uses Node 20's built-ins only, because nothing is installed yet.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
-import { runStages } from './run-stages.ts';
+import { runStages, type Stage } from './run-stages.ts';
 import { fullStages, gateStages, REPORTS } from './stages.ts';
 
 const USAGE = `Usage:
@@ -12,8 +12,7 @@ const USAGE = `Usage:
 
 Example: .ci/run full conformance-1`;
 
-/** @param {import('./run-stages.ts').Stage[]} stages */
-function list(stages) {
+function list(stages: Stage[]) {
   for (const { name, steps } of stages) {
     console.log(`== ${name}`);
     for (const step of steps) {
@@ -27,7 +26,7 @@ function list(stages) {
 }
 
 /** Returns the exit code. */
-function main(args) {
+function main(args: string[]) {
   if (args.includes('--help') || args.includes('-h')) return (console.log(USAGE), 0);
   const isFull = args[0] === 'full';
   const all = isFull ? fullStages() : gateStages();

@@ -1,8 +1,7 @@
 // What the CI gate and the full run consist of (docs/internals/testing.md).
 import { readDurations } from '../conformance/runner/durations.ts';
 import { commitNumber, lastRelease } from './commit.ts';
-
-/** @typedef {import('./run-stages.ts').Stage} Stage */
+import type { Stage } from './run-stages.ts';
 
 /** Where the steps write their reports. */
 export const REPORTS = 'dist/ci';
@@ -17,12 +16,11 @@ const SHARD_SECONDS = 30 * 60;
 const CLUSTER_SEEDS_PER_PART = 2_500;
 const CLUSTER_PARTS = 4;
 
-const sim = (options) => ({ command: `npm run -s sim -- ${options}` });
+const sim = (options: string) => ({ command: `npm run -s sim -- ${options}` });
 const systemPackages = { command: 'bash tools/ci/install-system-packages.sh' };
 const fullRunPackages = { command: `${systemPackages.command} --full` };
 
-/** @param {(elapsedSeconds: number) => string} options */
-function conformance(name, options) {
+function conformance(name, options: (elapsedSeconds: number) => string) {
   const report = `${REPORTS}/conformance-${name}.xml`;
   return {
     command: (elapsed) => `npm run -s conformance -- ${options(elapsed)} --all-needs --junit ${report}`,
@@ -30,14 +28,12 @@ function conformance(name, options) {
   };
 }
 
-/** @returns {Stage} */
-const endurance = (minutes) => ({
+const endurance = (minutes: number): Stage => ({
   name: 'endurance',
   steps: [systemPackages, { command: `npm run -s endurance -- --minutes ${minutes} --seed ${commitNumber()}` }],
 });
 
-/** @type {Stage} */
-const quick = {
+const quick: Stage = {
   name: 'quick',
   failFast: true,
   steps: [
@@ -48,10 +44,9 @@ const quick = {
   ],
 };
 
-/** @returns {Stage[]} */
-export function gateStages() {
+export function gateStages(): Stage[] {
   const from = `--from ${commitNumber()}`;
-  const rotationSeconds = (elapsed) =>
+  const rotationSeconds = (elapsed: number) =>
     Math.floor(Math.max(ROTATION_SECONDS.min, Math.min(ROTATION_SECONDS.max, GATE_SECONDS - elapsed)));
   return [
     quick,
@@ -89,11 +84,8 @@ export function gateStages() {
   ];
 }
 
-/**
- * The parts of the full run. Each one runs alone on a clean clone, in about an hour or less on two cores.
- * @returns {Stage[]}
- */
-export function fullStages() {
+/** The parts of the full run. Each one runs alone on a clean clone, in about an hour or less on two cores. */
+export function fullStages(): Stage[] {
   const first = commitNumber();
   const profiles = (seedCounts) =>
     Object.entries(seedCounts).map(([profile, seeds]) => sim(`--profile ${profile} --seeds ${seeds} --from ${first}`));

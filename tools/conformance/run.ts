@@ -6,8 +6,8 @@ import { buildIfChanged } from '../build/if-changed.ts';
 import { changedPaths, commitNumber } from '../ci/commit.ts';
 import { unmet, unsupported } from './harness/prerequisites.ts';
 import { readDurations, writeDurations } from './runner/durations.ts';
-import { findCases, TIERS } from './runner/find-cases.ts';
-import { junitReport } from './runner/junit-report.ts';
+import { findCases, TIERS, type Case } from './runner/find-cases.ts';
+import { junitReport, type CaseResult } from './runner/junit-report.ts';
 import { abortCases, runCase } from './runner/run-case.ts';
 import { expectedSeconds, plannedSeconds, selectRotation, selectShard } from './runner/select-cases.ts';
 
@@ -33,11 +33,9 @@ const OVERRUN_MAX = 1.1;
 
 const durations = readDurations();
 const options = readOptions();
-/** @type {import('./runner/junit-report.ts').CaseResult[]} */
-const results = [];
+const results: CaseResult[] = [];
 
-/** @returns {never} */
-function exitWithUsageError(message) {
+function exitWithUsageError(message): never {
   console.error(`conformance: ${message}\nRun \`npm run conformance -- --help\` for the options.`);
   process.exit(2);
 }
@@ -71,14 +69,13 @@ function readOptions() {
   }
 }
 
-function integer(name, text, min) {
+function integer(name: string, text, min: number) {
   if (text === undefined) return undefined;
   if (/^\d+$/.test(text) && Number(text) >= min) return Number(text);
   throw new Error(`--${name} must be an integer of at least ${min}, but is ${text}`);
 }
 
-/** @param {import('./runner/find-cases.ts').Case[]} all */
-function select(all) {
+function select(all: Case[]) {
   const { only = [''], tier, shard, seconds } = options;
   const unknown = only.find((text) => !all.some(({ name }) => name.includes(text)));
   if (unknown !== undefined) exitWithUsageError(`no case has "${unknown}" in its name; --list shows the names`);
@@ -95,7 +92,7 @@ function select(all) {
   return selectRotation(cases, { changed, seed, budgetSeconds: seconds, durations, installed });
 }
 
-function list(cases) {
+function list(cases: Case[]) {
   const width = Math.max(0, ...cases.map(({ name }) => name.length));
   for (const each of cases) {
     const seconds = `${durations.cases[each.name] ?? '?'} s`.padStart(5);
@@ -105,8 +102,7 @@ function list(cases) {
   console.log(`${cases.length} cases, about ${minutes} min with the installation of their prerequisites`);
 }
 
-/** @param {import('./runner/junit-report.ts').CaseResult} result */
-function report(result) {
+function report(result: CaseResult) {
   const { name, outcome, seconds, reason, notes } = result;
   results.push(result);
   if (outcome === 'skipped') return console.log(`SKIPPED ${name}: ${reason}`);
@@ -115,7 +111,7 @@ function report(result) {
 }
 
 /** Reports the cases that no installation would let this machine run as skipped, and returns the others. */
-function skipUnsupported(cases) {
+function skipUnsupported(cases: Case[]) {
   const runnable = [];
   for (const each of cases) {
     const reason = unsupported(each.needs);
@@ -126,7 +122,7 @@ function skipUnsupported(cases) {
 }
 
 /** Installs everything before the first case starts, because a compiler would distort the latencies that cases check. */
-async function installPrerequisites(cases) {
+async function installPrerequisites(cases: Case[]) {
   for (const need of new Set(cases.flatMap(({ needs }) => needs))) {
     const started = process.uptime();
     const problem = await unmet([need]);
@@ -138,7 +134,7 @@ async function installPrerequisites(cases) {
   }
 }
 
-async function runLane(cases) {
+async function runLane(cases: Case[]) {
   for (const each of cases) {
     const { name } = each;
     const missing = await unmet(each.needs);
@@ -153,7 +149,7 @@ async function runLane(cases) {
   }
 }
 
-function recordDurations(all) {
+function recordDurations(all: Case[]) {
   for (const { name, outcome, seconds } of results)
     if (outcome === 'passed') durations.cases[name] = Math.ceil(seconds);
   const recorded = all.filter(({ name }) => name in durations.cases).map(({ name }) => [name, durations.cases[name]]);

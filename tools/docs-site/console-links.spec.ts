@@ -7,13 +7,14 @@ import {
   LOCAL_DOCS_URL,
   urlOfPage,
 } from '../../apps/console/src/help/manual-pages.js';
+import type { Page } from '../conformance/harness/admin-api-page/run-section.ts';
 import { anchorsOf } from '../tidy/links.ts';
 import { DEFAULT_PORT } from './serve-site.ts';
 
-const read = (path) => readFileSync(`${__dirname}/../../${path}`, 'utf8');
+const read = (path: string) => readFileSync(`${__dirname}/../../${path}`, 'utf8');
 
 /** The anchors of a page's headings, and those that the site gives to the codes in the first column of a table. */
-function anchorsOnSite(page) {
+function anchorsOnSite(page: Page) {
   const markdown = read(`docs/${page}`);
   const firstCells = [...markdown.matchAll(/^\| (`.*?) \|/gm)].map(([, cell]) => cell).join();
   return [...anchorsOf(markdown), ...(firstCells.match(/[A-Z]+_\w+/g) ?? [])];

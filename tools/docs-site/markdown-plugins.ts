@@ -12,7 +12,7 @@ export function plainText(md) {
     'paragraph',
     'comment',
     (state, start, end) => {
-      const lineAt = (line) => state.src.slice(state.bMarks[line], state.eMarks[line]).trim();
+      const lineAt = (line: string) => state.src.slice(state.bMarks[line], state.eMarks[line]).trim();
       if (!lineAt(start).startsWith('<!--')) return false;
       let last = start;
       while (last < end && !lineAt(last).endsWith('-->')) last++;
@@ -29,16 +29,14 @@ export function plainText(md) {
 /**
  * Turns links between files of the repository into links between pages. A link to any other file leads to
  * `repositoryUrl`. If that is empty, the link becomes text, followed by the file's path in a clone.
- * @param md
- * @param {{ pages: string[], repositoryUrl: string }} site
  */
-export function repositoryLinks(md, { pages, repositoryUrl }) {
+export function repositoryLinks(md, { pages, repositoryUrl }: { pages: string[]; repositoryUrl: string }) {
   md.core.ruler.push('repository-links', (state) => {
     const page = state.env.relativePath;
     const source = pages.find((path) => sitePathOf(path) === page);
     if (source === undefined) return;
     const resolve = (link) => posix.join(posix.dirname(source), link);
-    const linkTo = (path) => `./${posix.relative(posix.dirname(page), sitePathOf(path))}`;
+    const linkTo = (path: string) => `./${posix.relative(posix.dirname(page), sitePathOf(path))}`;
     for (const { children } of state.tokens)
       children?.forEach((token, index) => {
         if (token.type === 'image') token.attrSet('src', linkTo(resolve(token.attrGet('src'))));
@@ -53,7 +51,7 @@ export function repositoryLinks(md, { pages, repositoryUrl }) {
 }
 
 /** Replaces the link with which `tokens` begin. */
-function replaceByPath(tokens, path) {
+function replaceByPath(tokens, path: string) {
   const end = tokens.findIndex(({ type }) => type === 'link_close');
   const isNamed = tokens.slice(1, end).some(({ content }) => content === path);
   Object.assign(tokens[0], { type: 'html_inline', content: '' });
@@ -94,8 +92,7 @@ function narrowestWidthOf(rows) {
 }
 
 function tablesIn(tokens) {
-  /** @type {{ table: any, rows: { cell: any, children: any[], text: string }[][] }[]} */
-  const found = [];
+  const found: { table: any; rows: { cell: any; children: any[]; text: string }[][] }[] = [];
   tokens.forEach((token, index) => {
     if (token.type === 'table_open') found.push({ table: token, rows: [] });
     const rows = found.at(-1)?.rows;
@@ -109,9 +106,8 @@ function tablesIn(tokens) {
 
 /**
  * Replaces each `mermaid` block by its SVG, so that a syntax error fails the build and browsers load no library.
- * @param {(id: string, text: string) => Promise<{ svg: string, width: number }>} draw
  */
-export function diagrams(md, draw) {
+export function diagrams(md, draw: (id: string, text: string) => Promise<{ svg: string; width: number }>) {
   const isDiagram = ({ type, info }) => type === 'fence' && info.trim() === 'mermaid';
   const drawn = new Map();
   const renderAsync = md.renderAsync.bind(md);

@@ -12,15 +12,16 @@ const RENAMED = new Map([
   ['apps/milena-kafka/published/tests-worth-having.md', 'develop/tests-worth-having.md'],
 ]);
 
-/**
- * @typedef {object} Files The repository. All paths are relative to its root.
- * @property {string[]} manual The Markdown files in `docs`.
- * @property {(path: string) => boolean} exists
- * @property {(path: string) => string} read
- */
+/** The repository. All paths are relative to its root. */
+export interface Files {
+  /** The Markdown files in `docs`. */
+  manual: string[];
+  exists: (path: string) => boolean;
+  read: (path: string) => string;
+}
 
 /** The path of a page's Markdown file within the site. Pages in `docs` retain their path below it. */
-export function sitePathOf(path) {
+export function sitePathOf(path: string) {
   return (
     RENAMED.get(path) ??
     path
@@ -31,7 +32,7 @@ export function sitePathOf(path) {
 }
 
 /** The links to Markdown files in `markdown`, a part of the page at `path`. */
-function linksIn(markdown, path) {
+function linksIn(markdown: string, path: string) {
   return [...markdown.matchAll(/\[([^\]]+)\]\(([^):#]+\.md)[^)]*\)/g)].map(([, text, target]) => ({
     text: text.replaceAll('`', ''),
     path: posix.join(posix.dirname(path), target),
@@ -41,9 +42,8 @@ function linksIn(markdown, path) {
 /**
  * Reads the index. Each of its `##` headings is a section of the navigation, with the pages that it links to.
  * `problems` has every broken link or anchor, and every page of the manual that the navigation does not lead to.
- * @param {Files} files
  */
-export function readSite(files) {
+export function readSite(files: Files) {
   const sections = files
     .read(INDEX)
     .split(/^## /m)

@@ -1,9 +1,9 @@
 // The files of this clone, as `readSite` reads them.
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
+import type { Files } from './pages.ts';
 
-/** @returns {import('./pages.ts').Files} */
-export function repositoryFiles(root) {
+export function repositoryFiles(root: string): Files {
   // The examples are projects with their own node_modules, not pages.
   const manual = globSync('docs/**/*.md', { cwd: root, exclude: ['docs/examples'] });
   return {

@@ -15,7 +15,7 @@ const USAGE = `Usage: npm run docs -- [options]
   --repository-url URL  the prefix of links to source files, such as https://github.com/OWNER/NAME/blob/main`;
 const DIRECTORY = 'tools/docs-site';
 
-function fail(message, exitCode) {
+function fail(message: string, exitCode: number) {
   console.error(message);
   return process.exit(exitCode);
 }
@@ -37,7 +37,7 @@ function readOptions() {
 }
 
 /** Copies the pages to where they are published, below the directory in which their imports of Vue resolve. */
-function copyPages(pages) {
+function copyPages(pages: string[]) {
   const target = join(root, DIRECTORY, '.pages');
   rmSync(target, { recursive: true, force: true });
   for (const path of pages) cpSync(join(root, path), join(target, sitePathOf(path)));

@@ -11,8 +11,7 @@ const searchableText = (html) => withoutTags(html).replace(/&#?\w+;/g, ' ');
 /** Yields a search result for each heading of a page, and for each name that a row of a table defines. */
 function* splitIntoResults(_file, html) {
   const parts = html.split(HEADING).slice(1);
-  /** @type {string[]} */
-  let path = [];
+  let path: string[] = [];
   for (let index = 0; index < parts.length; index += 4) {
     const [level, anchor, heading, content] = parts.slice(index, index + 4);
     path = [...path.slice(0, Number(level) - 1), withoutTags(heading).trim()];
@@ -32,7 +31,7 @@ export const MINI_SEARCH = {
   options: {
     // A name such as `min.insync.replicas` or `__consumer_offsets` is indexed as one term, without its leading
     // underscores, and by its words.
-    tokenize: (text) =>
+    tokenize: (text: string) =>
       (text.match(/_*[\p{L}\p{N}]+(?:[._]+[\p{L}\p{N}]+)*/gu) ?? []).flatMap((term) => [
         ...new Set([term, term.replace(/^_+/, ''), ...(term.match(/[^._]+/g) ?? [])]),
       ]),
@@ -50,7 +49,7 @@ export const MINI_SEARCH = {
       query
         .replace(/(\w+)Exception\b/g, (_, name) => name.replace(/(?<=[a-z])(?=[A-Z])/g, '_'))
         .match(/_*[\p{L}\p{N}]+(?:[._]+[\p{L}\p{N}]+)*/gu) ?? [],
-    prefix: (_term, index, terms) => index === terms.length - 1,
+    prefix: (_term, index: number, terms) => index === terms.length - 1,
     fuzzy: (term) => (term.length > 4 ? 1 : false),
     weights: { prefix: 0.25, fuzzy: 0.1 },
     boost: { title: 4, titles: 1, text: 1 },

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { extname, join } from 'node:path';
 
 /** The web console suggests this port while `admin.docs.url` is not set. */
@@ -19,15 +20,14 @@ const CONTENT_TYPES = {
 
 /**
  * Serves `directory` on 127.0.0.1.
- * @param {string} directory
- * @param {{ base: string, port: number }} options `base` begins and ends with a slash. Port 0 selects a free port.
+ * @param options `base` begins and ends with a slash. Port 0 selects a free port.
  */
-export async function serveSite(directory, { base, port }) {
+export async function serveSite(directory: string, { base, port }: { base: string; port: number }) {
   async function respond(request, response) {
     // The parser removes `..` segments, and the path is never decoded, so it stays inside the directory.
     const requested = URL.parse(request.url, 'http://localhost')?.pathname.replace(/\/$/, '/index') ?? '';
     const path = extname(requested) === '' ? `${requested}.html` : requested;
-    const read = (file) => readFile(join(directory, file)).catch(() => undefined);
+    const read = (file: string) => readFile(join(directory, file)).catch(() => undefined);
     const body = path.startsWith(base) ? await read(path.slice(base.length)) : undefined;
     const type = body === undefined ? CONTENT_TYPES['.html'] : CONTENT_TYPES[extname(path)];
     response.writeHead(body === undefined ? 404 : 200, { 'content-type': type ?? 'application/octet-stream' });
@@ -35,6 +35,6 @@ export async function serveSite(directory, { base, port }) {
   }
   const server = createServer((request, response) => void respond(request, response));
   await once(server.listen(port, '127.0.0.1'), 'listening');
-  const address = /** @type {import('node:net').AddressInfo} */ (server.address());
+  const address = server.address() as AddressInfo;
   return { server, url: `http://127.0.0.1:${address.port}${base}` };
 }

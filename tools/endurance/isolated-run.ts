@@ -21,7 +21,7 @@ import { History } from './history.ts';
 import { deniedConnections } from '../conformance/harness/hosts/network.ts';
 import { clock } from './report/chart.ts';
 import { reportPage } from './report/report-page.ts';
-import { runStep, waitForClients } from './run-step.ts';
+import { runStep, waitForClients, type Period } from './run-step.ts';
 import { RECOVERY_TIMEOUT_MS, sleepSeconds, waitFor } from './wait-for.ts';
 
 const options = JSON.parse(process.argv[2]);
@@ -29,12 +29,12 @@ const { release, steps, stopAfterMinutes = Infinity, directory, out } = options;
 const system = options.system === 'kafka' ? apacheKafkaSystem : milenaSystem(release);
 const historyFile = openSync(join(out, 'history.ndjson'), 'w');
 const history = new History((entry) => writeSync(historyFile, `${JSON.stringify(entry)}\n`));
-/** @type {import('./run-step.ts').Period[]} */
-const timeline = [];
-const print = (line) => console.log(`${clock(Date.now() - (timeline[0]?.from ?? Date.now())).padStart(5)}  ${line}`);
+const timeline: Period[] = [];
+const print = (line: string) =>
+  console.log(`${clock(Date.now() - (timeline[0]?.from ?? Date.now())).padStart(5)}  ${line}`);
 /** Each line of a log starts with the runner's time, because the clocks of the nodes jump. */
 const logs = {
-  open(name) {
+  open(name: string) {
     const file = openSync(join(out, `${name}.log`), 'w');
     return (line) => writeSync(file, `${new Date().toISOString()} ${line}\n`);
   },

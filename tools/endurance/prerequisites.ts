@@ -11,7 +11,7 @@ const javaSources = readdirSync(JAVA)
   .filter((name) => name.endsWith('.java'))
   .map((name) => join(JAVA, name));
 
-const contents = (paths) => paths.map((path) => readFileSync(path, 'utf8'));
+const contents = (paths: string[]) => paths.map((path) => readFileSync(path, 'utf8'));
 const jars = cached('endurance-jars', ...contents([POM]));
 const classes = cached('endurance-classes', ...contents([POM, ...javaSources]));
 const clock = cached('clock-offset', ...contents([CLOCK_SOURCE]));

@@ -1,38 +1,41 @@
 // Runs one step of the schedule, and waits until the cluster and the clients have recovered from it.
 import { ACKS_1_TOPIC, PAUSE_MS, QUIET_PAUSE_MS } from './clients/workload.ts';
+import type { Cluster } from './cluster/cluster.ts';
 import { EVENTS, isolatedBrokerIds, partitionsAtRisk } from './events/events.ts';
-import { DISTURBANCES } from './history.ts';
-import { describeEvent } from './schedule.ts';
+import { DISTURBANCES, type History } from './history.ts';
+import { describeEvent, type Event, type Step } from './schedule.ts';
 import { sleepSeconds, waitFor } from './wait-for.ts';
 
-/**
- * A period of the timeline, in epoch milliseconds.
- * @typedef {object} Period
- * @property {'fault' | 'election' | 'quiet'} type
- * @property {string} title
- * @property {number} from
- * @property {number} [healedAt] When the last fault ended. The recovery lasts from then to `until`.
- * @property {number} until
- * @property {string[]} mayLoseAcks1In Partitions, as `topic-partition`.
- * @property {number[]} [isolatedBrokerIds] See `isolatedBrokerIds` in events/events.ts.
- * @property {boolean} [keepsClients] Whether the only event is a cut between nodes, which leaves the clients connected.
- * @property {string[]} notes
- *
- * @typedef {object} Run
- * @property {import('./cluster/cluster.ts').Cluster} cluster
- * @property {import('./history.ts').History} history
- * @property {{ flows: string[], setPause: (ms: number) => void }} clients
- * @property {Period[]} timeline
- * @property {(line: string) => void} print
- */
+/** A period of the timeline, in epoch milliseconds. */
+export interface Period {
+  type: 'fault' | 'election' | 'quiet';
+  title: string;
+  from: number;
+  /** When the last fault ended. The recovery lasts from then to `until`. */
+  healedAt?: number;
+  until: number;
+  /** Partitions, as `topic-partition`. */
+  mayLoseAcks1In: string[];
+  /** See `isolatedBrokerIds` in events/events.ts. */
+  isolatedBrokerIds?: number[];
+  /** Whether the only event is a cut between nodes, which leaves the clients connected. */
+  keepsClients?: boolean;
+  notes: string[];
+}
+export interface Run {
+  cluster: Cluster;
+  history: History;
+  clients: { flows: string[]; setPause: (ms: number) => void };
+  timeline: Period[];
+  print: (line: string) => void;
+}
 
 /** A quiet period begins after this long without a disturbance, because clients notice a dead connection late. */
 const LULL_MS = 10_000;
 
 /** Adds a period to the timeline while `work` runs, so that a step that fails is in the report too. */
 async function during({ timeline, print }, { type, title, mayLoseAcks1In }, work) {
-  /** @type {Period} */
-  const period = { type, title, mayLoseAcks1In, from: Date.now(), until: Date.now(), notes: [] };
+  const period: Period = { type, title, mayLoseAcks1In, from: Date.now(), until: Date.now(), notes: [] };
   timeline.push(period);
   print(title);
   try {
@@ -43,7 +46,7 @@ async function during({ timeline, print }, { type, title, mayLoseAcks1In }, work
 }
 
 /** The brokers of `node` that an event hits: all, or with `brokerIndex` only one. */
-function brokerIdsOf(cluster, node, { target, brokerIndex }) {
+function brokerIdsOf(cluster: Cluster, node, { target, brokerIndex }) {
   if (node?.role !== 'broker') return [];
   if (brokerIndex === undefined) return node.ids;
   const isLeaderHit = target === 'acks=1 leader' && node.ids.includes(acks1Leader(cluster));
@@ -53,7 +56,7 @@ function brokerIdsOf(cluster, node, { target, brokerIndex }) {
 const acks1Leader = ({ partitions }) => partitions[`${ACKS_1_TOPIC}-0`].leader;
 
 /** Gives each event its node. Two events of a step get different nodes. An event whose role the system lacks has none. */
-async function withNodes(cluster, events) {
+async function withNodes(cluster: Cluster, events: Event[]) {
   const needsQuorum = events.some(({ target }) => target?.endsWith(' controller'));
   const activeId = needsQuorum ? (await cluster.operator.describeQuorum()).leaderId : undefined;
   const choose = {
@@ -71,8 +74,8 @@ async function withNodes(cluster, events) {
   });
 }
 
-/** Waits until every client has completed work that it began after this call. @param {Run} run */
-export function waitForClients({ history, clients }) {
+/** Waits until every client has completed work that it began after this call. */
+export function waitForClients({ history, clients }: Run) {
   const since = Date.now();
   return waitFor(() => {
     const behind = history.behind(clients.flows, since);
@@ -82,8 +85,8 @@ export function waitForClients({ history, clients }) {
   });
 }
 
-/** Otherwise the controller does this every five minutes, also in a quiet period. @param {Run} run */
-async function electPreferredLeaders(run) {
+/** Otherwise the controller does this every five minutes, also in a quiet period. */
+async function electPreferredLeaders(run: Run) {
   const { cluster } = run;
   const isPreferred = ({ leader, replicas }) => leader === replicas[0];
   const moving = Object.keys(cluster.partitions).filter((name) => !isPreferred(cluster.partitions[name]));
@@ -95,15 +98,13 @@ async function electPreferredLeaders(run) {
   });
 }
 
-/** @param {Run} run */
-async function runEvents(run, planned) {
+async function runEvents(run: Run, planned: Event[]) {
   const { cluster, history, print } = run;
   const applies = ({ kind, target, node }) =>
     (cluster.system.isMilena || !EVENTS[kind].isMilenaOnly) && (target === undefined || node !== undefined);
   const events = (await withNodes(cluster, planned)).filter(applies);
   if (events.length === 0) return print(`skipped, as it does not apply: ${planned.map(describeEvent).join('; ')}`);
-  /** @param {import('./schedule.ts').Event} event */
-  const describe = ({ node, target, brokerIds, brokerIndex, ...event }) =>
+  const describe = ({ node, target, brokerIds, brokerIndex, ...event }: Event) =>
     describeEvent({
       ...event,
       target: target === node?.name ? target : `${node.name} (${target})`,
@@ -113,7 +114,7 @@ async function runEvents(run, planned) {
   await during(run, { type: 'fault', title: events.map(describe).join('; '), mayLoseAcks1In }, async (period) => {
     period.isolatedBrokerIds = events.flatMap((event) => isolatedBrokerIds(cluster, event));
     period.keepsClients = events.length === 1 && events[0].peers === 'nodes';
-    const note = (text) => {
+    const note = (text: string) => {
       period.notes.push(text);
       print(`  ${text}`);
     };
@@ -138,8 +139,8 @@ async function readCounters({ nodes, system, operator }) {
   return lines;
 }
 
-/** A broker sets a replica aside if it has lost its topic id, or was moved while the broker was down. @param {Run} run */
-async function deleteStrayDirectories({ cluster, history, print }) {
+/** A broker sets a replica aside if it has lost its topic id, or was moved while the broker was down. */
+async function deleteStrayDirectories({ cluster, history, print }: Run) {
   const isReported = ({ at, message }) => at > Date.now() - LULL_MS && message.startsWith('STRAY_DIRECTORIES');
   if (!history.of('warning').some(isReported)) return;
   print('delete the stray directories');
@@ -147,8 +148,7 @@ async function deleteStrayDirectories({ cluster, history, print }) {
     await cluster.operator.milena(['broker', 'delete-strays', `${id}`, '--all']);
 }
 
-/** @param {Run} run */
-async function runQuietPeriod(run, seconds) {
+async function runQuietPeriod(run: Run, seconds: number) {
   const { cluster, history, clients } = run;
   clients.setPause(QUIET_PAUSE_MS);
   await deleteStrayDirectories(run);
@@ -170,10 +170,6 @@ async function runQuietPeriod(run, seconds) {
   clients.setPause(PAUSE_MS);
 }
 
-/**
- * Throws if the cluster or a client does not recover in time, or if a command of the operator fails.
- * @param {Run} run
- * @param {import('./schedule.ts').Step} step
- */
-export const runStep = (run, step) =>
+/** Throws if the cluster or a client does not recover in time, or if a command of the operator fails. */
+export const runStep = (run: Run, step: Step) =>
   'events' in step ? runEvents(run, step.events) : runQuietPeriod(run, step.quietSeconds);

@@ -10,7 +10,7 @@ import { SERVICES } from '../build/services.ts';
 import { buildArchives, unpackArchives } from '../conformance/harness/archives.ts';
 import { root } from '../conformance/harness/cluster.ts';
 import { installPrerequisites } from './prerequisites.ts';
-import { describeEvent, EVENT_KINDS, planSchedule } from './schedule.ts';
+import { describeEvent, EVENT_KINDS, planSchedule, type Step } from './schedule.ts';
 
 const USAGE = `Usage: npm run endurance -- [options]
 
@@ -30,13 +30,12 @@ Kinds of event: ${EVENT_KINDS.join(', ')}
 Exit code: 0 if all checks pass, 1 if one fails, 2 if the test cannot run.
 Example: npm run endurance -- --minutes 10 --seed 1`;
 
-/** @returns {never} */
-function exitWithUsageError(message) {
+function exitWithUsageError(message: string): never {
   console.error(`endurance: ${message}`);
   process.exit(2);
 }
 
-function integer(name, text, min, max) {
+function integer(name: string, text: string, min: number, max: number) {
   if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
   throw new Error(`--${name} must be an integer from ${min} to ${max}, but is ${text}`);
 }
@@ -71,7 +70,7 @@ function readOptions() {
 }
 
 /** Unpacks the archives into `directory`, and builds them first unless `archives` names a directory that has them. */
-async function prepareRelease(archives, directory) {
+async function prepareRelease(archives, directory: string) {
   const from = archives ?? join(directory, 'archives');
   if (archives === undefined) await buildArchives(from);
   const release = await unpackArchives(from, join(directory, 'release'));
@@ -80,14 +79,11 @@ async function prepareRelease(archives, directory) {
   return release;
 }
 
-/**
- * Runs the schedule in namespaces of its own, and returns the exit code.
- * @param {ReturnType<typeof readOptions>} options
- */
+/** Runs the schedule in namespaces of its own, and returns the exit code. */
 async function runIsolated(
-  { minutes, stopAfterMinutes, seed, system, only, archives, out: wantedOut },
-  steps,
-  directory,
+  { minutes, stopAfterMinutes, seed, system, only, archives, out: wantedOut }: ReturnType<typeof readOptions>,
+  steps: Step[],
+  directory: string,
 ) {
   const out = resolve(wantedOut ?? join(root, 'dist', 'endurance', `${system}-${seed}`));
   mkdirSync(out, { recursive: true });

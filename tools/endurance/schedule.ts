@@ -1,12 +1,12 @@
 // The schedule of a run: a pure function of the seed and the length, so that Milena and Apache Kafka get the same one.
-import { seededRandom } from '../conformance/harness/seeded-random.ts';
+import { seededRandom, type SeededRandom } from '../conformance/harness/seeded-random.ts';
 
 /**
- * @typedef {{ kind: string, afterSeconds: number, seconds?: number, target?: string } & Record<string, any>} Event
- *   `afterSeconds` counts from the start of the step. `target` is a node's name or one of `ROLE_TARGETS`. An event hits all
- *   brokers of a machine, unless `brokerIndex` selects one.
- * @typedef {{ events: Event[] } | { quietSeconds: number }} Step
+ * `afterSeconds` counts from the start of the step. `target` is a node's name or one of `ROLE_TARGETS`. An event
+ * hits all brokers of a machine, unless `brokerIndex` selects one.
  */
+export type Event = { kind: string; afterSeconds: number; seconds?: number; target?: string } & Record<string, any>;
+export type Step = { events: Event[] } | { quietSeconds: number };
 
 /** Targets that mean another node from time to time. The runner resolves them when a step begins. */
 const ROLE_TARGETS = ['active controller', 'standby controller', 'acks=1 leader'];
@@ -35,16 +35,16 @@ const WORK_SECONDS = {
   'kill-store': 20,
 };
 
-const between = (random, min, max) => min + random.below(max - min + 1);
+const between = (random: SeededRandom, min: number, max: number) => min + random.below(max - min + 1);
 /** Half of the outages end well within `broker.session.timeout.ms` (9 s), and the others outlast it. */
-const outageSeconds = (random) => (random.chance(0.5) ? between(random, 1, 5) : between(random, 10, 20));
-const onNode = (targets) => (random) => ({ target: random.pick(targets), seconds: outageSeconds(random) });
-const onMachine = (random) => ({ target: random.pick(MACHINES) });
-const onBroker = (random) => ({
+const outageSeconds = (random: SeededRandom) => (random.chance(0.5) ? between(random, 1, 5) : between(random, 10, 20));
+const onNode = (targets: string[]) => (random) => ({ target: random.pick(targets), seconds: outageSeconds(random) });
+const onMachine = (random: SeededRandom) => ({ target: random.pick(MACHINES) });
+const onBroker = (random: SeededRandom) => ({
   target: random.pick([...MACHINES, 'acks=1 leader']),
   brokerIndex: random.below(BROKERS_PER_MACHINE),
 });
-const cut = (random) => ({
+const cut = (random: SeededRandom) => ({
   ...onNode(ANY_NODE)(random),
   direction: random.pick(['both ways', 'both ways', 'inbound', 'outbound']),
   peers: random.pick(['nodes', 'nodes and clients']),
@@ -55,35 +55,35 @@ const KINDS = {
   kill: onNode(ANY_NODE),
   pause: onNode(ANY_NODE),
   restart: onNode(ANY_NODE),
-  'kill-all': (random) => ({ seconds: between(random, 1, 5) }),
+  'kill-all': (random: SeededRandom) => ({ seconds: between(random, 1, 5) }),
   failover: onMachine,
   'kill-broker': onBroker,
-  'pause-broker': (random) => ({ ...onBroker(random), seconds: outageSeconds(random) }),
+  'pause-broker': (random: SeededRandom) => ({ ...onBroker(random), seconds: outageSeconds(random) }),
   'kill-supervisor': onNode(MACHINES),
   'pause-supervisor': onNode(MACHINES),
   drop: cut,
   reject: cut,
   reset: cut,
   // The situation in which a guess about a failure does most harm: the leader is healthy and clients still reach it.
-  'brief-cut': (random, decks) => ({
+  'brief-cut': (random: SeededRandom, decks) => ({
     target: 'acks=1 leader',
     how: decks.briefCuts(),
     seconds: between(random, 3, 5),
   }),
-  delay: (random) => ({ target: random.pick(ANY_NODE), seconds: between(random, 5, 20) }),
+  delay: (random: SeededRandom) => ({ target: random.pick(ANY_NODE), seconds: between(random, 5, 20) }),
   'power-failure': onNode(WITH_DISK),
   'drop-volume': onNode(WITH_DISK),
   'freeze-disk': onNode(WITH_DISK),
   'fill-disk': onNode(WITH_DISK),
   'replace-disk': onNode(WITH_DISK),
-  'flip-bit': (random) => ({ target: random.pick(WITH_DISK), draw: random.below(2 ** 30) }),
-  'clock-jump': (random) => ({
+  'flip-bit': (random: SeededRandom) => ({ target: random.pick(WITH_DISK), draw: random.below(2 ** 30) }),
+  'clock-jump': (random: SeededRandom) => ({
     ...onNode(ANY_NODE)(random),
     bySeconds: random.pick([-1, 1]) * random.pick([5, 30, 120, 900]),
   }),
-  'store-fault': (random) => ({ how: random.pick(STORE_FAULTS), seconds: between(random, 5, 20) }),
+  'store-fault': (random: SeededRandom) => ({ how: random.pick(STORE_FAULTS), seconds: between(random, 5, 20) }),
   'kill-store': () => ({}),
-  'last-replica': (random, decks) => ({
+  'last-replica': (random: SeededRandom, decks) => ({
     firstFails: random.pick(['restart', 'kill']),
     intactFails: random.pick(['restart', 'restart', 'pause']),
     lossyFails: decks.losses(),
@@ -95,7 +95,7 @@ const KINDS = {
   'rotate-certificates': () => ({}),
   'rotate-password': () => ({}),
   maintenance: onMachine,
-  balance: (random) => ({ brokerIndex: random.below(BROKERS_PER_MACHINE) }),
+  balance: (random: SeededRandom) => ({ brokerIndex: random.below(BROKERS_PER_MACHINE) }),
   decommission: onMachine,
   'change-topics': () => ({}),
 };
@@ -123,7 +123,7 @@ const OVERLAPPABLE = new Set([
 const FREQUENT_KINDS = ['last-replica', 'brief-cut'];
 
 /** Draws without replacement and reshuffles when empty, so that a run of moderate length meets every item. */
-function deck(random, items) {
+function deck(random, items: string[]) {
   const left = [];
   return () => {
     if (left.length === 0) left.push(...items);
@@ -131,18 +131,16 @@ function deck(random, items) {
   };
 }
 
-/** @param {Event[]} events */
-const plannedSeconds = (events) =>
+const plannedSeconds = (events: Event[]) =>
   RECOVERY_SECONDS +
   Math.max(...events.map(({ kind, afterSeconds, seconds = 0 }) => afterSeconds + seconds + (WORK_SECONDS[kind] ?? 0)));
 
 /**
  * Plans about `minutes` of steps, of which the last is a quiet period. A longer schedule begins with the events of a
  * shorter one.
- * @param {{ seed: number, minutes: number, only?: string[] }} options `only` limits the kinds, and disables overlaps.
- * @returns {Step[]}
+ * @param options `only` limits the kinds, and disables overlaps.
  */
-export function planSchedule({ seed, minutes, only }) {
+export function planSchedule({ seed, minutes, only }: { seed: number; minutes: number; only?: string[] }): Step[] {
   const random = seededRandom(seed);
   const decks = {
     briefCuts: deck(random, ['reset', 'reset', 'reject']),
@@ -151,7 +149,7 @@ export function planSchedule({ seed, minutes, only }) {
   };
   const frequent = deck(random, FREQUENT_KINDS);
   const other = deck(random, only ?? EVENT_KINDS.filter((kind) => ![...FREQUENT_KINDS, 'failover'].includes(kind)));
-  const draw = (kind, afterSeconds) => ({ kind, afterSeconds, ...KINDS[kind](random, decks) });
+  const draw = (kind: string, afterSeconds: number) => ({ kind, afterSeconds, ...KINDS[kind](random, decks) });
   const steps = [];
   let elapsedSeconds = 0;
   let busySeconds = 0;
@@ -175,8 +173,8 @@ export function planSchedule({ seed, minutes, only }) {
   return [...steps, { quietSeconds: QUIET_SECONDS }];
 }
 
-/** One line that states an event with all its parameters. @param {Event} event */
-export function describeEvent({ kind, afterSeconds, target, seconds, ...others }) {
+/** One line that states an event with all its parameters. */
+export function describeEvent({ kind, afterSeconds, target, seconds, ...others }: Event) {
   const details = Object.entries(others).map(([key, value]) => `${key}=${value}`);
   return [
     afterSeconds > 0 ? `after ${afterSeconds} s,` : '',

@@ -6,11 +6,8 @@ import { setTimeout as delay } from 'node:timers/promises';
  */
 export const RECOVERY_TIMEOUT_MS = 120_000;
 
-/**
- * Polls until `whyNot` returns undefined. Throws with its last result after `RECOVERY_TIMEOUT_MS`.
- * @param {() => string | undefined | Promise<string | undefined>} whyNot
- */
-export async function waitFor(whyNot) {
+/** Polls until `whyNot` returns undefined. Throws with its last result after `RECOVERY_TIMEOUT_MS`. */
+export async function waitFor(whyNot: () => string | undefined | Promise<string | undefined>) {
   const deadline = Date.now() + RECOVERY_TIMEOUT_MS;
   for (let reason = await whyNot(); reason !== undefined; reason = await whyNot()) {
     if (Date.now() > deadline) throw new Error(`after ${RECOVERY_TIMEOUT_MS / 1000} s, ${reason}`);
@@ -18,4 +15,4 @@ export async function waitFor(whyNot) {
   }
 }
 
-export const sleepSeconds = (seconds) => delay(seconds * 1000);
+export const sleepSeconds = (seconds: number) => delay(seconds * 1000);

@@ -2,7 +2,7 @@
 import { parsers, printers } from 'prettier/plugins/markdown';
 
 /** Prettier does so itself where prose is never wrapped; here only tables are printed that way. */
-const print = (path, options, printChild, args) =>
+const print = (path: string, options, printChild, args) =>
   printers.mdast.print(
     path,
     path.node.type === 'table' ? { ...options, proseWrap: 'never' } : options,

@@ -19,11 +19,11 @@ beforeAll(async () => {
 
 const nameOf = ({ parent, name }) => `${parent.name}.${name}`;
 const expectNone = (elements, isWrong) => expect(elements.filter(isWrong).map(nameOf)).toEqual([]);
-const named = (pattern, among = fields) => among.filter(({ name }) => pattern.test(name));
+const named = (pattern: RegExp, among = fields) => among.filter(({ name }) => pattern.test(name));
 const isInteger = ({ scalar }) => scalar === ScalarType.INT32 || scalar === ScalarType.INT64;
-const isWellKnown = ({ message }, type) => message?.typeName === `google.protobuf.${type}`;
-/** @returns {any} The rules of a field, whose shape depends on the field's type. */
-const rulesOf = (field) => getOption(field, fieldRules);
+const isWellKnown = ({ message }, type: string) => message?.typeName === `google.protobuf.${type}`;
+/** @returns The rules of a field, whose shape depends on the field's type. */
+const rulesOf = (field): any => getOption(field, fieldRules);
 const namesOf = (message) => message.fields.map(({ name }) => name);
 
 describe('fields', () => {

@@ -22,7 +22,7 @@ beforeAll(async () => {
   fieldNames = new Set(api.messages.flatMap(({ fields }) => fields.map(({ name }) => name)));
 }, 60_000);
 
-const shortNamesIn = (text) => (text.match(/\b[A-Z][A-Z_]+\b/g) ?? []).filter((word) => shortNames.has(word));
+const shortNamesIn = (text: string) => (text.match(/\b[A-Z][A-Z_]+\b/g) ?? []).filter((word) => shortNames.has(word));
 
 /** Returns the string literals in the gateway's handlers, each with the function whose first argument it is. */
 function gatewayStrings() {
@@ -64,7 +64,7 @@ it('names enum values in full in error messages', () => {
 });
 
 it('reports only fields that exist as invalid', () => {
-  const isPath = (text) => text.split('.').every((part) => fieldNames.has(part.replace(/\[.*/, '')));
+  const isPath = (text: string) => text.split('.').every((part) => fieldNames.has(part.replace(/\[.*/, '')));
   const named = gatewayStrings().filter(({ callee }) => callee === 'invalidField');
   expect(named.filter(({ text }) => !isPath(text))).toEqual([]);
 });

@@ -90,5 +90,5 @@ function link(type) {
 /** Returns an element's comment as Markdown. Outside code spans, `<` would start an HTML tag. */
 const prose = (element) => commentOf(element).replace(/`[^`]*`|</g, (found) => (found === '<' ? '&lt;' : found));
 const cell = (element) => prose(element).replace(/\s+/g, ' ').replaceAll('|', '\\|');
-const table = (head, rows) =>
+const table = (head: string[], rows) =>
   [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');

@@ -25,7 +25,7 @@ function commandsOf(command, path = [command.name()]) {
 function section({ command, path }) {
   let help = '';
   command.configureOutput({
-    writeOut: (text) => (help += text),
+    writeOut: (text: string) => (help += text),
     getOutHelpWidth: () => HELP_WIDTH,
     getOutHasColors: () => false,
   });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { loadSource, root } from './load-source.ts';
 
-const loadSchema = (file) => loadSource(`libs/foundation/config-schema/src/${file}.ts`);
+const loadSchema = (file: string) => loadSource(`libs/foundation/config-schema/src/${file}.ts`);
 const { CLIENT_METRICS_KEYS, GROUP_CONFIG_KEYS, SERVER_KEYS, TOPIC_KEYS } = await loadSchema('config-tables');
 const { validValuesText } = await loadSchema('parse-value');
 const { TOPIC_SYNONYMS } = await loadSchema('topic-synonyms');

@@ -5,19 +5,23 @@ const TOPIC = 'topic=~"$topic"';
 const GROUP = 'consumergroup=~"$group"';
 
 /** A selector of `metric` in the chosen Prometheus jobs. */
-const select = (metric, ...matchers) => `${metric}{${[JOB, ...matchers].join(',')}}`;
-const rate = (metric, ...matchers) => `rate(${select(metric, ...matchers)}[$__rate_interval])`;
-const replicas = (name) => select(`kafka_server_replicamanager_${name}`);
-const controller = (name) => select(`kafka_controller_kafkacontroller_${name}`);
-const raft = (name, ...matchers) => select(`kafka_server_raftmetrics_${name}`, ...matchers);
-const traffic = (name, matcher) => rate(`kafka_server_brokertopicmetrics_${name}_total`, matcher);
+const select = (metric: string, ...matchers: string[]) => `${metric}{${[JOB, ...matchers].join(',')}}`;
+const rate = (metric: string, ...matchers: string[]) => `rate(${select(metric, ...matchers)}[$__rate_interval])`;
+const replicas = (name: string) => select(`kafka_server_replicamanager_${name}`);
+const controller = (name: string) => select(`kafka_controller_kafkacontroller_${name}`);
+const raft = (name: string, ...matchers: string[]) => select(`kafka_server_raftmetrics_${name}`, ...matchers);
+const traffic = (name: string, matcher: string) => rate(`kafka_server_brokertopicmetrics_${name}_total`, matcher);
 /** The series without a topic label is the total of a broker. */
-const brokerTraffic = (name) => ({ '{{instance}} {{node_id}}': traffic(name, 'topic=""') });
-const topicTraffic = (name) => ({ '{{topic}}': `topk(20, sum by (topic) (${traffic(name, `topic!="",${TOPIC}`)}))` });
+const brokerTraffic = (name: string) => ({ '{{instance}} {{node_id}}': traffic(name, 'topic=""') });
+const topicTraffic = (name: string) => ({
+  '{{topic}}': `topk(20, sum by (topic) (${traffic(name, `topic!="",${TOPIC}`)}))`,
+});
 /** The brokers of a supervisor share one instance, and only they have the label node_id. */
-const perNode = (query) => ({ '{{instance}} {{node_id}}': query });
-const perTopic = (metric, how = 'sum') => ({ '{{topic}}': `topk(20, ${how} by (topic) (${select(metric, TOPIC)}))` });
-const phases = (request) =>
+const perNode = (query: string) => ({ '{{instance}} {{node_id}}': query });
+const perTopic = (metric: string, how = 'sum') => ({
+  '{{topic}}': `topk(20, ${how} by (topic) (${select(metric, TOPIC)}))`,
+});
+const phases = (request: string) =>
   Object.fromEntries(
     ['total', 'local', 'remote', 'throttle'].map((phase) => [
       phase,
@@ -199,8 +203,8 @@ const consumerLag = {
   ],
 };
 
-const registry = (name) => `milena_schema_registry_${name}`;
-const operations = (part) => `sum by (operation) (${rate(registry(`operation_duration_seconds_${part}`))})`;
+const registry = (name: string) => `milena_schema_registry_${name}`;
+const operations = (part: string) => `sum by (operation) (${rate(registry(`operation_duration_seconds_${part}`))})`;
 
 const schemaRegistry = {
   title: 'Schema registry',
@@ -219,8 +223,10 @@ const schemaRegistry = {
   ],
 };
 
-const remote = (name, matcher) => select(`kafka_server_brokertopicmetrics_${name}`, matcher);
-const remoteByTopic = (name) => ({ '{{topic}}': `topk(20, sum by (topic) (${remote(name, `topic!="",${TOPIC}`)}))` });
+const remote = (name: string, matcher: string) => select(`kafka_server_brokertopicmetrics_${name}`, matcher);
+const remoteByTopic = (name: string) => ({
+  '{{topic}}': `topk(20, sum by (topic) (${remote(name, `topic!="",${TOPIC}`)}))`,
+});
 const storeRequests = rate('milena_remote_store_requests_total');
 
 const tieredStorage = {
@@ -261,9 +267,9 @@ const tieredStorage = {
 };
 
 const LINK = 'link=~"$link"';
-const mirror = (name, ...matchers) => select(`milena_mirror_${name}`, LINK, ...matchers);
-const mirrorRate = (name) => `sum by (link) (${rate(`milena_mirror_${name}_total`, LINK)})`;
-const mirrorByTopic = (name, how) => ({ '{{topic}}': `topk(20, ${how} by (topic) (${mirror(name)}))` });
+const mirror = (name: string, ...matchers: string[]) => select(`milena_mirror_${name}`, LINK, ...matchers);
+const mirrorRate = (name: string) => `sum by (link) (${rate(`milena_mirror_${name}_total`, LINK)})`;
+const mirrorByTopic = (name: string, how: string) => ({ '{{topic}}': `topk(20, ${how} by (topic) (${mirror(name)}))` });
 
 const mirrorTopics = {
   title: 'Mirror topics',

@@ -45,7 +45,7 @@ function panelsOf({ stats, graphs }) {
 }
 
 function variablesOf({ variables }) {
-  const query = (name, selector, label) => ({
+  const query = (name: string, selector: string, label: string) => ({
     name,
     type: 'query',
     datasource,
@@ -67,7 +67,7 @@ function variablesOf({ variables }) {
 }
 
 /** One line per variable and per panel, so that a diff shows which one changed. */
-function render(name, dashboard) {
+function render(name: string, dashboard) {
   const settings = {
     uid: `milena-${name}`,
     title: `Milena / ${dashboard.title}`,
@@ -87,5 +87,5 @@ function render(name, dashboard) {
 /** Returns the dashboards as [path, JSON text]. */
 export const renderDashboards = () =>
   Object.entries(DASHBOARDS).map(
-    ([name, dashboard]) => /** @type {const} */ ([join(directory, `${name}.json`), render(name, dashboard)]),
+    ([name, dashboard]) => [join(directory, `${name}.json`), render(name, dashboard)] as const,
   );

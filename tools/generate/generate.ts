@@ -20,14 +20,14 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const buf = join(root, 'node_modules', '@bufbuild', 'buf', 'bin', 'buf');
 const generated = join('libs', 'format', 'proto', 'src', 'gen');
 
-function run(...args) {
+function run(...args: string[]) {
   const { status, error } = spawnSync(process.execPath, [buf, ...args], { cwd: root, stdio: 'inherit' });
   if (error) throw error;
   if (status !== 0) process.exit(status ?? 1);
 }
 
 /** Content of every file below a directory, by path relative to it. */
-function contents(directory) {
+function contents(directory: string) {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   return new Map(
     files.map((entry) => {

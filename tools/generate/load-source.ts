@@ -10,7 +10,7 @@ import { externalPackages } from '../build/external-packages.ts';
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
 /** Returns the exports of a TypeScript module, given its path in the repository and optional esbuild plugins. */
-export async function loadSource(path, plugins = []) {
+export async function loadSource(path: string, plugins = []) {
   // Several processes, or several modules of one, may load the same at once.
   const outfile = join(root, 'dist', 'generate', `${randomUUID()}-${path.replaceAll('/', '-')}.cjs`);
   await build({

@@ -14,11 +14,8 @@ const reference = 'libs/format/kafka-protocol/testdata/apache-kafka-4.4-apis.txt
 const begin = '<!-- APIs:';
 const end = '<!-- end of APIs -->';
 
-/**
- * Returns the path and the up-to-date text of both pages.
- * @returns {Promise<[path: string, text: string][]>}
- */
-export async function renderCoveragePages() {
+/** Returns the path and the up-to-date text of both pages. */
+export async function renderCoveragePages(): Promise<[path: string, text: string][]> {
   const { API_HANDLERS } = await loadSource(`${apis}/api-handlers.ts`);
   const notes = parse(readFileSync(join(root, apis, 'api-notes.yaml'), 'utf8'));
   const rows = rowsOf(
@@ -37,7 +34,7 @@ export async function renderCoveragePages() {
   ];
 }
 
-async function withApis(path, table) {
+async function withApis(path: string, table: string) {
   const page = readFileSync(path, 'utf8');
   const from = page.indexOf('\n', page.indexOf(begin));
   const text = `${page.slice(0, from)}\n\n${table}\n\n${page.slice(page.indexOf(end))}`;

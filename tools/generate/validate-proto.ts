@@ -6,7 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /** Writes `proto/buf/validate/validate.proto`, which git ignores, into the buf workspace at `directory`. */
-export function writeValidateProto(directory) {
+export function writeValidateProto(directory: string) {
   const lines = [
     '// Written by tools/generate/validate-proto.ts. Do not edit.',
     'syntax = "proto2";',
@@ -21,7 +21,7 @@ export function writeValidateProto(directory) {
   writeFileSync(path, `${lines.join('\n')}\n`);
 }
 
-const block = (head, lines) => [`${head} {`, ...lines.map((line) => `  ${line}`), '}'];
+const block = (head: string, lines) => [`${head} {`, ...lines.map((line) => `  ${line}`), '}'];
 const declaration = ({ proto }) =>
   `${proto.typeName || Type[proto.type].toLowerCase()} ${proto.name} = ${proto.number};`;
 const labelled = (field) => `${Label[field.proto.label].toLowerCase()} ${declaration(field)}`;

@@ -6,6 +6,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 import { parseArgs } from 'node:util';
 import { buildIfChanged, milena } from '../build/if-changed.ts';
 import { until } from '../conformance/harness/process.ts';
@@ -21,7 +22,7 @@ const USAGE = `Usage: npm run jaeger-demo -- [options]
   --ui-port N     the port of Jaeger's UI (default: 16686)
   --any-port      the cluster listens on free ports instead of the default ports`;
 
-async function checkPort(port) {
+async function checkPort(port: number) {
   const server = createServer().listen(port, '127.0.0.1');
   await once(server, 'listening').catch((error) => {
     const problem = error.code === 'EADDRINUSE' ? `port ${port} is in use` : error.message;
@@ -71,7 +72,7 @@ ${controllers.map(({ id, pid }) => `  kill -9 ${pid}   # controller ${id}${id ==
 }
 
 /** Runs `milena dev` until it exits or `signal` aborts, and returns its exit code. */
-async function runCluster(jaeger, flags, signal) {
+async function runCluster(jaeger, flags: string[], signal) {
   const data = mkdtempSync(join(tmpdir(), 'milena-jaeger-demo-'));
   const args = [milena, 'dev', '--json', '--controllers', '3', '--brokers', '3', '--data', data, ...flags];
   // The IPC channel stops the cluster if this process is killed.
@@ -87,7 +88,7 @@ async function runCluster(jaeger, flags, signal) {
   const exited = once(dev, 'exit');
   signal.addEventListener('abort', () => dev.kill());
   try {
-    const stdout = /** @type {import('node:stream').Readable} */ (dev.stdout);
+    const stdout = dev.stdout as Readable;
     const shown = once(createInterface(stdout), 'line')
       .then(([line]) => banner(jaeger, JSON.parse(line)))
       .then((text) => signal.aborted || console.log(text));

@@ -8,7 +8,7 @@ const [, version] =
 const image = `jaegertracing/jaeger:${version}`;
 
 /** A `docker` whose commands succeed if they are among `working`. */
-const docker = (working) => `case $1 in ${working.join('|')}) exit 0 ;; esac; exit 1`;
+const docker = (working: string[]) => `case $1 in ${working.join('|')}) exit 0 ;; esac; exit 1`;
 
 /** Returns what `findJaeger` returns or throws, with only these shell scripts on the PATH. */
 function find(scripts) {

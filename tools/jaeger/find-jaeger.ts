@@ -20,7 +20,7 @@ function onPath() {
 }
 
 function inDocker() {
-  const succeeds = (...args) => spawnSync('docker', args, { timeout: 20_000 }).status === 0;
+  const succeeds = (...args: string[]) => spawnSync('docker', args, { timeout: 20_000 }).status === 0;
   if (!succeeds('version')) {
     console.error('Jaeger is not on the PATH, and no Docker engine is reachable.');
     return undefined;

@@ -7,16 +7,15 @@ export const TOPIC = 'orders';
 
 /**
  * The search for each trace's root span. A lost attempt at an election has a trace too, which the tag excludes.
- * @type {Record<string, { role: string, operation: string, tags?: Record<string, string> }>}
  */
-export const SEARCHES = {
+export const SEARCHES: Record<string, { role: string; operation: string; tags?: Record<string, string> }> = {
   election: { role: 'controller', operation: 'controller election', tags: { 'milena.election.outcome': 'elected' } },
   'create-topic': { role: 'gateway', operation: 'CreateTopic' },
   produce: { role: 'broker', operation: 'kafka Produce' },
 };
 
 /** Creates a topic with three replicas through the gateway whose HTTP listener is at `http` (`host:port`). */
-export function createTopic(http, name = TOPIC) {
+export function createTopic(http: string, name = TOPIC) {
   const topic = { name: `topics/${name}`, partitionCount: 1, replicationFactor: 3 };
   return adminCallers['JSON over HTTP']({ http })('TopicService/CreateTopic', { topic });
 }
@@ -28,7 +27,7 @@ export async function quorumLeader(http) {
 }
 
 /** Produces one record with acks=all. `bootstrap` is `host:port,...`. */
-export function produce(bootstrap) {
+export function produce(bootstrap: string) {
   const args = [milena, 'produce', TOPIC, '--acks', 'all', '--bootstrap-server', bootstrap];
   return run(process.execPath, args, { input: 'hello\n' });
 }

@@ -5,10 +5,10 @@ import { bundleSimulation } from '../sim/bundle-simulation.ts';
 import { withMutants } from './mutants.ts';
 import { RULES, SIMULATED_RULES, SPECS } from './rules.ts';
 
-const read = (path) => readFileSync(path, 'utf8');
+const read = (path: string) => readFileSync(path, 'utf8');
 
 /** Writes `outfile`, which declares the specs when it is loaded and exports `runSeed`; gives the mutants. */
-export async function bundleTests(outfile, { simulationOnly }) {
+export async function bundleTests(outfile: string, { simulationOnly }) {
   const specs = simulationOnly ? [] : globSync(SPECS).sort();
   const rules = globSync(simulationOnly ? SIMULATED_RULES : RULES).filter((path) => !specs.includes(path));
   const mutants = [];

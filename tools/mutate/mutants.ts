@@ -1,5 +1,6 @@
 // Finds the mutations of a source file and compiles all of them into it, each behind a switch (mutant schemata).
 import ts from 'typescript';
+import type { Node } from '../endurance/cluster/node.ts';
 
 const OPERATORS = {
   '<': '<=',
@@ -33,15 +34,15 @@ const FUNCTIONS = new Map([
   ['maxOffset', 'Math.min'],
 ]);
 
-const operatorOf = (node) => (ts.isBinaryExpression(node) ? node.operatorToken.getText() : undefined);
-const oneLine = (text) => text.replaceAll(/\s+/g, ' ');
+const operatorOf = (node: Node) => (ts.isBinaryExpression(node) ? node.operatorToken.getText() : undefined);
+const oneLine = (text: string) => text.replaceAll(/\s+/g, ' ');
 
 /** The replacements for an expression, as `[description, text]`. */
-function changesOf(node) {
+function changesOf(node: Node) {
   return [...changesOfOperation(node), ...constantsFor(node).map((constant) => [constant, constant])];
 }
 
-function changesOfOperation(node) {
+function changesOfOperation(node: Node) {
   const other = OPERATORS[operatorOf(node)];
   if (other !== undefined) return [[other, `(${node.left.getText()}) ${other} (${node.right.getText()})`]];
   if (ts.isPrefixUnaryExpression(node) && node.operator === ts.SyntaxKind.ExclamationToken) {
@@ -57,7 +58,7 @@ function changesOfOperation(node) {
 }
 
 /** Constants that make a condition always true or always false, or make one of its operands irrelevant. */
-function constantsFor(node) {
+function constantsFor(node: Node) {
   const { parent, kind } = node;
   if (kind === ts.SyntaxKind.TrueKeyword) return ['false'];
   if (kind === ts.SyntaxKind.FalseKeyword) return ['true'];
@@ -69,7 +70,7 @@ function constantsFor(node) {
 }
 
 /** Code that is not mutated: types, module constants, assertions and logging. */
-function isLeftAlone(node) {
+function isLeftAlone(node: Node) {
   if (ts.isTypeNode(node) || (ts.isVariableStatement(node) && ts.isSourceFile(node.parent))) return true;
   return ts.isCallExpression(node) && /^invariant$|\blogger\.\w+$/.test(node.expression.getText());
 }
@@ -81,10 +82,10 @@ function isLeftAlone(node) {
 export function withMutants({ path, text }, mutants) {
   const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true);
 
-  function add(node, change) {
-    const isNamed = (each) => ts.isFunctionLike(each) && each.name !== undefined;
+  function add(node: Node, change) {
+    const isNamed = (each: Node) => ts.isFunctionLike(each) && each.name !== undefined;
     const declaration = ts.findAncestor(node, (each) => isNamed(each) || ts.isClassDeclaration(each));
-    const owner = /** @type {ts.NamedDeclaration | undefined} */ (declaration)?.name?.getText();
+    const owner = (declaration as ts.NamedDeclaration | undefined)?.name?.getText();
     const base = `${path.split('/').at(-1)} ${owner}: ${oneLine(node.getText()).slice(0, 90).trim()} -> ${change}`;
     const namesakes = mutants.filter((each) => each.base === base).length;
     const line = file.getLineAndCharacterOfPosition(node.getStart()).line + 1;
@@ -92,7 +93,7 @@ export function withMutants({ path, text }, mutants) {
     return mutants.push({ id: mutants.length, path, line, base, name }) - 1;
   }
 
-  function rewrite(node) {
+  function rewrite(node: Node) {
     if (isLeftAlone(node)) return node.getText();
     const switches = changesOf(node).map(([change, code]) => `isMutant(${add(node, change)}) ? (${code}) : `);
     let written = '';

@@ -90,7 +90,7 @@ function report(tested) {
   const { spec = [], simulation = [], hung = [], survived = [] } = Object.groupBy(tested, ({ fate }) => fate);
   const lines = readFileSync(join(import.meta.dirname, 'survivors.txt'), 'utf8').split('\n');
   const listed = lines.filter((line) => line !== '' && !line.startsWith('#'));
-  const isAmong = (mutants, name) => mutants.some((mutant) => mutant.name === name);
+  const isAmong = (mutants, name: string) => mutants.some((mutant) => mutant.name === name);
   const unexplained = survived.filter(({ name }) => !listed.includes(name));
   const stale = listed.filter((name) => !isAmong(survived, name) && (!isPartial || isAmong(tested, name)));
   for (const { path, line, name } of unexplained) console.log(`SURVIVED ${path}:${line}\n${name}`);

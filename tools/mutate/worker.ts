@@ -12,8 +12,13 @@ const STEPS_FACTOR = 100;
 const STEPS_MIN = 100_000;
 
 const tests = [];
-/** @type {{ mutant: number, steps: number, stepsMax: number, reached?: Set<number>, error?: unknown }} */
-const trial = { mutant: -1, steps: 0, stepsMax: Infinity, reached: undefined, error: undefined };
+const trial: { mutant: number; steps: number; stepsMax: number; reached?: Set<number>; error?: unknown } = {
+  mutant: -1,
+  steps: 0,
+  stepsMax: Infinity,
+  reached: undefined,
+  error: undefined,
+};
 
 function withEach(declare) {
   const each = (rows) => (name, body) => {
@@ -39,12 +44,8 @@ for (const [profile, count] of Object.entries(SEEDS)) {
 }
 
 async function passes(
-  index,
-  /** @type {{ mutant?: number, stepsMax?: number, reached?: Set<number> }} */ {
-    mutant = -1,
-    stepsMax = Infinity,
-    reached,
-  } = {},
+  index: number,
+  { mutant = -1, stepsMax = Infinity, reached }: { mutant?: number; stepsMax?: number; reached?: Set<number> } = {},
 ) {
   Object.assign(trial, { mutant, steps: 0, stepsMax, reached, error: undefined });
   try {

@@ -5,7 +5,7 @@ const { basename, dirname } = require('node:path');
 /** The adapters that may import core libs. eslint.config.mjs has the rule for their tag. */
 const CORE_ADAPTERS = ['libs/adapter/authentication', 'libs/adapter/audit-log', 'libs/adapter/schema-formats'];
 
-const tagOf = (directory) => {
+const tagOf = (directory: string) => {
   if (CORE_ADAPTERS.includes(directory)) return 'layer:core-adapter';
   const [group, layer] = directory.split('/');
   return `layer:${group === 'apps' ? 'app' : layer}`;

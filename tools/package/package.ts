@@ -12,9 +12,9 @@ const [, , elsewhere] = process.argv;
 const directory = elsewhere ?? join(root, 'dist', 'milena-kafka');
 /** The modules that the public type declarations refer to. */
 const declared = ['index', 'start-kafka', 'use-kafka', 'api/faults', 'api/kafka', 'api/options', 'api/protocol-names'];
-const read = (...path) => readFileSync(join(...path), 'utf8');
+const read = (...path: string[]) => readFileSync(join(...path), 'utf8');
 
-function write(name, text) {
+function write(name: string, text: string) {
   mkdirSync(dirname(join(directory, name)), { recursive: true });
   writeFileSync(join(directory, name), text);
 }
@@ -40,7 +40,7 @@ const withBundledForge = {
 };
 
 /** For the bundles that consist mostly of third-party code. Names stay, for stack traces. */
-const compact = async (text) =>
+const compact = async (text: string) =>
   (await transform(text, { target: 'node20', minifySyntax: true, minifyWhitespace: true, lineLimit: 200 })).code;
 
 if (elsewhere === undefined) rmSync(directory, { recursive: true, force: true });

@@ -10,7 +10,8 @@ const app = join(root, 'apps', 'milena-kafka-python');
 const [, , elsewhere] = process.argv;
 const directory = elsewhere ?? join(root, 'dist', 'milena-kafka-python');
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-const run = (program, ...args) => execFileSync(program, args, { stdio: ['ignore', 'ignore', 'inherit'] });
+const run = (program: string, ...args: string[]) =>
+  execFileSync(program, args, { stdio: ['ignore', 'ignore', 'inherit'] });
 
 if (elsewhere === undefined) rmSync(directory, { recursive: true, force: true });
 const staged = mkdtempSync(join(tmpdir(), 'milena-wheel-'));

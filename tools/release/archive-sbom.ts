@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { root } from '../build/input-hash.ts';
 import { version } from './archives.ts';
 
-/** @param {string} directory */
-function component(directory) {
+function component(directory: string) {
   const { name, version, license } = JSON.parse(readFileSync(join(root, directory, 'package.json'), 'utf8'));
   return {
     type: 'library',
@@ -18,10 +17,9 @@ function component(directory) {
 /**
  * The software bill of materials of one archive, as CycloneDX 1.5 JSON. It has no timestamp and no serial number, so
  * that the archive is reproducible.
- * @param {string} service
- * @param {string[]} packages Directories, relative to the repository, of the packages that are bundled or copied.
+ * @param packages Directories, relative to the repository, of the packages that are bundled or copied.
  */
-export function archiveSbom(service, packages) {
+export function archiveSbom(service: string, packages: string[]) {
   const { node } = process.versions;
   const libraries = new Map(packages.map(component).map((each) => [each.purl, each]));
   const sbom = {

@@ -10,16 +10,18 @@ export const { version } = JSON.parse(readFileSync(join(root, 'package.json'), '
 /** Every bundle refers to these packages, because all services share one platform adapter. Only a broker loads them. */
 const BROKER_PACKAGES = ['rocksdb-native', 'snappy', 'lz4-napi'];
 
-/**
- * @typedef {object} Archive
- * @property {string} service The name in the file name, and of the sample configuration.
- * @property {string} command The name of the launcher in bin/.
- * @property {string[]} apps The bundled directories of apps/. The launcher runs the first.
- * @property {string[]} unused Packages that the bundles refer to, but that this service never loads.
- */
+export interface Archive {
+  /** The name in the file name, and of the sample configuration. */
+  service: string;
+  /** The name of the launcher in bin/. */
+  command: string;
+  /** The bundled directories of apps/. The launcher runs the first. */
+  apps: string[];
+  /** Packages that the bundles refer to, but that this service never loads. */
+  unused: string[];
+}
 
-/** @type {Archive[]} */
-export const ARCHIVES = [
+export const ARCHIVES: Archive[] = [
   ...SERVICES.map((service) => ({
     service,
     command: `milena-${service}`,
@@ -30,8 +32,5 @@ export const ARCHIVES = [
   { service: 'cli', command: 'milena', apps: ['milena', ...SERVICES], unused: [] },
 ];
 
-/**
- * The name of the directory in an archive, which is also its file name without `.tar.gz`.
- * @param {string} service
- */
-export const archiveName = (service) => `milena-${service}-${version}-linux-${process.arch}`;
+/** The name of the directory in an archive, which is also its file name without `.tar.gz`. */
+export const archiveName = (service: string) => `milena-${service}-${version}-linux-${process.arch}`;

@@ -3,11 +3,8 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/**
- * Runs `check` in a repository whose version is 1.2.0.
- * @param {{ tag: string, changelog: string }} release
- */
-function check({ tag, changelog }) {
+/** Runs `check` in a repository whose version is 1.2.0. */
+function check({ tag, changelog }: { tag: string; changelog: string }) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-release-'));
   try {
     const script = join(directory, 'tools', 'release', 'github-release.ts');

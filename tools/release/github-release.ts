@@ -12,21 +12,13 @@ const root = join(import.meta.dirname, '..', '..');
 const directory = join(root, 'dist', 'release');
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
-/**
- * @param {string} message
- * @returns {never}
- */
-function fail(message) {
+function fail(message: string): never {
   console.error(`release: ${message}`);
   process.exit(1);
 }
 
-/**
- * Runs a program in the repository and returns its standard output. Throws when it fails.
- * @param {string} program
- * @param {string[]} args
- */
-function run(program, ...args) {
+/** Runs a program in the repository and returns its standard output. Throws when it fails. */
+function run(program: string, ...args: string[]) {
   return execFileSync(program, args, { cwd: root, encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 });
 }
 
@@ -51,8 +43,7 @@ function build() {
   process.stdout.write(run(process.execPath, 'tools/release/release.ts'));
 }
 
-/** @param {string} notes */
-function publish(notes) {
+function publish(notes: string) {
   const files = readdirSync(directory).map((name) => join(directory, name));
   const flags = ['--verify-tag', `--title=Milena ${version}`, `--notes=${notes}`];
   if (version.includes('-')) flags.push('--prerelease');

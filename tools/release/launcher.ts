@@ -1,5 +1,5 @@
-/** The script in bin/ of an archive. @param {string} app */
-export const launcher = (app) => `#!/bin/sh
+/** The script in bin/ of an archive. */
+export const launcher = (app: string) => `#!/bin/sh
 # Runs Milena with the Node runtime of this archive. A symbolic link to this file or to bin/ works too.
 self=$0
 [ ! -L "$self" ] || self=$(readlink -f "$self")

@@ -5,18 +5,17 @@ import { dirname, join } from 'node:path';
  * Finds installed packages and everything that they need at run time, by Node's lookup rules. Optional dependencies
  * that are not installed, such as the binaries of other platforms, and type declarations are left out. Throws if a
  * required package is not installed.
- * @param {string} root The directory that contains node_modules.
- * @param {string[]} names
- * @returns {string[]} Sorted directories relative to `root`, such as `node_modules/a/node_modules/b`.
+ * @param root The directory that contains node_modules.
+ * @returns Sorted directories relative to `root`, such as `node_modules/a/node_modules/b`.
  */
-export function packageClosure(root, names) {
+export function packageClosure(root: string, names: string[]): string[] {
   const found = new Set();
-  const locate = (name, from) => {
+  const locate = (name: string, from: string) => {
     const directory = join(from, 'node_modules', name);
     if (existsSync(join(root, directory, 'package.json'))) return directory;
     return from === '.' ? undefined : locate(name, dirname(from));
   };
-  const visit = (name, from, isOptional) => {
+  const visit = (name: string, from: string, isOptional: boolean) => {
     if (name.startsWith('@types/')) return;
     const directory = locate(name, from);
     if (directory === undefined && !isOptional) throw new Error(`package ${name}, needed in ${from}, is not installed`);

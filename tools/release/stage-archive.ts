@@ -11,6 +11,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { externalPackages } from '../build/external-packages.ts';
 import { root } from '../build/input-hash.ts';
 import { archiveSbom } from './archive-sbom.ts';
+import type { Archive } from './archives.ts';
 import { launcher } from './launcher.ts';
 import { packageClosure } from './package-closure.ts';
 
@@ -24,15 +25,13 @@ const NOT_LOADED = new RegExp(
   ].join('|'),
 );
 
-/** @param {string} app */
-const bundleOf = (app) => join(root, 'dist', 'apps', app);
+const bundleOf = (app: string) => join(root, 'dist', 'apps', app);
 
 /**
  * The unbundled packages that an app passes to `require`, `import` or a `createRequire` function. The bundle's text is
  * searched, because esbuild does not report the last kind.
- * @param {string} app
  */
-function loadedPackages(app) {
+function loadedPackages(app: string) {
   const scripts = readdirSync(bundleOf(app)).filter((file) => file.endsWith('.js'));
   const text = scripts.map((file) => readFileSync(join(bundleOf(app), file), 'utf8')).join('\n');
   return externalPackages.filter((name) => new RegExp(`\\("${name}(/[^"]*)?"\\)`).test(text));
@@ -40,10 +39,9 @@ function loadedPackages(app) {
 
 /**
  * Writes the content of an archive, from bundles that are up to date. The runtime is the Node that runs this function.
- * @param {import('./archives.ts').Archive} archive
- * @param {string} directory A directory that does not exist yet.
+ * @param directory A directory that does not exist yet.
  */
-export function stageArchive({ service, command, apps, unused }, directory) {
+export function stageArchive({ service, command, apps, unused }: Archive, directory: string) {
   mkdirSync(join(directory, 'bin'), { recursive: true });
   writeFileSync(join(directory, 'bin', command), launcher(apps[0]), { mode: 0o755 });
   cpSync(
@@ -64,7 +62,7 @@ export function stageArchive({ service, command, apps, unused }, directory) {
   const copied = packageClosure(root, loaded);
   for (const each of copied) {
     const source = join(root, each);
-    const filter = (path) => LICENCE_FILE.test(basename(path)) || !NOT_LOADED.test(relative(source, path));
+    const filter = (path: string) => LICENCE_FILE.test(basename(path)) || !NOT_LOADED.test(relative(source, path));
     cpSync(source, join(directory, 'lib', each), { recursive: true, filter });
   }
   const bundled = apps.flatMap((app) => JSON.parse(readFileSync(join(bundleOf(app), '.packages'), 'utf8')));

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { buildIfChanged } from '../build/if-changed.ts';
 import { withBrowser } from '../conformance/harness/browser.ts';
 import { ZookeeperSession } from '../conformance/harness/clients/zookeeper/session.ts';
-import { root } from '../conformance/harness/cluster.ts';
+import { root, type Cluster } from '../conformance/harness/cluster.ts';
 import { adminCalls, consoleUrl } from '../conformance/harness/console/admin-calls.ts';
 import { withConsoleCluster } from '../conformance/harness/console/console-cluster.ts';
 import { openConsole } from '../conformance/harness/console/console-tab.ts';
@@ -30,7 +30,7 @@ const PAGES = {
 
 const [directory = join(root, 'docs', 'images')] = process.argv.slice(2);
 
-async function shoot({ page, visit }, name, path, waitMs = SETTLE_MS) {
+async function shoot({ page, visit }, name: string, path: string, waitMs = SETTLE_MS) {
   await visit(path);
   await delay(waitMs);
   await page.screenshot({ path: join(directory, `console-${name}.png`) });
@@ -38,7 +38,7 @@ async function shoot({ page, visit }, name, path, waitMs = SETTLE_MS) {
 }
 
 /** Creates the resources that the demo lacks. Returns a function that ends the ZooKeeper session. */
-async function addExamples(cluster) {
+async function addExamples(cluster: Cluster) {
   const admin = adminCalls(consoleUrl(cluster));
   for (const [topic, policy] of Object.entries({ customers: 'compact', payments: 'delete', shipments: 'delete' })) {
     const configs = { 'cleanup.policy': policy };
@@ -78,7 +78,7 @@ async function addExamples(cluster) {
 }
 
 /** Shows a link with a stopped partition. It comes last, because the cluster is then no longer healthy. */
-async function shootMirrors(tab, cluster) {
+async function shootMirrors(tab, cluster: Cluster) {
   const mirror = await startMilenaSource(new OperatedCluster(cluster), { brokers: 2 });
   try {
     await mirror.createLink();
@@ -93,7 +93,8 @@ async function shootMirrors(tab, cluster) {
 buildIfChanged();
 await withConsoleCluster({ demo: true }, async (cluster) => {
   await withBrowser(async (browser) => {
-    const open = (colorScheme) => openConsole(browser, consoleUrl(cluster), { viewport: VIEWPORT, colorScheme });
+    const open = (colorScheme: string) =>
+      openConsole(browser, consoleUrl(cluster), { viewport: VIEWPORT, colorScheme });
     const light = await open('light');
     await shoot(light, 'group', '/groups/offsets?id=demo-analytics', CHART_MS);
     const endSession = await addExamples(cluster);

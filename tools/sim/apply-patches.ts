@@ -1,28 +1,35 @@
 // Applies the patches of planted bugs to the text of a source file. patches/README.md describes the format.
 
-/**
- * @typedef {{ file: string, find: string, after?: string, replace?: string, insert?: string, imports?: string }} Patch
- * @typedef {{ bug: string, profile?: string, randomRunsFrom?: number, spec?: string, patches: Patch[] }} PatchedBug
- * @typedef {Patch & { bug: string, start: number, end: number }} LocatedPatch
- */
+export interface Patch {
+  file: string;
+  find: string;
+  after?: string;
+  replace?: string;
+  insert?: string;
+  imports?: string;
+}
+export interface PatchedBug {
+  bug: string;
+  profile?: string;
+  randomRunsFrom?: number;
+  spec?: string;
+  patches: Patch[];
+}
+export type LocatedPatch = Patch & { bug: string; start: number; end: number };
 
 /** A comment, a string in single quotes, an identifier or number, or any other character. */
 const TOKEN = /\/\/.*|\/\*[^]*?\*\/|'(?:\\.|[^'\\\n])*'|[\w$#]+|\S/g;
 
 /** The tokens of some code with their positions, without comments and trailing commas. */
-function tokenize(code) {
+function tokenize(code: string) {
   const tokens = [...code.matchAll(TOKEN)]
     .map(({ 0: text, index }) => ({ text, start: index, end: index + text.length }))
     .filter(({ text }) => !/^\/[/*]/.test(text));
   return tokens.filter(({ text }, index) => text !== ',' || !/^[)\]}]$/.test(tokens[index + 1]?.text ?? ''));
 }
 
-/**
- * The range of `source` that a patch's `find` matches. Throws unless there is exactly one match.
- * @param {string} source
- * @param {Pick<Patch, 'find' | 'after'>} patch
- */
-export function locate(source, { find, after = '' }) {
+/** The range of `source` that a patch's `find` matches. Throws unless there is exactly one match. */
+export function locate(source: string, { find, after = '' }: Pick<Patch, 'find' | 'after'>) {
   const tokens = tokenize(source);
   const context = tokenize(after);
   const wanted = [...context, ...tokenize(find)];
@@ -34,11 +41,8 @@ export function locate(source, { find, after = '' }) {
   return { start: tokens[matches[0] + context.length].start, end: tokens[matches[0] + wanted.length - 1].end };
 }
 
-/**
- * The text to add before and after the match. The original code stays, so patches may overlap.
- * @param {LocatedPatch} patch
- */
-function guardOf({ bug, replace = '', insert }) {
+/** The text to add before and after the match. The original code stays, so patches may overlap. */
+function guardOf({ bug, replace = '', insert }: LocatedPatch) {
   const isPlanted = `isPlanted(${JSON.stringify(bug)})`;
   // New code takes no lines of its own, so stack traces show the line numbers of the real file.
   const code = (insert ?? replace).replaceAll(/\s+/g, ' ');
@@ -49,12 +53,10 @@ function guardOf({ bug, replace = '', insert }) {
 
 /**
  * Returns `source` with all patches, each of which takes effect only while the global `isPlanted(bug)` returns true.
- * @param {string} source
- * @param {LocatedPatch[]} patches
  */
-export function applyPatches(source, patches) {
+export function applyPatches(source: string, patches: LocatedPatch[]) {
   // Of the patches that start at one position, statements come first, then expressions from the outside in.
-  const extent = (patch) => (patch.insert === undefined ? patch.end : source.length);
+  const extent = (patch: LocatedPatch) => (patch.insert === undefined ? patch.end : source.length);
   const additions = patches
     .toSorted((left, right) => extent(right) - extent(left))
     .flatMap((patch) => {

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
 /** Bundles libs/harness/simulation into `outfile`, which is returned; `changes` are options of esbuild. */
-export async function bundleSimulation(outfile, changes = {}) {
+export async function bundleSimulation(outfile: string, changes = {}) {
   await build({
     absWorkingDir: join(dirname(fileURLToPath(import.meta.url)), '..', '..'),
     entryPoints: ['libs/harness/simulation/src/index.ts'],

@@ -1,13 +1,13 @@
 // Part of `npm run check`: every patch in tools/sim/patches applies, and the patched files type-check.
 import { join, relative } from 'node:path';
 import ts from 'typescript';
-import { applyPatches } from './apply-patches.ts';
+import { applyPatches, type LocatedPatch } from './apply-patches.ts';
 import { createFileFinder, locatePatches, PATCHED_BUGS, root } from './patched-sources.ts';
 
 const { files, errors } = locatePatches();
 
 /** Whether a patch matches a complete expression or the start of a statement. Otherwise its guard would change the code. */
-function fitsSyntax(node, patch) {
+function fitsSyntax(node, patch: LocatedPatch) {
   if (node.end < patch.end || node.pos > patch.start) return false;
   const fits =
     patch.insert === undefined

@@ -15,7 +15,7 @@ export async function checkDeterminism(tasks, { bundle, processes, scriptOf, com
     const first = own.map((task) => ({ ...task, withChoices: true }));
     await runAll(first, (task, { hash, choices }) => runs.push({ ...task, expected: { hash, choices } }));
     const compare =
-      (how) =>
+      (how: string) =>
       ({ profile, seed, expected }, { hash, choices }) => {
         if (isDeepStrictEqual({ hash, choices }, expected)) return;
         mismatches += 1;

@@ -1,7 +1,8 @@
 // The source files of libs with the patches of all planted bugs, and the esbuild plugin that bundles them.
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { applyPatches, locate } from './apply-patches.ts';
+import type { Plugin } from 'esbuild';
+import { applyPatches, locate, type LocatedPatch } from './apply-patches.ts';
 import { BALANCING_BUGS } from './patches/balancing.ts';
 import { BROKER_BUGS } from './patches/broker.ts';
 import { KAFKA_CLIENT_BUGS } from './patches/kafka-client.ts';
@@ -37,11 +38,8 @@ export function createFileFinder() {
   };
 }
 
-/**
- * The files that have patches, by absolute path, and one message for each patch that does not apply.
- * @returns {{ files: Map<string, { source: string, patches: import('./apply-patches.ts').LocatedPatch[] }>, errors: string[] }}
- */
-export function locatePatches() {
+/** The files that have patches, by absolute path, and one message for each patch that does not apply. */
+export function locatePatches(): { files: Map<string, { source: string; patches: LocatedPatch[] }>; errors: string[] } {
   const findFile = createFileFinder();
   const files = new Map();
   const errors = [];
@@ -63,9 +61,8 @@ export function locatePatches() {
 /**
  * An esbuild plugin that applies all patches. The process that loads the bundle must define the global `isPlanted(bug)`.
  * Throws if a patch does not apply.
- * @returns {import('esbuild').Plugin}
  */
-export function patchPlugin() {
+export function patchPlugin(): Plugin {
   const { files, errors } = locatePatches();
   if (errors.length > 0) throw new Error(`failed to apply tools/sim/patches:\n${errors.join('\n')}`);
   return {

@@ -9,15 +9,14 @@ import { createFileFinder, PATCHED_BUGS, patchPlugin, root } from './patched-sou
 
 const RANDOM_RUN_SEEDS = 60;
 
-/** @type {string | undefined} */
-let plantedBug;
+let plantedBug: string | undefined;
 /** The tests of the spec files that were loaded. */
 const tests = [];
 
 /** Bundles the random runs and the specs with all patches. A spec declares its tests when `specs[name]()` is called. */
 async function loadBundle() {
   const findFile = createFileFinder();
-  const pathOf = (name) => JSON.stringify(findFile(name));
+  const pathOf = (name: string) => JSON.stringify(findFile(name));
   const specs = new Set(PATCHED_BUGS.flatMap(({ spec }) => spec ?? []));
   const contents = `
     export { randomRun } from ${pathOf('random-runs/random-run.ts')};
@@ -45,14 +44,14 @@ async function errorOf(run, bug) {
 }
 
 /** The name of the first candidate that fails with the bug and passes without it. */
-async function firstToCatch(bug, candidates, errorClass = Error) {
+async function firstToCatch(bug: string, candidates, errorClass = Error) {
   for (const { name, run } of candidates) {
     if ((await errorOf(run, bug)) instanceof errorClass && (await errorOf(run, undefined)) === undefined) return name;
   }
   return undefined;
 }
 
-function report(bug, oracle, caughtBy) {
+function report(bug: string, oracle: string, caughtBy) {
   console.log(`planted bug ${bug} (${oracle}): ${caughtBy ?? 'ESCAPED'}`);
   if (caughtBy === undefined) process.exitCode = 1;
 }

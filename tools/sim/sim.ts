@@ -71,16 +71,14 @@ function readFlags() {
       },
     }).values;
   } catch (error) {
-    console.error(
-      `sim: ${error instanceof Error ? error.message : error}; the options are listed in tools/sim/sim.ts`,
-    );
+    console.error(`sim: ${error instanceof Error ? error.message : error}; the options are listed in tools/sim/sim.ts`);
     process.exit(2);
   }
 }
 
 const flags = readFlags();
 
-function whole(name, fallback) {
+function whole(name: string, fallback?: number) {
   const value = Number(flags[name] ?? fallback);
   if (Number.isSafeInteger(value) && value >= 0) return value;
   console.error(`sim: --${name} must be a whole number, is ${flags[name]}`);
@@ -221,8 +219,10 @@ async function runPlanted(bugs, allBugs) {
   return escaped === 0;
 }
 
-/** @param {{ crashPoints?: string, at?: number, mode?: string }} task */
-function printCrash({ crashPoints: name, at, mode }, { violation }) {
+function printCrash(
+  { crashPoints: name, at, mode }: { crashPoints?: string; at?: number; mode?: string },
+  { violation },
+) {
   console.log(`FAILED ${name}, crash (${mode}) at effect ${at}, commit ${commit}`);
   console.log(`  ${violation.invariant}: ${violation.message}`);
   console.log(`  replay: npm run sim -- --crash "${name}" --at ${at} --mode ${mode}`);
@@ -265,8 +265,8 @@ async function runCrashPoints(scenarios) {
 }
 
 async function oneTask(task) {
-  /** @type {any} The report comes from a worker process; its shape depends on the task. */
-  let result;
+  /** The report comes from a worker process; its shape depends on the task. */
+  let result: any;
   await runAll([task], (_, report) => (result = report));
   return result;
 }

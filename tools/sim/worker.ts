@@ -30,7 +30,7 @@ process.on('message', (task) => void play(task));
 /** Receives the nodes' log lines at or above a level, and prints them or retains the last ones. */
 function recorder({ log, always }) {
   const lines = [];
-  const onLog = (line) => {
+  const onLog = (line: string) => {
     if (LEVELS.indexOf(line.level) < LEVELS.indexOf(log)) return;
     if (always) console.log(text(line));
     else lines.push(text(line));

@@ -9,7 +9,7 @@ export const WORKER_FLAGS = ['--enable-source-maps', '--max-semi-space-size=64']
  * A pool of at most `count` processes that load `bundle`. Idle workers are reused, because JIT warm-up takes ten CPU
  * seconds.
  */
-export function createWorkers(bundle, count) {
+export function createWorkers(bundle: string, count: number) {
   const idle = [];
 
   /** Starts a worker; `run` gives it one task at a time. */

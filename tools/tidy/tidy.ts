@@ -19,13 +19,13 @@ const tracked = execFileSync('git', ['ls-files', '--cached', '--others', '--excl
 })
   .split('\n')
   .filter((path) => path !== '' && existsSync(join(root, path)));
-const read = (path) => readFileSync(join(root, path), 'utf8');
+const read = (path: string) => readFileSync(join(root, path), 'utf8');
 const findings = [];
-const report = (path, message) => findings.push(`${path}: ${message}`);
+const report = (path: string, message: string) => findings.push(`${path}: ${message}`);
 
-const isGenerated = (path) => path.includes('/gen/');
+const isGenerated = (path: string) => path.includes('/gen/');
 /** Module names that a text imports, statically or not. */
-function importsOf(text) {
+function importsOf(text: string) {
   const statement =
     /^(?:import|export)\s(?:[^;'"]*?\sfrom\s+)?['"]([^'"]+)['"]|\b(?:import|require)\(\s*'([^']+)'\s*\)/gm;
   return [...text.matchAll(statement)].map((match) => match[1] ?? match[2]);
@@ -133,7 +133,7 @@ function isTool(name) {
 }
 
 /** File that a relative import in `path` names. */
-function targetOf(path, name) {
+function targetOf(path: string, name) {
   const target = normalize(join(dirname(path), name.replace(/\.js$/, '')));
   return [`${target}.ts`, `${target}.tsx`, `${target}/index.ts`].find((each) => isLibSource.has(each));
 }
@@ -154,7 +154,7 @@ function checkCycles() {
 }
 
 /** Follows re-exports to the declarations that a file exports. `names` limits the result; without it, all are returned. */
-function exportedDeclarations(path, names) {
+function exportedDeclarations(path: string, names) {
   const text = read(path);
   const isWanted = (name) => names?.includes(name) ?? true;
   const declaration =
@@ -223,7 +223,7 @@ function checkVersion() {
 }
 
 function checkLinks() {
-  const files = { read, exists: (path) => existsSync(join(root, path)) };
+  const files = { read, exists: (path: string) => existsSync(join(root, path)) };
   for (const path of tracked.filter((each) => each.endsWith('.md')))
     for (const link of brokenLinks(path, files)) report(path, `broken link ${link}`);
 }

@@ -1,6 +1,6 @@
 import { vocabularyFindings } from './vocabulary.ts';
 
-const places = (path, text) => vocabularyFindings(path, text).map(({ where }) => where);
+const places = (path: string, text: string) => vocabularyFindings(path, text).map(({ where }) => where);
 
 describe('the vocabulary check', () => {
   it.each([

@@ -44,12 +44,12 @@ const EXEMPT = [
 ];
 
 /** Puts a space between the words of camelCase and PascalCase names. Line numbers do not change. */
-const splitWords = (text) => text.replace(/(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, ' ');
-const withoutFixedNames = (path, text) =>
+const splitWords = (text: string) => text.replace(/(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, ' ');
+const withoutFixedNames = (path: string, text: string) =>
   FIXED_NAMES.reduce((rest, { files, names }) => (files.test(path) ? rest.replace(names, '.') : rest), text);
-const lineAt = (text, index) => text.slice(0, index).split('\n').length;
+const lineAt = (text: string, index: number) => text.slice(0, index).split('\n').length;
 
-function rejectedWordsIn(text) {
+function rejectedWordsIn(text: string) {
   const words = splitWords(text);
   return REJECTED_WORDS.flatMap(({ pattern, instead }) =>
     [...words.matchAll(pattern)].map((match) => ({
@@ -59,7 +59,7 @@ function rejectedWordsIn(text) {
   );
 }
 
-function rejectedOpeningsIn(path, text) {
+function rejectedOpeningsIn(path: string, text: string) {
   const isProto = path.endsWith('.proto');
   if (!isProto && !/\.(?:[cm]?[jt]s|java)$/.test(path)) return [];
   return [...text.matchAll(isProto ? PROTO_OPENING : DOCSTRING_OPENING)].map((match) => ({
@@ -70,9 +70,9 @@ function rejectedOpeningsIn(path, text) {
 
 /**
  * Checks the name and the text of one file. Generated files, lock files and the content of binary files are exempt.
- * @returns {{ where: string, message: string }[]} `where` is `path:line`, or the path for a finding in the file name.
+ * @returns `where` is `path:line`, or the path for a finding in the file name.
  */
-export function vocabularyFindings(path, text) {
+export function vocabularyFindings(path: string, text: string): { where: string; message: string }[] {
   if (EXEMPT.some((pattern) => pattern.test(path))) return [];
   const inText = text.includes('\0')
     ? []

@@ -3,6 +3,9 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { ProcessRole } from '@milena/model';
+import type { ReadyLine } from '../src/dev/ready-line';
+
+export type { ReadyLine };
 
 /** The repository root, which contains the bundles and is the working directory of started processes. */
 export const ROOT = join(__dirname, '..', '..', '..');
@@ -42,23 +45,6 @@ export function runWithInput(input: string, app: string, ...args: readonly strin
     );
     child.stdin?.end(input);
   });
-}
-
-/** The line `milena dev --json` writes. */
-export interface ReadyLine {
-  readonly ready: true;
-  readonly bootstrap: string;
-  readonly admin: string;
-  readonly http: string;
-  readonly zookeeper: string;
-  readonly processes: readonly {
-    readonly role: ProcessRole;
-    readonly id: number;
-    readonly pid: number;
-    readonly argv: readonly string[];
-    readonly cwd: string;
-    readonly listeners: Readonly<Record<string, string>>;
-  }[];
 }
 
 /** A running process and its captured output. */

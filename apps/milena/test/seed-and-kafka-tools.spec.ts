@@ -16,7 +16,7 @@ jest.setTimeout(120_000);
 describe('a dev cluster with a seed file', () => {
   const data = mkdtempSync(join(tmpdir(), 'milena-seed-'));
   let dev: Running;
-  let ready: ReadyLine & { readonly registry: string };
+  let ready: ReadyLine;
 
   async function start(): Promise<void> {
     const args = ['--json', '--any-port', '--data', data, '--shims', '0', '--seed', join(data, 'seed.yaml')];

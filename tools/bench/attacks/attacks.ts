@@ -1,18 +1,18 @@
 // The attacks, each as the command line of a process that prints its number of attempts on SIGTERM.
 import { join } from 'node:path';
 
-const sized = (text) => `\0\0\0${String.fromCharCode(text.length)}${text}`;
+const sized = (text: string) => `\0\0\0${String.fromCharCode(text.length)}${text}`;
 /** Encodes a version 1 request without a client ID. */
-const request = (key, body) => sized(`\0${String.fromCharCode(key)}\0\x01\0\0\0\0\0\0${body}`);
+const request = (key: number, body: string) => sized(`\0${String.fromCharCode(key)}\0\x01\0\0\0\0\0\0${body}`);
 const wrongLogin = request(17, '\0\x05PLAIN') + request(36, sized('\0admin\0wrong'));
 
-const crowd = (how, words, { atOnce = 0, perSecond = 0 }) => ({
+const crowd = (how: string, words: string, { atOnce = 0, perSecond = 0 }) => ({
   argv: ({ address }) => [
     ...['python3', join(import.meta.dirname, 'connection-flood.py'), address.split(':')[1], how],
     ...[Buffer.from(words, 'latin1').toString('hex'), `${atOnce}`, `${perSecond}`],
   ],
 });
-const bomber = (...args) => ({
+const bomber = (...args: string[]) => ({
   argv: (login) => [
     process.execPath,
     join(import.meta.dirname, 'decompression-bombs.ts'),

@@ -1,6 +1,7 @@
 // Commits many offsets to one group coordinator and fetches them, for the benchmarks of its restart and failover.
 import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
+import type { Cluster } from '../../conformance/harness/cluster.ts';
 import { RecordingKafkaClient } from '../../conformance/harness/differential/kafka-protocol/recording-kafka-client.ts';
 import { until } from '../../conformance/harness/process.ts';
 
@@ -10,18 +11,18 @@ export const oneCoordinator = ['offsets.topic.num.partitions=1', 'group.initial.
 const callers = 4;
 const topic = 'events';
 
-const nameOf = (group) => `group-${group}`;
-const offsetOf = (group, partition) => group * offsetsPerGroup + partition;
+const nameOf = (group: number) => `group-${group}`;
+const offsetOf = (group: number, partition: number) => group * offsetsPerGroup + partition;
 
 /** Connections to the brokers by ID, each opened on first use after a start. */
 export class Brokers {
   #clients = new Map();
 
-  constructor(cluster) {
+  constructor(cluster: Cluster) {
     this.cluster = cluster;
   }
 
-  at(id) {
+  at(id: number) {
     if (!this.#clients.has(id))
       this.#clients.set(id, new RecordingKafkaClient(this.cluster.listener('broker', id, 'PLAINTEXT'), ''));
     return this.#clients.get(id);
@@ -36,7 +37,7 @@ export class Brokers {
   }
 
   /** Waits until a broker returns the last offset that a group committed. */
-  async fetched(ids, group, { pauseMs = 0 } = {}) {
+  async fetched(ids, group: number, { pauseMs = 0 } = {}) {
     const wanted = [{ Topic: topic, Partitions: [offsetsPerGroup - 1] }];
     for (;;) {
       for (const id of ids) {
@@ -60,7 +61,7 @@ export class Brokers {
 }
 
 /** Creates the topic and commits every offset `times` times, some groups at a time. */
-export async function commitOffsets(cluster, { groups, times }) {
+export async function commitOffsets(cluster: Cluster, { groups, times }) {
   const admin = new kafkajs.Kafka({ brokers: [cluster.bootstrap.split(',')[0]], logLevel: 0 }).admin();
   await admin.connect();
   await admin.createTopics({ topics: [{ topic, numPartitions: offsetsPerGroup, replicationFactor: 1 }] });
@@ -68,7 +69,7 @@ export async function commitOffsets(cluster, { groups, times }) {
   const brokers = new Brokers(cluster);
   const coordinator = await brokers.coordinator().finally(() => brokers.close());
   const address = cluster.listener('broker', coordinator, 'PLAINTEXT');
-  const fillFrom = async (first) => {
+  const fillFrom = async (first: number) => {
     const broker = new RecordingKafkaClient(address, '');
     for (let commit = first; commit < groups * times; commit += callers) {
       const group = commit % groups;

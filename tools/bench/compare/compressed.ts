@@ -3,6 +3,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { produce, withTopic } from './loads.ts';
 import { settings, withPeers } from './peers.ts';
 import { runRounds } from './rounds.ts';
+import type { Context } from './workloads.ts';
 
 const count = 1_000_000;
 /** The client is several times slower with gzip, small batches and many partitions. */
@@ -21,13 +22,14 @@ start script.`;
 
 export const highlights = ['zstd, CPU µs per record', 'lz4, CPU µs per record'];
 
-async function microsPerRecord(peer, topic, records, set) {
+async function microsPerRecord(peer, topic: string, records: number, set: string[]) {
   const { cpu } = await produce(peer, topic, { count: records, set: [...common, ...set] });
   return (cpu * 1e6) / records;
 }
 
 async function load(peer) {
-  const row = (records, ...set) => withTopic(peer, {}, (topic) => microsPerRecord(peer, topic, records, set));
+  const row = (records: number, ...set: string[]) =>
+    withTopic(peer, {}, (topic) => microsPerRecord(peer, topic, records, set));
   const zstd = 'compression.type=zstd';
   return {
     'uncompressed, CPU µs per record': await row(count),
@@ -53,8 +55,7 @@ async function createWideTopic(peer) {
   await produce(peer, wide.topic, { count: 20 * wide.numPartitions, set: ['json=1'] });
 }
 
-/** @param {import('./workloads.ts').Context} context */
-export const measure = ({ starts, rounds, warmUp, figures }) =>
+export const measure = ({ starts, rounds, warmUp, figures }: Context) =>
   withPeers(starts, 1, settings(1), async (peers) => {
     for (const peer of peers) await createWideTopic(peer);
     await warmUp(peers, load);

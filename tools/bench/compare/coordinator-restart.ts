@@ -5,12 +5,13 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
-import { startCluster } from '../../conformance/harness/cluster.ts';
+import { startCluster, type Cluster } from '../../conformance/harness/cluster.ts';
 import { unmet } from '../../conformance/harness/prerequisites.ts';
 import { until } from '../../conformance/harness/process.ts';
 import { Brokers, commitOffsets, offsetsPerGroup, oneCoordinator } from './committed-offsets.ts';
 import { Peer } from './peers.ts';
 import { note } from './rounds.ts';
+import type { Context } from './workloads.ts';
 
 const groups = Number(process.env.COORDINATOR_RESTART_GROUPS ?? '10000');
 const times = Number(process.env.COORDINATOR_RESTART_TIMES ?? '1');
@@ -20,10 +21,11 @@ const idleMs = 1200;
 export const title = 'Restart with a million committed offsets';
 export const description = `Milena only, with its RocksDB state store and with the store deleted. One broker holds ${groups * offsetsPerGroup} offsets of ${groups} groups in one partition of \`__consumer_offsets\`. Each offset was committed ${times === 1 ? 'once, which is the worst case for the store: the log has no overwritten commits that the store could skip' : `${times} times`}. The restart is timed from SIGTERM until OffsetFetch returns the last group's offset. CPU time is counted until the broker is idle, so it includes rebuilding a deleted store. All files are in the page cache.`;
 
-const cpuSeconds = (cluster, id) => new Peer('', { bootstrap: '', pids: [cluster.pid('broker', id)] }).cpuSeconds;
+const cpuSeconds = (cluster: Cluster, id) =>
+  new Peer('', { bootstrap: '', pids: [cluster.pid('broker', id)] }).cpuSeconds;
 
 /** Waits until the broker has finished its background work. */
-function untilIdle(cluster, id) {
+function untilIdle(cluster: Cluster, id) {
   return until('the broker to be idle', 120_000, async () => {
     const before = cpuSeconds(cluster, id);
     await delay(idleMs);
@@ -31,7 +33,7 @@ function untilIdle(cluster, id) {
   });
 }
 
-async function restart(cluster, id, { deleteStore }) {
+async function restart(cluster: Cluster, id, { deleteStore }) {
   const signalled = performance.now();
   cluster.signal('broker', id, 'SIGTERM');
   await cluster.exited('broker', id, 60_000);
@@ -55,8 +57,7 @@ async function restart(cluster, id, { deleteStore }) {
   }
 }
 
-/** @param {import('./workloads.ts').Context} context */
-export async function measure({ rounds, figures, print }) {
+export async function measure({ rounds, figures, print }: Context) {
   const missing = await unmet(['rawClient']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const cluster = await startCluster({ controllers: 1, brokers: 1, set: oneCoordinator });

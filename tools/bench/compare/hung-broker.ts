@@ -8,6 +8,7 @@ import { until } from '../../conformance/harness/process.ts';
 import { withTopic } from './loads.ts';
 import { settings, withPeers } from './peers.ts';
 import { runRounds } from './rounds.ts';
+import type { Context } from './workloads.ts';
 
 /** Kafka's heartbeat interval. A random wait of up to this time makes the pause begin anywhere between two heartbeats. */
 const heartbeatIntervalMs = 2_000;
@@ -60,8 +61,7 @@ const hangOtherBroker = (peer) =>
     return { 'new leaders, s': newLeadersMs / 1e3, 'acks=all resumes where the broker follows, s': acksAllMs / 1e3 };
   });
 
-/** @param {import('./workloads.ts').Context} context */
-export function measure({ starts, rounds, figures }) {
+export function measure({ starts, rounds, figures }: Context) {
   const set = { ...settings(3), 'broker.fast.fencing.backoff.ms': '0' };
   return withPeers(starts, 3, set, async (peers) => {
     await runRounds(peers, hangOtherBroker, rounds, figures);

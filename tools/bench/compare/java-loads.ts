@@ -11,7 +11,7 @@ const size = 1024;
 /** Larger batches, as librdkafka has by default. With Java's 16 KiB, per-request overhead would dominate. */
 const batching = ['acks=1', 'linger.ms=5', 'batch.size=262144'];
 
-async function tool(name, { java }, keys, words) {
+async function tool(name: string, { java }, keys, words: string) {
   writeFileSync(java.file, [...java.keys, ...keys].join('\n'));
   const properties = ['--command-config', java.file];
   const args = ['--bootstrap-server', java.address, '--num-records', `${count}`, ...words.split(' '), ...properties];

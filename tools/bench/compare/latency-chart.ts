@@ -30,12 +30,12 @@ function ticksAround(values) {
   return all.slice(first, last + 1);
 }
 
-function drawPanel({ lingerMs, points }, ticks) {
+function drawPanel({ lingerMs, points }, ticks: number[]) {
   const left = size.left;
   const right = size.panel - size.right;
   const x = logScale([points[0].rate, points.at(-1).rate], [left + size.inset, right - size.inset]);
   const y = logScale([ticks[0], ticks.at(-1)], [size.bottom, size.top]);
-  const centered = (atX, atY, text, attributes = '') =>
+  const centered = (atX: number, atY: number, text: string, attributes = '') =>
     `<text x="${atX}" y="${atY}" text-anchor="middle"${attributes}>${text}</text>`;
   const lines = series.map(({ peer, percentile, classes }) => {
     const dots = points

@@ -5,6 +5,7 @@ import { produce, withTopic } from './loads.ts';
 import { settings, withPeers } from './peers.ts';
 import { runRounds } from './rounds.ts';
 import { cell, kafka, milena, table, verdictCell } from './tables.ts';
+import type { Context } from './workloads.ts';
 
 /** Rates are in records per second. */
 const curves = [
@@ -29,12 +30,12 @@ export const description = `One idempotent producer sends records of 1 KiB at a 
 
 Kafka warms up for more than a minute, and Milena for half a minute. A round measures each rate for ${pointSeconds} seconds. That is too short to include rare pauses, and the p99 at the lowest rate rests on three records per round. A cluster sustains a rate if its median round acknowledges at least ${100 * sustainedShare} % of that rate. Otherwise its latency depends on the length of the run, and the table makes no comparison.`;
 
-const rowName = (lingerMs, rate, what) => `linger.ms=${lingerMs} at ${rate} records/s: ${what}`;
+const rowName = (lingerMs: number, rate: number, what: string) => `linger.ms=${lingerMs} at ${rate} records/s: ${what}`;
 const acknowledgedRate = 'acknowledged, 1/s';
 
 export const highlights = [rowName(5, 1_000, 'p50, ms'), rowName(5, 1_000, 'p99, ms')];
 
-const producePaced = (peer, topic, { lingerMs, rate, seconds }) =>
+const producePaced = (peer, topic: string, { lingerMs, rate, seconds }) =>
   produce(peer, topic, { count: rate * seconds, set: [...likeJava, `linger.ms=${lingerMs}`, `rate=${rate}`] });
 
 const measureCurves = (peer) =>
@@ -54,8 +55,7 @@ const measureCurves = (peer) =>
     return measured;
   });
 
-/** @param {import('./workloads.ts').Context} context */
-export const measure = ({ starts, rounds, figures }) =>
+export const measure = ({ starts, rounds, figures }: Context) =>
   withPeers(starts, 3, { ...settings(3), 'min.insync.replicas': '2' }, async (peers) => {
     for (const peer of peers)
       await withTopic(peer, {}, (topic) =>
@@ -66,7 +66,7 @@ export const measure = ({ starts, rounds, figures }) =>
   });
 
 /** The rounds' values of one point by cluster name, without the clusters that did not sustain the rate. */
-function sustained(figures, { lingerMs, rate }, percentile) {
+function sustained(figures, { lingerMs, rate }, percentile: string) {
   const acknowledged = figures[rowName(lingerMs, rate, acknowledgedRate)];
   const byPeer = Object.entries(figures[rowName(lingerMs, rate, `${percentile}, ms`)]);
   return Object.fromEntries(byPeer.filter(([peer]) => median(acknowledged[peer]) >= sustainedShare * rate));
@@ -94,7 +94,7 @@ export function render(figures) {
       p99: sustained(figures, { lingerMs, rate }, 'p99'),
     })),
   }));
-  const tableOf = (percentile) =>
+  const tableOf = (percentile: string) =>
     table(
       ['`linger.ms`', 'records/s', `${kafka}: ${percentile}, ms`, `${milena}: ${percentile}, ms`, 'ahead'],
       panels.flatMap(({ lingerMs, points }) =>

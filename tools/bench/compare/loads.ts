@@ -4,7 +4,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Kafka, logLevel } from 'kafkajs';
 import { recordClient } from '../../conformance/harness/prerequisites.ts';
 import { run } from '../../conformance/harness/process.ts';
+import type { Peer } from './peers.ts';
 import { note } from './rounds.ts';
+import type { Figures } from './workloads.ts';
 
 export const partitions = 6;
 const kib = 1024;
@@ -18,7 +20,7 @@ let topics = 0;
 /**
  * Runs the client and checks that all `count` records (`args[4]`) were processed: lost records would look like speed.
  */
-async function client(peer, ...args) {
+async function client(peer: Peer, ...args: string[]) {
   const before = peer.cpuSeconds;
   const { stdout } = await run(recordClient(), [...args, ...peer.clientKeys], { timeoutMs: withinMs });
   const figures = JSON.parse(stdout);
@@ -27,7 +29,7 @@ async function client(peer, ...args) {
   return { ...figures, seconds: figures.us / 1e6, cpu: peer.cpuSeconds - before };
 }
 
-export async function produce(peer, topic, { size = kib, count, set = /** @type {string[]} */ ([]) }) {
+export async function produce(peer: Peer, topic: string, { size = kib, count, set = [] as string[] }) {
   const acks = `acks=${peer.pids.length > 1 ? 'all' : '1'}`;
   return client(peer, 'produce', peer.bootstrap, topic, `${size}`, `${count}`, acks, ...set);
 }
@@ -35,7 +37,7 @@ export async function produce(peer, topic, { size = kib, count, set = /** @type 
 /** A large queue: with a full one the consumer stops fetching for a second, which would count against the broker. */
 export const roomyQueue = ['queued.min.messages=10000000', 'queued.max.messages.kbytes=2000000'];
 
-export const consume = (peer, topic, count) =>
+export const consume = (peer, topic: string, count: number) =>
   client(peer, 'consume', peer.bootstrap, topic, `${partitions}`, `${count}`, ...roomyQueue);
 
 /**
@@ -60,13 +62,13 @@ export async function withTopic(peer, config, load) {
   }
 }
 
-const rates = (name, { seconds, cpu }, bytes) => ({
+const rates = (name: string, { seconds, cpu }, bytes: number) => ({
   [`${name}, MB/s`]: bytes / 1e6 / seconds,
   [`${name}, CPU s/GB`]: cpu / (bytes / 1e9),
 });
 
 /** Wraps a function that starts a cluster, so that it notes the time until the first record is acknowledged. */
-export const timingStart = (start, figures) => async (nodes, set) => {
+export const timingStart = (start, figures: Figures) => async (nodes, set) => {
   const began = performance.now();
   const peer = await start(nodes, set);
   await produce(peer, 'first', { count: 1 }).catch(async (error) => {
@@ -114,7 +116,7 @@ export const replicated = (peer) =>
   });
 
 /** Acknowledgement latency at a low rate. */
-export async function acknowledged(peer, topic) {
+export async function acknowledged(peer: Peer, topic: string) {
   const rate = 500;
   await produce(peer, topic, { count: 1 }); // the first write waits for the topic
   const slow = await produce(peer, topic, { count: 4 * rate, set: ['linger.ms=0', `rate=${rate}`] });

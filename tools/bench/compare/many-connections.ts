@@ -9,8 +9,8 @@ const slow = { readers: 200, bytesASecond: 10_000 };
 const count = 300_000;
 
 /** Encodes a size-prefixed request: numbers as int32, `[n]` as int16, bigints as int64, buffers unchanged. */
-function request(key, version, ...fields) {
-  const fixed = (bytes, /** @type {string} */ write, value) => {
+function request(key: number, version: number, ...fields) {
+  const fixed = (bytes: number, write: string, value) => {
     const field = Buffer.alloc(bytes);
     field[write](value);
     return field;
@@ -27,12 +27,12 @@ function request(key, version, ...fields) {
 
 const apiVersions = request(18, 0);
 /** Fetch, version 4, for 50 MiB. */
-const fetchAll = (topic) => {
+const fetchAll = (topic: string) => {
   const positions = Array.from({ length: partitions }, (_, partition) => [partition, 0n, 2 ** 24]).flat();
   return request(1, 4, -1, 500, 1, 50 * 2 ** 20, Buffer.of(0), 1, topic, partitions, ...positions);
 };
 
-async function gather(peer, topic, sockets) {
+async function gather(peer, topic: string, sockets) {
   const [host, port] = peer.bootstrap.split(':');
   for (let index = 0; index < connections; index += 1) {
     const socket = connect({ host, port, localAddress: `127.0.0.${2 + (index % 10)}` });

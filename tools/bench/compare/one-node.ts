@@ -3,6 +3,7 @@ import { single, synced, timingStart } from './loads.ts';
 import { crowded } from './many-connections.ts';
 import { settings, withPeers } from './peers.ts';
 import { runRounds } from './rounds.ts';
+import type { Context } from './workloads.ts';
 
 export const title = 'Throughput of one node';
 
@@ -13,8 +14,7 @@ export const description = `One producer writes 500,000 uncompressed records to 
 
 export const highlights = ['produce 1 KiB, one replica, MB/s', 'consume from page cache, MB/s'];
 
-/** @param {import('./workloads.ts').Context} context */
-export function measure({ starts, rounds, warmUp, figures }) {
+export function measure({ starts, rounds, warmUp, figures }: Context) {
   const timed = starts.map((start) => timingStart(start, figures));
   return withPeers(timed, 1, settings(1), async (peers) => {
     await warmUp(peers, single);

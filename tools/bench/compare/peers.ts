@@ -15,7 +15,7 @@ const asShipped = [
   '-XX:+ExplicitGCInvokesConcurrent',
 ];
 
-export const settings = (nodes) => ({
+export const settings = (nodes: number) => ({
   'num.partitions': '6',
   'default.replication.factor': `${nodes}`,
   'min.insync.replicas': '1',
@@ -25,25 +25,16 @@ export const settings = (nodes) => ({
 
 /** A cluster under measurement. */
 export class Peer {
-  /**
-   * Connection settings for the Java client, where they differ from plaintext at `bootstrap`.
-   * @type {{ address: string, keys: string[], file: string } | undefined}
-   */
-  java;
+  /** Connection settings for the Java client, where they differ from plaintext at `bootstrap`. */
+  java: { address: string; keys: string[]; file: string } | undefined;
 
   /**
    * `clientKeys` are additional librdkafka settings for every workload, as `key=value`.
    * `pids` and `logDirs` are in the order of the node IDs.
    */
   constructor(
-    name,
-    {
-      bootstrap,
-      pids,
-      logDirs = /** @type {string[]} */ ([]),
-      stop = async () => {},
-      clientKeys = /** @type {string[]} */ ([]),
-    },
+    name: string,
+    { bootstrap, pids, logDirs = [] as string[], stop = async () => {}, clientKeys = [] as string[] },
   ) {
     this.name = name;
     this.bootstrap = bootstrap;
@@ -64,11 +55,8 @@ export class Peer {
   }
 }
 
-/**
- * @param {number} nodes
- * @param {any} [set] Settings, or a function that returns them for the properties of a node.
- */
-export async function startKafka(nodes, set = settings(nodes)) {
+/** @param set Settings, or a function that returns them for the properties of a node. */
+export async function startKafka(nodes: number, set: any = settings(nodes)) {
   const kafka = await startApacheKafka({ nodes, javaOptions: asShipped, set });
   const pids = kafka.nodes.map(({ pid }) => pid);
   const logDirs = kafka.nodes.map(({ data }) => data);
@@ -76,11 +64,10 @@ export async function startKafka(nodes, set = settings(nodes)) {
 }
 
 /**
- * @param {number} nodes
- * @param {any} [set] As for `startKafka`.
- * @param {object} [options] Further options of `startCombinedNodes`.
+ * @param set As for `startKafka`.
+ * @param options Further options of `startCombinedNodes`.
  */
-export async function startMilena(nodes, set = settings(nodes), options = {}) {
+export async function startMilena(nodes: number, set: any = settings(nodes), options: object = {}) {
   const cluster = await startCombinedNodes({ count: nodes, set, ...options });
   const pids = cluster.ids('broker').map((id) => cluster.pid('broker', id));
   const logDirs = cluster.ids('broker').map((id) => join(cluster.data, `node-${id}`, 'data'));
@@ -88,7 +75,7 @@ export async function startMilena(nodes, set = settings(nodes), options = {}) {
 }
 
 /** Starts one cluster with each function of `starts`, passes the clusters to `use`, and stops them afterwards. */
-export async function withPeers(starts, nodes, set, use) {
+export async function withPeers(starts, nodes: number, set, use) {
   const peers = [];
   try {
     for (const start of starts) peers.push(await start(nodes, set));

@@ -1,13 +1,15 @@
 // Runs a workload on several clusters in turn and collects the results.
+import type { Note } from '../../conformance/harness/case-context.ts';
 import { median } from '../../conformance/harness/process.ts';
 import { kafka } from './tables.ts';
+import type { Figures } from './workloads.ts';
 
 /** The JVM needs minutes of load to compile Kafka's request path. V8 needs seconds. */
 export const KAFKA_WARM_UP_SECONDS = 120;
 const WARM_UP_ROUNDS = 3;
 
 /** Appends a cluster's measurements to `figures`, which holds lists by result name and cluster name. */
-export function note(figures, peer, measured) {
+export function note(figures: Figures, peer, measured) {
   for (const [name, value] of Object.entries(measured)) {
     figures[name] ??= {};
     (figures[name][peer.name] ??= []).push(Number(value.toPrecision(4)));
@@ -15,12 +17,12 @@ export function note(figures, peer, measured) {
 }
 
 /** Runs a load on all peers in turns. */
-export async function runRounds(peers, load, times, figures) {
+export async function runRounds(peers, load, times: number, figures) {
   for (let round = 0; round < times; round += 1) for (const peer of peers) note(figures, peer, await load(peer));
 }
 
 /** Repeats a load on Apache Kafka for `kafkaSeconds`, and then a few times on all peers. */
-export async function warmUp(peers, load, kafkaSeconds) {
+export async function warmUp(peers, load, kafkaSeconds: number) {
   const endMs = performance.now() + 1000 * kafkaSeconds;
   for (const peer of peers.filter(({ name }) => name === kafka)) while (performance.now() < endMs) await load(peer);
   await runRounds(peers, load, WARM_UP_ROUNDS, {});
@@ -29,7 +31,7 @@ export async function warmUp(peers, load, kafkaSeconds) {
 const spread = (values) =>
   values.length === 1 ? `${values[0]}` : `${median(values)} (${Math.min(...values)} to ${Math.max(...values)})`;
 
-export function printFigures(figures, print) {
+export function printFigures(figures, print: Note) {
   for (const [name, byPeer] of Object.entries(figures))
     print(
       `${name}: ${Object.entries(byPeer)

@@ -14,6 +14,7 @@ import { consume, produce } from './loads.ts';
 import { settings, withPeers } from './peers.ts';
 import { runRounds } from './rounds.ts';
 import { kafka, milena } from './tables.ts';
+import type { Context } from './workloads.ts';
 
 const diskBytesPerSecond = 60e6;
 /** The consumer needs more than five seconds for these records, and so outlasts the producer. */
@@ -66,8 +67,7 @@ async function round(peer) {
   }
 }
 
-/** @param {import('./workloads.ts').Context} context */
-export const measure = ({ starts, rounds, figures }) =>
+export const measure = ({ starts, rounds, figures }: Context) =>
   withPeers(starts, 1, settings(1), async (peers) => {
     for (const peer of peers) {
       await produce(peer, 'old', { ...old, set: ['linger.ms=5'] });

@@ -10,12 +10,12 @@ import { cpuSection } from '../cpu/page-section.ts';
 import { performancePage } from './performance-page.ts';
 import { loadWorkload, workloadNames } from './workloads.ts';
 
-const resultsFile = (name) => join(import.meta.dirname, '..', 'results', `${name}.json`);
-const readResults = (name) => JSON.parse(readFileSync(resultsFile(name), 'utf8'));
+const resultsFile = (name: string) => join(import.meta.dirname, '..', 'results', `${name}.json`);
+const readResults = (name: string) => JSON.parse(readFileSync(resultsFile(name), 'utf8'));
 
 /** What a reader needs to assess and repeat a measurement that starts now. */
 export async function describeConditions({ usesLibrdkafka }) {
-  const output = async (command, ...args) => (await run(command, args, { cwd: root })).stdout;
+  const output = async (command: string, ...args: string[]) => (await run(command, args, { cwd: root })).stdout;
   return {
     date: new Date().toISOString().slice(0, 10),
     commit: (await output('git', 'rev-parse', '--short', 'HEAD')).trim(),
@@ -31,7 +31,7 @@ export async function describeConditions({ usesLibrdkafka }) {
 }
 
 /** Replaces the results `cpu` or `compare/WORKLOAD`, and regenerates the page. */
-export async function storeResults(name, results) {
+export async function storeResults(name: string, results) {
   await writeFormatted(resultsFile(name), JSON.stringify(results, null, 2));
   await writePage();
 }
@@ -47,6 +47,6 @@ export async function writePage() {
   for (const [name, image] of Object.entries(images)) writeFileSync(join(root, 'docs', 'images', name), image);
 }
 
-async function writeFormatted(filepath, text) {
+async function writeFormatted(filepath: string, text: string) {
   writeFileSync(filepath, await format(text, { ...(await resolveConfig(filepath)), filepath }));
 }

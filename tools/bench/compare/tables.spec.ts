@@ -6,7 +6,7 @@ const byRatios = (ratios) => ({
   [kafka]: noisy.slice(0, ratios.length),
   [milena]: ratios.map((ratio, round) => noisy[round] * ratio),
 });
-const rounds = (count, ratio) => Array(count).fill(ratio);
+const rounds = (count: number, ratio: number) => Array(count).fill(ratio);
 
 describe('verdict', () => {
   it.each([

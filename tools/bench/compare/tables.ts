@@ -8,7 +8,7 @@ export const equalWithinPercent = 10;
 /** A system that wins all of this many rounds is ahead even if the ranges overlap: chance does that once in 256 runs. */
 export const decisiveRounds = 9;
 
-export const shown = (value) =>
+export const shown = (value: number) =>
   value >= 100 ? Math.round(value).toLocaleString('en') : `${Number(value.toPrecision(2))}`;
 
 /** The median of the rounds, and their range. */
@@ -22,7 +22,7 @@ export function cell(values) {
  * Compares one row of figures. Returns undefined unless the row has both sides. `ahead` is undefined if the medians are
  * close or the rounds do not separate the sides; otherwise `factor` is the ratio of the medians, and above 1.
  */
-export function verdict(name, byPeer) {
+export function verdict(name: string, byPeer) {
   if (byPeer[kafka] === undefined || byPeer[milena] === undefined) return undefined;
   const [low, high] = [kafka, milena].toSorted((left, right) => median(byPeer[left]) - median(byPeer[right]));
   const factor = median(byPeer[high]) / median(byPeer[low]);
@@ -34,7 +34,7 @@ export function verdict(name, byPeer) {
   return { ahead: isClear ? better : undefined, factor };
 }
 
-export function verdictCell(name, byPeer) {
+export function verdictCell(name: string, byPeer) {
   const result = verdict(name, byPeer);
   if (result === undefined) return '';
   if (result.ahead === undefined) return 'no clear difference';
@@ -42,7 +42,7 @@ export function verdictCell(name, byPeer) {
   return Number.isFinite(result.factor) ? `${side}, ${shown(result.factor)}x` : side;
 }
 
-export const table = (header, rows) =>
+export const table = (header: string[], rows) =>
   [header, header.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 
 /** A row for each figure and a column for each cluster, with the verdict where both sides were measured. */

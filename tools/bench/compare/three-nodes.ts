@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { idle, replicated, timingStart } from './loads.ts';
 import { settings, withPeers } from './peers.ts';
 import { note, runRounds } from './rounds.ts';
+import type { Context } from './workloads.ts';
 
 /** Rounds that are not measured, so that the JVM reaches full speed. */
 /** Time for a cluster to finish its one-time work after startup. */
@@ -18,8 +19,7 @@ export const highlights = [
   '3 nodes after producing: memory, MiB',
 ];
 
-/** @param {import('./workloads.ts').Context} context */
-export function measure({ starts, rounds, warmUp, figures }) {
+export function measure({ starts, rounds, warmUp, figures }: Context) {
   const timed = starts.map((start) => timingStart(start, figures));
   return withPeers(timed, 3, settings(3), async (peers) => {
     await delay(settlesMs);

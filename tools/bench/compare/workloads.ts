@@ -1,4 +1,5 @@
 // The workloads of `npm run bench -- compare`. Each workload is a module in this directory.
+import type { Peer } from './peers.ts';
 
 /** Module names, in the order of the sections of docs/reference/performance.md. */
 export const workloadNames = [
@@ -13,27 +14,36 @@ export const workloadNames = [
 ];
 
 /**
- * @typedef {Record<string, Record<string, number[]>>} Figures One value per round, by row name and cluster name. A row
- *   whose name ends in `MB/s` or `1/s` is better when higher, any other when lower.
- *
- * @typedef {object} Context
- * @property {((nodes: number, set?: any) => Promise<import('./peers.ts').Peer>)[]} starts Start the clusters to compare.
- * @property {number} rounds Measured rounds for each cluster.
- * @property {(peers: import('./peers.ts').Peer[], load: (peer: any) => Promise<unknown>) => Promise<void>} warmUp Repeats
- *   a load until the clusters have reached full speed.
- * @property {Figures} figures The workload adds its results here.
- * @property {(line: string) => void} print Reports progress.
- *
- * @typedef {object} Workload
- * @property {string} title Heading of the workload's section.
- * @property {string} description The method and its limits, in Markdown, without measured values.
- * @property {string[]} [highlights] Names of the rows for the page's summary: typical loads, not the best results.
- * @property {(context: Context) => Promise<unknown>} measure
- * @property {() => string | undefined} [unsupported] Returns why this machine cannot run the workload.
- * @property {(figures: Figures) => Figures} [comparable] Selects the figures that the summary may use. Default: all.
- * @property {(figures: Figures) => { text: string, images: Record<string, string> }} [render] Replaces the default
- *   table. `images` holds the contents of files in docs/images, by name.
+ * One value per round, by row name and cluster name. A row whose name ends in `MB/s` or `1/s` is better when
+ * higher, any other when lower.
  */
+export type Figures = Record<string, Record<string, number[]>>;
+export interface Context {
+  /** Start the clusters to compare. */
+  starts: ((nodes: number, set?: any) => Promise<Peer>)[];
+  /** Measured rounds for each cluster. */
+  rounds: number;
+  /** Repeats a load until the clusters have reached full speed. */
+  warmUp: (peers: Peer[], load: (peer: any) => Promise<unknown>) => Promise<void>;
+  /** The workload adds its results here. */
+  figures: Figures;
+  /** Reports progress. */
+  print: (line: string) => void;
+}
+export interface Workload {
+  /** Heading of the workload's section. */
+  title: string;
+  /** The method and its limits, in Markdown, without measured values. */
+  description: string;
+  /** Names of the rows for the page's summary: typical loads, not the best results. */
+  highlights?: string[];
+  measure: (context: Context) => Promise<unknown>;
+  /** Returns why this machine cannot run the workload. */
+  unsupported?: () => string | undefined;
+  /** Selects the figures that the summary may use. Default: all. */
+  comparable?: (figures: Figures) => Figures;
+  /** Replaces the default table. `images` holds the contents of files in docs/images, by name. */
+  render?: (figures: Figures) => { text: string; images: Record<string, string> };
+}
 
-/** @returns {Promise<Workload>} */
-export const loadWorkload = (name) => import(`./${name}.ts`);
+export const loadWorkload = (name: string): Promise<Workload> => import(`./${name}.ts`);

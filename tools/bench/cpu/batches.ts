@@ -1,10 +1,11 @@
 // The record batches of a workload: keyed JSON records, the same in every run.
-import { seededRandom } from '../../conformance/harness/seeded-random.ts';
+import { seededRandom, type SeededRandom } from '../../conformance/harness/seeded-random.ts';
 import { BATCH_FIELD, computeBatchCrc, createNodeCompressor, NATIVE_CODECS, recordBatch } from './product-code.ts';
+import type { Workload } from './workloads.ts';
 
 const DISTINCT_BATCHES = 16;
 
-function event(random, user) {
+function event(random: SeededRandom, user: string) {
   return {
     id: random.below(1e9),
     user,
@@ -18,18 +19,18 @@ function event(random, user) {
   };
 }
 
-function record(random, events) {
+function record(random, events: number) {
   const user = `user-${100_000 + random.below(900_000)}`;
   const value = JSON.stringify(Array.from({ length: events }, () => event(random, user)));
   return { key: Buffer.from(user), value: Buffer.from(value) };
 }
 
-/**
- * Returns encoded batches, and the mean size of the uncompressed record values of a batch.
- * @param {import('./workloads.ts').Workload} workload
- * @returns {Promise<{ batches: Buffer[], valueBytes: number }>}
- */
-export async function encodeBatches({ compression, recordsPerBatch, eventsPerRecord }) {
+/** Returns encoded batches, and the mean size of the uncompressed record values of a batch. */
+export async function encodeBatches({
+  compression,
+  recordsPerBatch,
+  eventsPerRecord,
+}: Workload): Promise<{ batches: Buffer[]; valueBytes: number }> {
   const random = seededRandom(1);
   const compressor = createNodeCompressor(NATIVE_CODECS);
   const batches = [];
@@ -45,7 +46,7 @@ export async function encodeBatches({ compression, recordsPerBatch, eventsPerRec
 }
 
 /** Sets, in place, the header fields that an idempotent producer cannot repeat, and the CRC. */
-export function stampForSending(batch, { producerId, producerEpoch }, sequence, timestampMs) {
+export function stampForSending(batch, { producerId, producerEpoch }, sequence: number, timestampMs: number) {
   batch.writeBigInt64BE(BigInt(timestampMs), BATCH_FIELD.baseTimestamp);
   batch.writeBigInt64BE(BigInt(timestampMs), BATCH_FIELD.maxTimestamp);
   batch.writeBigInt64BE(BigInt(producerId), BATCH_FIELD.producerId);

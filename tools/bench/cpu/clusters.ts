@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { Note } from '../../conformance/harness/case-context.ts';
 import { milena, root } from '../../conformance/harness/cluster.ts';
 import { run } from '../../conformance/harness/process.ts';
 import { reservePort, withListener } from '../../conformance/harness/properties.ts';
@@ -10,28 +11,27 @@ import { settings, startKafka, startMilena } from '../compare/peers.ts';
 import * as names from '../compare/tables.ts';
 import { openConnection } from './connection.ts';
 import { PROFILER_OPTION } from './profile.ts';
+import type { Workload } from './workloads.ts';
 
 const host = '127.0.0.1';
 
-/**
- * @typedef {object} Side A system to measure.
- * @property {string} name
- * @property {string[]} [command] Node and the bundle of the `milena` command line. Apache Kafka has none.
- *
- * @typedef {ReturnType<typeof createClient>} Client Opens connections to one listener of a cluster.
- */
+/** A system to measure. */
+export interface Side {
+  name: string;
+  /** Node and the bundle of the `milena` command line. Apache Kafka has none. */
+  command?: string[];
+}
+/** Opens connections to one listener of a cluster. */
+export type Client = ReturnType<typeof createClient>;
 
-/** @type {Side} */
-export const workingTree = { name: names.milena, command: [process.execPath, milena] };
-/** @type {Side} */
-export const apacheKafka = { name: names.kafka };
+export const workingTree: Side = { name: names.milena, command: [process.execPath, milena] };
+export const apacheKafka: Side = { name: names.kafka };
 
 /**
  * Builds a revision in .milena/bench unless it is there already. It runs with its own dependencies and its own version
  * of Node, so that an upgrade of either is measured too.
- * @returns {Promise<Side>}
  */
-export async function builtRevision(revision, print) {
+export async function builtRevision(revision: string, print: Note): Promise<Side> {
   const commit = await resolveRevision(revision);
   const home = join(root, '.milena', 'bench', commit);
   if (!existsSync(home)) {
@@ -61,7 +61,7 @@ export function createClient(bootstrap, ca) {
 }
 
 /** The keys that give a node a TLS listener for clients at `address`, and TLS between nodes. */
-function tlsKeys(side, keys, address) {
+function tlsKeys(side: Side, keys, address: string) {
   if (side.command === undefined)
     return { ...withListener(keys, { name: 'SSL', protocol: 'SSL', address }), 'inter.broker.listener.name': 'SSL' };
   const map = { 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,INTERNAL:SSL,CONTROLLER:SSL' };
@@ -69,12 +69,8 @@ function tlsKeys(side, keys, address) {
   return isBroker ? withListener({ ...keys, ...map }, { name: 'SSL', protocol: 'SSL', address }) : map;
 }
 
-/**
- * Starts the cluster that a workload needs. `security` is a result of `makeSecurityDirectory`.
- * @param {Side} side
- * @param {import('./workloads.ts').Workload} workload
- */
-export async function startClusterFor(side, { setup, brokers }, security) {
+/** Starts the cluster that a workload needs. `security` is a result of `makeSecurityDirectory`. */
+export async function startClusterFor(side: Side, { setup, brokers }: Workload, security) {
   const tlsPorts = [];
   while (tlsPorts.length < brokers) tlsPorts.push(await reservePort());
   const set = (keys) => ({

@@ -44,9 +44,8 @@ function frameSplitter(onFrame) {
 
 /**
  * Connects to a broker, with TLS if `ca` is given. Any failure closes the connection and rejects all its requests.
- * @param {{ host: string, port: number, ca?: Buffer }} endpoint
  */
-export async function openConnection({ host, port, ca }) {
+export async function openConnection({ host, port, ca }: { host: string; port: number; ca?: Buffer }) {
   const inFlight = [];
   const split = frameSplitter((frame) => {
     const { api, read, resolve } = inFlight[0];
@@ -75,9 +74,8 @@ export async function openConnection({ host, port, ca }) {
   /**
    * Sends a frame of `encodeRequest`, and resolves to what `read` returns for the response. The records in a response
    * are valid only during `read`.
-   * @returns {Promise<any>}
    */
-  const send = (api, frame, read = (response) => response) =>
+  const send = (api, frame: Buffer, read = (response) => response): Promise<any> =>
     new Promise((resolve, reject) => {
       if (socket.destroyed) return reject(failure);
       inFlight.push({ api, read, resolve, reject });

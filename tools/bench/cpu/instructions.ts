@@ -10,7 +10,7 @@ const PERF_STAT = ['stat', '--field-separator', ',', '--event', 'instructions'];
  * Returns the number of instructions in the CSV output of `perf stat`, or undefined if none were counted. A CPU with two
  * kinds of cores has a line for each kind.
  */
-export function parseInstructions(output) {
+export function parseInstructions(output: string) {
   const counts = [...output.matchAll(/^(\d+),[^,]*,(?:\w+\/)?instructions\b/gm)].map(([, count]) => Number(count));
   return counts.reduce((sum, count) => sum + count, 0) || undefined;
 }

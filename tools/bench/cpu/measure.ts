@@ -3,15 +3,18 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../../conformance/harness/case-context.ts';
 import { logsOfLatestClusters } from '../../conformance/harness/cluster.ts';
 import { withDetails } from '../../conformance/harness/process.ts';
 import { makeSecurityDirectory } from '../../conformance/harness/secured/security-directory.ts';
 import { note } from '../compare/rounds.ts';
-import { apacheKafka, startClusterFor } from './clusters.ts';
+import type { Figures } from '../compare/workloads.ts';
+import { apacheKafka, startClusterFor, type Side } from './clusters.ts';
 import { canCountInstructions, countInstructions } from './instructions.ts';
 import { profileDuring, topFunctions } from './profile.ts';
 import { createReplay } from './replay.ts';
 import { sampleThreads, timesBetween } from './thread-times.ts';
+import type { Workload } from './workloads.ts';
 
 const PROFILED_ROUNDS = 5;
 const PROFILED_FUNCTIONS = 30;
@@ -19,27 +22,28 @@ const PROFILED_FUNCTIONS = 30;
 const SETTLE_MS = 20;
 
 /**
- * @typedef {Record<string, import('../compare/workloads.ts').Figures>} Results The figures of each workload, by its
- *   name. `total` and the keys of `ThreadTimes` are CPU seconds of all brokers per GB of record values, `instructions`
- *   are per byte, and `rate` is MB/s per broker.
- *
- * @typedef {object} Options
- * @property {import('./clusters.ts').Side[]} sides
- * @property {number} rounds
- * @property {number} kafkaWarmUpSeconds For each of Kafka's clusters.
- * @property {string} [profileDirectory]
- * @property {(line: string) => void} print
+ * The figures of each workload, by its name. `total` and the keys of `ThreadTimes` are CPU seconds of all brokers
+ * per GB of record values, `instructions` are per byte, and `rate` is MB/s per broker.
  */
+export type Results = Record<string, Figures>;
+export interface Options {
+  sides: Side[];
+  rounds: number;
+  /** For each of Kafka's clusters. */
+  kafkaWarmUpSeconds: number;
+  profileDirectory?: string;
+  print: (line: string) => void;
+}
 
 /** In a virtual machine, the first use of a page costs several times as much. The broker gets the pages freed here. */
-export function touchPageCache(bytes) {
+export function touchPageCache(bytes: number) {
   const file = join(tmpdir(), `milena-bench-${process.pid}`);
   const chunk = Buffer.alloc(1 << 20);
   for (let written = 0; written < bytes; written += chunk.length) writeFileSync(file, chunk, { flag: 'a' });
   rmSync(file, { force: true });
 }
 
-async function measureRound({ workload, pids, replay }, hasCounters) {
+async function measureRound({ workload, pids, replay }, hasCounters: boolean) {
   const round = await replay.prepare();
   touchPageCache(replay.storedBytes);
   const stopCounting = hasCounters ? await countInstructions(pids) : undefined;
@@ -63,7 +67,7 @@ async function replayEach(subjects, options) {
 }
 
 /** Profiles the first broker in rounds of their own, because the profiler costs CPU time. */
-async function writeProfile(subject, directory, print) {
+async function writeProfile(subject: string, directory: string, print: Note) {
   const profile = await profileDuring(subject.pids[0], () => replayEach(Array(PROFILED_ROUNDS).fill(subject)));
   const file = join(directory, `${subject.workload.name}-${subject.side.name}.cpuprofile`);
   mkdirSync(directory, { recursive: true });
@@ -71,7 +75,7 @@ async function writeProfile(subject, directory, print) {
   for (const line of [file, ...topFunctions(profile, PROFILED_FUNCTIONS)]) print(line);
 }
 
-async function warmUp(subjects, kafkaSeconds, print) {
+async function warmUp(subjects, kafkaSeconds: number, print: Note) {
   const ofKafka = subjects.filter(({ side }) => side === apacheKafka);
   if (ofKafka.length > 0) {
     print(`warming up ${apacheKafka.name} for ${kafkaSeconds} s`);
@@ -86,15 +90,11 @@ async function warmUp(subjects, kafkaSeconds, print) {
   }
 }
 
-/**
- * @param {any[]} subjects A subject is a workload on one side's cluster.
- * @param {Options} options
- */
-async function measureSubjects(subjects, { rounds, kafkaWarmUpSeconds, profileDirectory, print }) {
+/** @param subjects A subject is a workload on one side's cluster. */
+async function measureSubjects(subjects: any[], { rounds, kafkaWarmUpSeconds, profileDirectory, print }: Options) {
   await warmUp(subjects, kafkaWarmUpSeconds, print);
   const hasCounters = await canCountInstructions();
-  /** @type {Results} */
-  const results = {};
+  const results: Results = {};
   for (let round = 0; round < rounds; round += 1) {
     // The order alternates, so that no side always inherits the other's background work.
     for (const subject of round % 2 === 0 ? subjects : subjects.toReversed())
@@ -109,10 +109,8 @@ async function measureSubjects(subjects, { rounds, kafkaWarmUpSeconds, profileDi
 /**
  * Starts new clusters for workloads that have the same setup, and measures them. Throws on any error in a response,
  * with the recent logs of Milena's nodes.
- * @param {import('./workloads.ts').Workload[]} workloads
- * @param {Options} options
  */
-export async function measureSetup(workloads, options) {
+export async function measureSetup(workloads: Workload[], options: Options) {
   const security = await makeSecurityDirectory();
   const clusters = new Map();
   try {

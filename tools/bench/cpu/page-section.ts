@@ -1,9 +1,11 @@
 // The section of docs/reference/performance.md with the stored results of `npm run bench -- cpu`.
 import { median } from '../../conformance/harness/process.ts';
+import type { Section } from '../compare/performance-page.ts';
 import { cell, kafka, milena, shown, table, verdictCell } from '../compare/tables.ts';
+import type { Results } from './measure.ts';
 import { pairedRatios } from './regression.ts';
 import { spread } from './report.ts';
-import { PRODUCERS, WORKLOADS } from './workloads.ts';
+import { PRODUCERS, WORKLOADS, type Workload } from './workloads.ts';
 
 /** A cluster that reaches less than this share of a fixed rate was saturated. */
 const SUSTAINED_SHARE_MIN = 0.9;
@@ -12,12 +14,12 @@ const description = `A minimal client replays the same requests to both systems,
 
 Values are **CPU seconds per GB of uncompressed record values**, summed over all threads of all brokers. The kernel's background work, such as writing the page cache to disk, is not included. A ratio is the median of the ratios of adjacent rounds. The column "Kafka's JIT" is the share of Kafka's CPU time that its compiler threads still used; more than a few percent means that a longer warm-up would make Kafka cheaper. [Testing](../internals/testing.md#the-cpu-benchmark) describes the benchmark.`;
 
-const ofSetup = (...setups) => WORKLOADS.filter(({ setup }) => setups.includes(setup));
+const ofSetup = (...setups: string[]) => WORKLOADS.filter(({ setup }) => setups.includes(setup));
 const compared = ofSetup('one node', 'three nodes');
 const rowName = ({ title }) => `${title}, CPU s/GB`;
 const share = (parts, totals) => `${Math.round(100 * median(pairedRatios(parts, totals)))} %`;
 
-function againstKafka(workloads, results) {
+function againstKafka(workloads: Workload[], results: Results) {
   const rows = workloads.map(({ name, title }) => {
     const { total, compiler } = results[name];
     const ratios = pairedRatios(total[milena], total[kafka]);
@@ -27,10 +29,15 @@ function againstKafka(workloads, results) {
   return table(['workload', kafka, milena, 'Milena / Kafka', 'ahead', "Kafka's JIT"], rows);
 }
 
-function severalBrokers(results) {
+function severalBrokers(results: Results) {
   const [few, many] = ofSetup('three machines').map((workload) => ({ ...workload, ...results[workload.name] }));
-  const ratio = (key) => spread(pairedRatios(many[key][milena], few[key][milena]));
-  const row = (label, key, last) => [label, cell(few[key][milena]), cell(many[key][milena]), last];
+  const ratio = (key: string) => spread(pairedRatios(many[key][milena], few[key][milena]));
+  const row = (label: string, key: string, last: string) => [
+    label,
+    cell(few[key][milena]),
+    cell(many[key][milena]),
+    last,
+  ];
   const isSustained = median(many.rate[milena]) >= SUSTAINED_SHARE_MIN * median(few.rate[milena]);
   const rows = [
     row('all threads, CPU s/GB', 'total', ratio('total')),
@@ -40,7 +47,7 @@ function severalBrokers(results) {
   return table(['measurement', few.title, many.title, 'twelve / three'], rows);
 }
 
-function ceilings(results) {
+function ceilings(results: Results) {
   const rows = compared.map(({ name, title }) => {
     const { main, total } = results[name];
     const megabytesPerSecond = Number((1000 / median(main[milena])).toPrecision(2));
@@ -49,7 +56,7 @@ function ceilings(results) {
   return table(['workload', 'main thread, CPU s/GB', 'share of all threads', 'derived ceiling, MB/s'], rows);
 }
 
-const text = (results) => `### One broker
+const text = (results: Results) => `### One broker
 
 Topics have six partitions, and a request has one batch. With 1,000 partitions, a request has 50. With one record per request, 100 seconds per GB are about 20 µs per request. The consumer reads uncompressed records from closed segments that are in the page cache. Kafka sends them with \`sendfile\`; Milena [reads them in threads and verifies their CRCs](../operate/slow-disks.md).
 
@@ -73,11 +80,8 @@ ${severalBrokers(results)}
 
 ${ceilings(results)}`;
 
-/**
- * @param {{ workloads: import('./measure.ts').Results }} stored The contents of results/cpu.json.
- * @returns {import('../compare/performance-page.ts').Section}
- */
-export function cpuSection({ workloads, ...conditions }) {
+/** @param stored The contents of results/cpu.json. */
+export function cpuSection({ workloads, ...conditions }: { workloads: Results }): Section {
   const highlighted = ['one-record', 'lz4-tls', 'many-partitions', 'catch-up-small', 'replicated-lz4'];
   const figures = Object.fromEntries(compared.map((each) => [rowName(each), workloads[each.name].total]));
   return {

@@ -52,7 +52,7 @@ export function createProducer({ connection, identity, topicId, partitions, batc
     }
   }
 
-  function sendNext(timestampMs) {
+  function sendNext(timestampMs: number) {
     const { frame, parts } = cycle[sent % cycle.length];
     const sequence = Math.floor(sent / requestsPerPass) * recordsPerBatch;
     sent += 1;

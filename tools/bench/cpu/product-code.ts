@@ -1,7 +1,7 @@
 // The working tree's codecs, with which the benchmark's client talks to every broker under measurement.
 import { loadSource } from '../../generate/load-source.ts';
 
-const load = (path) => loadSource(`libs/${path}.ts`);
+const load = (path: string) => loadSource(`libs/${path}.ts`);
 
 export const [
   protocol,

@@ -7,11 +7,8 @@ import { json } from 'node:stream/consumers';
 /** The option of Node with which a broker can be profiled. It costs nothing until then. */
 export const PROFILER_OPTION = `--require=${join(import.meta.dirname, 'profiler.cts')}`;
 
-/**
- * Returns the profile of a process during `work`, in the format of a .cpuprofile file.
- * @returns {Promise<any>}
- */
-export async function profileDuring(pid, work) {
+/** Returns the profile of a process during `work`, in the format of a .cpuprofile file. */
+export async function profileDuring(pid: number, work): Promise<any> {
   const socket = connect(`\0milena-profiler-${pid}`);
   await once(socket, 'readable');
   await work();
@@ -19,7 +16,7 @@ export async function profileDuring(pid, work) {
 }
 
 /** Lines with the `count` functions that have the most samples of their own, as shares of the non-idle samples. */
-export function topFunctions({ nodes }, count) {
+export function topFunctions({ nodes }, count: number) {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const functions = new Map();
   const visit = ({ callFrame: { functionName, url, lineNumber }, hitCount = 0, children = [] }, callers) => {

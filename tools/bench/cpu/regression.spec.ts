@@ -3,8 +3,8 @@ import { confirmedRegressions, hasRegressed } from './regression.ts';
 const sides = { current: 'new', baseline: 'old' };
 /** The machine is more than twice as slow in some rounds as in others. */
 const noisy = [1, 2.4, 1.1, 1.9, 1, 2.2, 1.3, 1, 1.6];
-const byRatios = (ratios) => ({ old: noisy, new: noisy.map((value, round) => value * ratios[round]) });
-const always = (ratio) => byRatios(noisy.map(() => ratio));
+const byRatios = (ratios: number[]) => ({ old: noisy, new: noisy.map((value, round) => value * ratios[round]) });
+const always = (ratio: number) => byRatios(noisy.map(() => ratio));
 
 describe('hasRegressed', () => {
   it.each([

@@ -1,5 +1,7 @@
 // Decides whether paired measurements show a clear regression.
 import { median } from '../../conformance/harness/process.ts';
+import type { Figures } from '../compare/workloads.ts';
+import type { Results } from './measure.ts';
 
 /**
  * The median ratio from which a figure has regressed. Two processes of the same build can differ by a tenth in CPU time
@@ -16,10 +18,9 @@ export const pairedRatios = (values, baseline) => values.map((value, round) => v
 
 /**
  * Whether the side `current` is clearly more expensive than the side `baseline`, in CPU time or in instructions.
- * @param {import('../compare/workloads.ts').Figures} figures The figures of one workload.
- * @param {{ current: string, baseline: string }} sides
+ * @param figures The figures of one workload.
  */
-export function hasRegressed(figures, { current, baseline }) {
+export function hasRegressed(figures: Figures, { current, baseline }: { current: string; baseline: string }) {
   return Object.entries(RATIOS_MIN).some(([figure, ratioMin]) => {
     if (figures[figure] === undefined) return false;
     const ratios = pairedRatios(figures[figure][current], figures[figure][baseline]);
@@ -29,11 +30,13 @@ export function hasRegressed(figures, { current, baseline }) {
 
 /**
  * Returns the names of the workloads that regress in `results` and again in a second measurement.
- * @param {import('./measure.ts').Results} results
- * @param {{ current: string, baseline: string }} sides
- * @param {(names: string[]) => Promise<import('./measure.ts').Results>} measureAgain Must start new processes.
+ * @param measureAgain Must start new processes.
  */
-export async function confirmedRegressions(results, sides, measureAgain) {
+export async function confirmedRegressions(
+  results: Results,
+  sides: { current: string; baseline: string },
+  measureAgain: (names: string[]) => Promise<Results>,
+) {
   const suspects = Object.keys(results).filter((name) => hasRegressed(results[name], sides));
   if (suspects.length === 0) return [];
   const repeated = await measureAgain(suspects);

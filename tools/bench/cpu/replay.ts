@@ -2,11 +2,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, until } from '../../conformance/harness/process.ts';
 import { encodeBatches } from './batches.ts';
+import type { Client } from './clusters.ts';
 import { createConsumer } from './consumer.ts';
 import { createProducer } from './producer.ts';
 import { protocol } from './product-code.ts';
 import { createTopic } from './topic.ts';
-import { PRODUCERS } from './workloads.ts';
+import { PRODUCERS, type Workload } from './workloads.ts';
 
 /** A topic is replaced at this size, so that minutes of warm-up fill neither the disk nor the page cache. */
 const TOPIC_BYTES_MAX = 600e6;
@@ -15,7 +16,7 @@ const REMOVAL_MS = 400;
 const SEGMENT_MS = 3_600_000;
 
 /** Creates a topic with its clients. `write` and `read` resolve when they have checked all responses. */
-async function openTopic(client, name, workload, batches) {
+async function openTopic(client, name: string, workload: Workload, batches: Buffer[]) {
   const { partitions, brokers, recordsPerBatch } = workload;
   const configs = { 'min.insync.replicas': `${Math.min(2, brokers)}`, 'segment.ms': `${SEGMENT_MS}` };
   const topic = await createTopic(client, { name, partitions, brokers, configs });
@@ -62,21 +63,21 @@ export async function initProducer(client) {
   return identity;
 }
 
-/**
- * @typedef {object} Replay
- * @property {number} valueBytes Uncompressed record values that a round produces, or that it reads when catching up.
- * @property {number} storedBytes What a round adds to the logs of all replicas.
- * @property {(options?: { isWarmUp?: boolean }) => Promise<() => Promise<unknown>>} prepare Does the work that is not to be
- *   measured, and returns the function that replays one round. A warm-up ignores the workload's rate.
- * @property {() => Promise<void>} verify Throws if the cluster did less than the round required.
- */
+export interface Replay {
+  /** Uncompressed record values that a round produces, or that it reads when catching up. */
+  valueBytes: number;
+  /** What a round adds to the logs of all replicas. */
+  storedBytes: number;
+  /**
+   * Does the work that is not to be measured, and returns the function that replays one round. A warm-up ignores the
+   * workload's rate.
+   */
+  prepare: (options?: { isWarmUp?: boolean }) => Promise<() => Promise<unknown>>;
+  /** Throws if the cluster did less than the round required. */
+  verify: () => Promise<void>;
+}
 
-/**
- * @param {import('./clusters.ts').Client} client
- * @param {import('./workloads.ts').Workload} workload
- * @returns {Promise<Replay>}
- */
-export async function createReplay(client, workload) {
+export async function createReplay(client: Client, workload: Workload): Promise<Replay> {
   const { name, passes, partitions, brokers, catchUps, batchesPerRequest, batchesPerSecond = Infinity } = workload;
   const { batches, valueBytes } = await encodeBatches(workload);
   const batchCount = PRODUCERS * passes * partitions;

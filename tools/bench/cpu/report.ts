@@ -1,9 +1,11 @@
 // The text that `npm run bench -- cpu` prints for a workload.
 import { median } from '../../conformance/harness/process.ts';
 import { milena } from '../compare/tables.ts';
+import type { Results } from './measure.ts';
 import { pairedRatios } from './regression.ts';
+import type { Workload } from './workloads.ts';
 
-const number = (value) => (value >= 100 ? value.toFixed(0) : value.toFixed(value >= 10 ? 1 : 2));
+const number = (value: number) => (value >= 100 ? value.toFixed(0) : value.toFixed(value >= 10 ? 1 : 2));
 
 /** The median and the range. */
 export const spread = (values) =>
@@ -18,18 +20,14 @@ const COLUMNS = {
   instructions: 'instr./byte',
 };
 
-/**
- * Returns a table with a line for each side, followed by the ratios of paired rounds.
- * @param {import('./workloads.ts').Workload} workload
- * @param {import('./measure.ts').Results} results
- */
-export function reportLines({ name, title, relativeTo }, results) {
+/** Returns a table with a line for each side, followed by the ratios of paired rounds. */
+export function reportLines({ name, title, relativeTo }: Workload, results: Results) {
   const figures = results[name];
   const sides = Object.keys(figures.total);
   const columns = Object.keys(COLUMNS).filter((key) => key in figures);
-  const line = (first, total, cells) =>
+  const line = (first: string, total: string, cells) =>
     `  ${first.padEnd(14)}${total.padEnd(22)}${cells.map((cell) => cell.padStart(13)).join('')}`;
-  const ratios = (label, valuesOf) => {
+  const ratios = (label: string, valuesOf) => {
     const compared = Object.entries({ total: 'total', main: COLUMNS.main, instructions: 'instructions' })
       .filter(([key]) => key in figures && valuesOf(key)[1].every((value) => value > 0))
       .map(([key, heading]) => `${heading} ${spread(pairedRatios(valuesOf(key)[0], valuesOf(key)[1]))}`);

@@ -1,6 +1,6 @@
 import { timesBetween } from './thread-times.ts';
 
-const sample = (processSeconds, threads) => ({
+const sample = (processSeconds: number, threads) => ({
   processSeconds,
   threads: new Map(threads.map(([id, kind, seconds]) => [id, { kind, seconds }])),
 });

@@ -1,5 +1,6 @@
 // The topic of a workload, with a fixed assignment of replicas.
 import { expect, until } from '../../conformance/harness/process.ts';
+import type { Client } from './clusters.ts';
 import { protocol } from './product-code.ts';
 
 const MACHINES = 3;
@@ -9,19 +10,25 @@ const READY_WITHIN_MS = 120_000;
  * The broker IDs of a partition, leader first. Broker `id` stands on machine `(id - 1) % 3`, each replica is on another
  * machine, and the partitions of a leader have their followers on all brokers of the other machines.
  */
-function replicasOf(partition, brokers) {
+function replicasOf(partition: number, brokers: number) {
   const leader = partition % brokers;
   const turn = Math.floor(partition / brokers);
-  const follower = (machinesAway) => (leader + machinesAway + MACHINES * (turn + machinesAway)) % brokers;
+  const follower = (machinesAway: number) => (leader + machinesAway + MACHINES * (turn + machinesAway)) % brokers;
   return (brokers < MACHINES ? [leader] : [leader, follower(1), follower(2)]).map((index) => index + 1);
 }
 
 /**
  * Creates a topic, and resolves when its leaders serve it. `leaders` has each broker's endpoint and partitions.
- * @param {import('./clusters.ts').Client} client
- * @param {{ name: string, partitions: number, brokers: number, configs: Record<string, string> }} options
  */
-export async function createTopic(client, { name, partitions, brokers, configs }) {
+export async function createTopic(
+  client: Client,
+  {
+    name,
+    partitions,
+    brokers,
+    configs,
+  }: { name: string; partitions: number; brokers: number; configs: Record<string, string> },
+) {
   const admin = await client.connect();
   const describe = () => admin.call(protocol.metadata, { topics: [{ name }], allowAutoTopicCreation: false });
   const assignments = Array.from({ length: partitions }, (_, partitionIndex) => ({

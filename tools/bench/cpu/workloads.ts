@@ -1,26 +1,38 @@
 // The workloads of `npm run bench -- cpu`. A round lasts about half a second, or two at a fixed rate.
 
-/**
- * @typedef {object} Workload
- * @property {string} name
- * @property {string} title The workload's row on the performance page.
- * @property {'one node' | 'three nodes' | 'three machines'} setup Workloads with the same setup and number of brokers
- *   share a cluster. Nodes are brokers and controllers at once. Three machines have a separate controller, which is not
- *   measured, and run Milena only.
- * @property {number} brokers With three or more, each partition has three replicas.
- * @property {boolean} tls Whether clients use TLS. Replication always does.
- * @property {number} partitions
- * @property {'none' | 'lz4' | 'zstd'} compression
- * @property {number} eventsPerRecord JSON events of about 200 bytes in the value of a record.
- * @property {number} recordsPerBatch
- * @property {number} batchesPerRequest Must divide the number of partitions that a broker leads.
- * @property {number} passes How many batches each producer writes to each partition in a round.
- * @property {number} consumers How many consumers read all records while they are produced.
- * @property {number} warmUpRounds Milena's rounds at full speed that are not measured.
- * @property {number} [batchesPerSecond] Produced to each broker. Default: as many as the broker accepts.
- * @property {number} [catchUps] If set, the records are written only once, and a round reads them this many times.
- * @property {string} [relativeTo] The workload whose CPU time the report divides this one's by.
- */
+export interface Workload {
+  name: string;
+  /** The workload's row on the performance page. */
+  title: string;
+  /**
+   * Workloads with the same setup and number of brokers share a cluster. Nodes are brokers and controllers at once.
+   * Three machines have a separate controller, which is not measured, and run Milena only.
+   */
+  setup: 'one node' | 'three nodes' | 'three machines';
+  /** With three or more, each partition has three replicas. */
+  brokers: number;
+  /** Whether clients use TLS. Replication always does. */
+  tls: boolean;
+  partitions: number;
+  compression: 'none' | 'lz4' | 'zstd';
+  /** JSON events of about 200 bytes in the value of a record. */
+  eventsPerRecord: number;
+  recordsPerBatch: number;
+  /** Must divide the number of partitions that a broker leads. */
+  batchesPerRequest: number;
+  /** How many batches each producer writes to each partition in a round. */
+  passes: number;
+  /** How many consumers read all records while they are produced. */
+  consumers: number;
+  /** Milena's rounds at full speed that are not measured. */
+  warmUpRounds: number;
+  /** Produced to each broker. Default: as many as the broker accepts. */
+  batchesPerSecond?: number;
+  /** If set, the records are written only once, and a round reads them this many times. */
+  catchUps?: number;
+  /** The workload whose CPU time the report divides this one's by. */
+  relativeTo?: string;
+}
 
 /** Each producer has a connection to every broker. */
 export const PRODUCERS = 4;
@@ -42,8 +54,7 @@ const threeMachines = {
   warmUpRounds: 40,
 };
 
-/** @returns {Workload} */
-const workload = (name, title, differences) => ({
+const workload = (name: string, title: string, differences): Workload => ({
   name,
   title,
   setup: 'one node',

@@ -18,7 +18,7 @@ const uuid = () => randomBytes(16).toString('base64url');
 const directories = Array.from({ length: BROKERS }, uuid);
 let offset = 0;
 
-function registration(brokerId) {
+function registration(brokerId: number) {
   return {
     type: 'RegisterBrokerRecord',
     brokerId,
@@ -32,7 +32,7 @@ function registration(brokerId) {
 }
 
 /** Replicas as Kafka's placement makes them: shifted along the brokers, the followers shifted once more per round. */
-function replicasOf(serial) {
+function replicasOf(serial: number) {
   const first = serial % BROKERS;
   const shift = Math.floor(serial / BROKERS) % (BROKERS - 1);
   return [0, 1, 2].map((step) => (step === 0 ? first : (first + 1 + ((shift + step - 1) % (BROKERS - 1))) % BROKERS));
@@ -186,8 +186,8 @@ function changeSingly(image) {
   return { us: (ms * 1000) / SINGLE_CHANGES, bytes: (heapBytes() - before) / images.length };
 }
 
-const MiB = (bytes) => (bytes / 2 ** 20).toFixed(0);
-const say = (line) => console.log(`${shape}: ${line}`);
+const MiB = (bytes: number) => (bytes / 2 ** 20).toFixed(0);
+const say = (line: string) => console.log(`${shape}: ${line}`);
 
 const empty = heapBytes();
 let { image, records, ms } = createAll();

@@ -11,7 +11,7 @@ const brokerIds = [1, 2, 3];
 /** A random UUID as Kafka prints it. Command lines reject one that starts with a dash. */
 const newId = () => Buffer.concat([Buffer.of(4), randomBytes(15)]).toString('base64url');
 
-function topicZnodes(name, width) {
+function topicZnodes(name: string, width) {
   const assignment = Array.from({ length: width }, (_, index) => {
     const replicas = brokerIds.map((_, step) => brokerIds[(index + step) % brokerIds.length]);
     return { replicas, addingReplicas: [], removingReplicas: [] };
@@ -29,7 +29,7 @@ function topicZnodes(name, width) {
 }
 
 /** Opens a session. After `create`, `brokers` has the id, epoch and port of each registered broker. */
-export async function openClusterZnodes(address) {
+export async function openClusterZnodes(address: string) {
   const { callTo, open } = await loadMilenaClient();
   const { session, request } = open(address);
   const send = async (call) => {
@@ -39,8 +39,7 @@ export async function openClusterZnodes(address) {
   };
   const createAll = (znodes) => send(callTo.multi(znodes.map(([path, data]) => callTo.create(path, data))));
   const id = newId();
-  /** @type {{ brokerId: number, brokerEpoch: number, port: number }[]} */
-  const brokers = [];
+  const brokers: { brokerId: number; brokerEpoch: number; port: number }[] = [];
   return {
     id,
     address,

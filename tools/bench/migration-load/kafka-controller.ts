@@ -14,16 +14,16 @@ const logLevels = [
 /** metadata.version 3.9-IV0. */
 const metadataVersion = 21;
 
-const int16 = (value) => Buffer.of(value >> 8, value & 0xff);
-const int32 = (value) => Buffer.concat([int16(value >> 16), int16(value)]);
-const compactText = (text) => Buffer.concat([Buffer.of(text.length + 1), Buffer.from(text)]);
+const int16 = (value: number) => Buffer.of(value >> 8, value & 0xff);
+const int32 = (value: number) => Buffer.concat([int16(value >> 16), int16(value)]);
+const compactText = (text: string) => Buffer.concat([Buffer.of(text.length + 1), Buffer.from(text)]);
 const noTags = Buffer.of(0);
 const nullText = Buffer.of(0);
 const oneItem = Buffer.of(2);
 const isMigrating = Buffer.of(1);
 
 /** BrokerRegistration version 2, which Milena's protocol library does not have. */
-function registration(clusterId, { brokerId, port }) {
+function registration(clusterId: string, { brokerId, port }) {
   const header = [int16(62), int16(2), int32(1), int16(0), noTags];
   const identity = [int32(brokerId), compactText(clusterId), Buffer.alloc(16, brokerId)];
   const listeners = [oneItem, compactText('INTERNAL'), compactText('127.0.0.1'), int16(port), int16(0), noTags];
@@ -35,12 +35,12 @@ function registration(clusterId, { brokerId, port }) {
 }
 
 /** Resolves to whether the controller accepted the request. */
-function isAccepted(port, request) {
+function isAccepted(port: number, request: Buffer) {
   const errorCodeAt = 13;
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1', () => socket.write(request));
     socket.on('error', () => {}).on('close', () => resolve(false));
-    socket.once('data', (/** @type {Buffer} */ response) => {
+    socket.once('data', (response: Buffer) => {
       resolve(response.readInt16BE(errorCodeAt) === 0);
       socket.destroy();
     });
@@ -55,9 +55,9 @@ export function kafkaController() {
     formatArgs: (config, id) => [...classPath, 'kafka.tools.StorageTool', 'format', '-t', id, '-c', config],
     startArgs: (config) => [...asShipped, ...logLevels, ...classPath, 'kafka.Kafka', config],
     loadedMessage: 'Completed migration of metadata from ZooKeeper to KRaft',
-    partitionsIn: (line) => Number(capture(/PARTITION_RECORD=(\d+)/, line)),
+    partitionsIn: (line: string) => Number(capture(/PARTITION_RECORD=(\d+)/, line)),
     /** Registers each broker, and retries until it succeeds or the returned function is called. */
-    announce(port, { id, brokers }) {
+    announce(port: number, { id, brokers }) {
       let isStopped = false;
       const register = async (broker) => {
         while (!isStopped && !(await isAccepted(port, registration(id, broker)))) await delay(500);

@@ -26,12 +26,20 @@ export async function startStubListener() {
 export const milenaController = {
   name: 'Milena',
   program: process.execPath,
-  formatArgs: (config, clusterId) => [milena, 'storage', 'format', '--config', config, '--cluster-id', clusterId],
+  formatArgs: (config, clusterId: string) => [
+    milena,
+    'storage',
+    'format',
+    '--config',
+    config,
+    '--cluster-id',
+    clusterId,
+  ],
   startArgs: (config) => [milena, 'server', '--config', config],
   loadedMessage: 'loaded the metadata from ZooKeeper',
-  partitionsIn: (line) => Number(capture(/partitions\W+(\d+)/, line)),
+  partitionsIn: (line: string) => Number(capture(/partitions\W+(\d+)/, line)),
   /** Announces the brokers once a second, until the returned function is called. */
-  announce(port, { id: clusterId, brokers }) {
+  announce(port: number, { id: clusterId, brokers }) {
     const caller = new GrpcCaller({ host: '127.0.0.1', port });
     const timer = setInterval(() => {
       for (const { brokerId, brokerEpoch } of brokers) {

@@ -2,6 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from '../../conformance/harness/process.ts';
 import { encodeBatches } from '../cpu/batches.ts';
+import type { Client } from '../cpu/clusters.ts';
 import { createProducer } from '../cpu/producer.ts';
 import { protocol } from '../cpu/product-code.ts';
 import { initProducer } from '../cpu/replay.ts';
@@ -11,15 +12,17 @@ const POLL_MS = 20;
 const COPIED_WITHIN_MS = 120_000;
 const LATEST = -1;
 
-const sum = (numbers) => numbers.reduce((total, each) => total + each, 0);
+const sum = (numbers: number[]) => numbers.reduce((total, each) => total + each, 0);
 
 /**
  * Creates the topic at the source. Both clusters have one broker.
- * @param {{ source: import('../cpu/clusters.ts').Client, target: import('../cpu/clusters.ts').Client }} clients
- * @param {string} name
- * @param {any} workload The batches and partitions, as in `cpu/workloads.ts`.
+ * @param workload The batches and partitions, as in `cpu/workloads.ts`.
  */
-export async function createCopiedTopic({ source, target }, name, workload) {
+export async function createCopiedTopic(
+  { source, target }: { source: Client; target: Client },
+  name: string,
+  workload: any,
+) {
   const { topicId, leaders } = await createTopic(source, { name, ...workload, brokers: 1, configs: {} });
   const { partitions } = leaders[0];
   const { batches } = await encodeBatches(workload);
@@ -42,7 +45,7 @@ export async function createCopiedTopic({ source, target }, name, workload) {
 
   return {
     /** Writes about this many compressed bytes, at most at this rate, and returns how many it wrote. */
-    async write(bytes, bytesPerSecond = Infinity) {
+    async write(bytes: number, bytesPerSecond = Infinity) {
       const passes = Math.ceil(bytes / passBytes);
       const requestBytes = (passBytes * workload.batchesPerRequest) / partitions.length;
       await produce({ passes, intervalMs: (1000 * requestBytes) / bytesPerSecond });

@@ -1,17 +1,18 @@
 // Fails the active controller while external admin clients call all controllers.
+import type { Note } from '../../conformance/harness/case-context.ts';
 import { expect } from '../../conformance/harness/process.ts';
 import { canCut } from './network-cut.ts';
 
 const withinMs = 15_000;
 
 /** Whether a fault ends the process. After the other faults the controller recovers without a restart. */
-export const endsProcess = (how) => how === 'SIGKILL' || how === 'SIGTERM';
+export const endsProcess = (how: string) => how === 'SIGKILL' || how === 'SIGTERM';
 
 /** The faults to inject: signals and, where the machine permits it, a network cut without a TCP reset. */
 export const disturbances = ['SIGKILL', 'SIGTERM', 'SIGSTOP', ...(canCut() ? ['cut'] : [])];
 
 /** Reports the faults that could not be injected on this machine. */
-export function sayWhatIsMissing(print) {
+export function sayWhatIsMissing(print: Note) {
   if (!canCut()) print('the network was not cut: that needs root, iptables and iproute2');
 }
 

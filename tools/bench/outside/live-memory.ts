@@ -15,7 +15,7 @@ async function targets() {
   return (await fetch(inspector).catch(() => undefined))?.json();
 }
 
-function send(socket, id, method, params = {}) {
+function send(socket, id: number, method: string, params = {}) {
   return new Promise((resolve, reject) => {
     socket.addEventListener('close', () => reject(new Error('the inspector closed')), { once: true });
     socket.addEventListener('message', function onMessage({ data }) {
@@ -29,7 +29,7 @@ function send(socket, id, method, params = {}) {
 }
 
 /** Bytes of live heap objects and their external memory, mostly typed arrays. */
-export async function liveBytes(pid) {
+export async function liveBytes(pid: number) {
   await until('the inspector of another process to be gone', 10_000, async () => (await targets()) === undefined);
   process.kill(pid, 'SIGUSR1');
   const [{ webSocketDebuggerUrl }] = await until('the inspector', 10_000, targets);

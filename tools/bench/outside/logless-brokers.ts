@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { brokerHeartbeatRpc, registerBrokerRpc } from '@milena/cluster-protocol';
 import { SUPPORTED_FEATURES } from '@milena/metadata';
@@ -16,33 +16,33 @@ export class LoglessBrokers {
   }
 
   /** Starts brokers and gives them time to be unfenced. */
-  async start(count, firstId) {
+  async start(count: number, firstId: number) {
     await Promise.all(Array.from({ length: count }, (_, index) => this.#start(firstId + index)));
   }
 
   /**
    * Starts a controlled shutdown. The returned function reports whether the controller has allowed the broker to stop.
    */
-  shutDown(brokerId) {
+  shutDown(brokerId: number) {
     const broker = this.#brokers.get(brokerId);
     broker.wantShutDown = true;
     return () => broker.mayStop;
   }
 
   /** Stops the broker's heartbeats and closes its port. */
-  crash(brokerId) {
+  crash(brokerId: number) {
     const broker = this.#brokers.get(brokerId);
     broker.isSilent = true;
     broker.home.close();
   }
 
-  async #start(brokerId) {
+  async #start(brokerId: number) {
     const { send, platform, principal, clusterId } = this.options;
     // A broker whose port refuses connections is fenced at once, so the stub must listen.
     const home = createServer((socket) => socket.on('error', () => {}));
     await once(home.listen(0, '127.0.0.1'), 'listening');
     const newId = () => randomUuid((size) => platform.random.bytes(size));
-    const { port } = /** @type {import('node:net').AddressInfo} */ (home.address());
+    const { port } = home.address() as AddressInfo;
     const listeners = ['PLAINTEXT', 'INTERNAL'].map((name) => ({
       name,
       host: '127.0.0.1',
@@ -66,7 +66,7 @@ export class LoglessBrokers {
     void this.#heartbeats(brokerId, broker);
   }
 
-  async #heartbeats(brokerId, broker) {
+  async #heartbeats(brokerId: number, broker) {
     const { send, principal, appliedOffset } = this.options;
     while (!broker.isSilent && !broker.mayStop) {
       const beat = await send(brokerHeartbeatRpc, {

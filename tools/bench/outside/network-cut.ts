@@ -25,7 +25,7 @@ export function enterOwnNetwork() {
 }
 
 /** Ports that a process listens at or is connected from (IPv4). */
-export function portsOf(pid) {
+export function portsOf(pid: number) {
   const sockets = new Set();
   for (const descriptor of readdirSync(`/proc/${pid}/fd`)) {
     const target = readlinkSync(`/proc/${pid}/fd/${descriptor}`);
@@ -37,11 +37,11 @@ export function portsOf(pid) {
 }
 
 /** Drops everything to and from the ports until the function returned is called. */
-export function cutOff(ports) {
+export function cutOff(ports: number[]) {
   const rules = ports.flatMap((port) =>
     ['dport', 'sport'].map((side) => `INPUT -i lo -p tcp --${side} ${port} -j DROP`),
   );
-  const apply = (action) => {
+  const apply = (action: string) => {
     const input = `*filter\n${rules.map((rule) => `${action} ${rule}\n`).join('')}COMMIT\n`;
     execFileSync('iptables-restore', ['--noflush'], { input });
   };

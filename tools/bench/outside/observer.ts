@@ -5,7 +5,7 @@ const nodeId = 999;
 
 /** Starts a metadata log observer that counts partitions and their leaders from each delta. */
 export async function startObserver({ platform, connector, clusterId, directory, endpoints }) {
-  const voters = /** @type {const} */ ({ kind: 'none' });
+  const voters = { kind: 'none' } as const;
   await formatStorage({ platform, logDirs: [directory], metadataLogDir: directory, clusterId, nodeId, voters });
   const meta = readMetaProperties(platform.disk, directory);
   if (meta === undefined) throw new Error(`no meta.properties in ${directory}`);
@@ -25,8 +25,13 @@ export async function startObserver({ platform, connector, clusterId, directory,
     },
   });
   const led = new Map();
-  const count = (broker, by) => led.set(broker, (led.get(broker) ?? 0) + by);
-  const observer = { metadataLog, partitions: 0, appliedOffset: -1, ledBy: (brokerId) => led.get(brokerId) ?? 0 };
+  const count = (broker, by: number) => led.set(broker, (led.get(broker) ?? 0) + by);
+  const observer = {
+    metadataLog,
+    partitions: 0,
+    appliedOffset: -1,
+    ledBy: (brokerId: number) => led.get(brokerId) ?? 0,
+  };
   const follower = new MetadataFollower({
     platform,
     metadataLog,

@@ -35,7 +35,7 @@ const metadataLog = observer?.metadataLog ?? {
 const anyController = createActiveControllerChannel({ platform, connector, metadataLog, bootstrap: endpoints });
 const channels = endpoints.map((endpoint) => new GrpcCaller(endpoint));
 
-async function call(channel, rpc, request, timeoutMs) {
+async function call(channel, rpc, request, timeoutMs: number) {
   const options = channel === anyController ? timeoutMs : { timeoutMs };
   const outcome = await channel.unary(rpc.method, rpc.encodeRequest(request), options);
   return outcome.ok ? rpc.decodeResponse(outcome.value) : outcome;
@@ -76,11 +76,10 @@ async function createAtLast(options) {
 }
 
 let isCalling = false;
-/** @type {(index: number) => void} */
-let onCommitted = () => {};
+let onCommitted: (index: number) => void = () => {};
 
 /** Creates topics at one controller in a loop, pausing 1 ms after each failure. */
-async function callWithoutPause(index) {
+async function callWithoutPause(index: number) {
   while (isCalling) {
     if ((await create(channels[index])) === 'NONE') onCommitted(index);
     else await delay(1);
@@ -94,7 +93,7 @@ async function until(isSo) {
 }
 
 /** Injects a fault into a controller: a signal, or `cut`. Returns a function that undoes it, if it can be undone. */
-function disturb(pid, how) {
+function disturb(pid: number, how) {
   if (how === 'cut') return cutOff(portsOf(pid));
   process.kill(pid, how);
   return how === 'SIGSTOP' ? () => process.kill(pid, 'SIGCONT') : undefined;

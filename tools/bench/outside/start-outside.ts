@@ -27,14 +27,14 @@ async function bundle() {
 }
 
 /** Starts program.ts, which simulates the quorum's clients. `run` runs one of its commands. */
-export async function startOutside(clusterId, controllers, { observes = false } = {}) {
+export async function startOutside(clusterId: string, controllers: string[], { observes = false } = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-outside-'));
   const program = await bundle();
   const args = ['--max-old-space-size=4096', program, clusterId, controllers.join(), ...(observes ? [directory] : [])];
   const child = spawn(process.execPath, args, { cwd: root, stdio: ['pipe', 'pipe', 'inherit'] });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   return {
-    async run(command, rest = {}) {
+    async run(command: string, rest = {}) {
       child.stdin.write(`${JSON.stringify({ command, ...rest })}\n`);
       const { value, done } = await lines.next();
       if (done) throw new Error(`the process outside ended during ${command}`);

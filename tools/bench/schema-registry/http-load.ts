@@ -5,9 +5,18 @@ import { performance } from 'node:perf_hooks';
 /**
  * Keeps one request in flight on each connection for `seconds`, and resolves to the number of responses. Rejects at a
  * status other than 200.
- * @param {{ url: string, connections: number, seconds: number, next: () => { line: string, body?: string } }} options
  */
-export async function sendRequests({ url, connections, seconds, next }) {
+export async function sendRequests({
+  url,
+  connections,
+  seconds,
+  next,
+}: {
+  url: string;
+  connections: number;
+  seconds: number;
+  next: () => { line: string; body?: string };
+}) {
   const { host, hostname, port } = new URL(url);
   const endMs = performance.now() + 1000 * seconds;
   let responses = 0;

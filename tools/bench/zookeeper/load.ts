@@ -8,7 +8,7 @@ const inFlight = 16;
 const data = Buffer.alloc(256, 'x');
 const errorAt = 12;
 
-const pathOf = (server, each) => `/load-${server}-${each}`;
+const pathOf = (server: number, each: number) => `/load-${server}-${each}`;
 /** A znode that exists once a workload has started. */
 export const firstPath = pathOf(0, 0);
 
@@ -33,7 +33,7 @@ export class Load {
   }
 
   /** Measures responses per second for `setData` or `getData` of 256 bytes. */
-  async perSecond(operation, seconds) {
+  async perSecond(operation, seconds: number) {
     const started = performance.now();
     const until = started + 1_000 * seconds;
     const counts = this.#clients.flatMap(({ session, path }) => {
@@ -50,7 +50,7 @@ export class Load {
   }
 }
 
-async function sendUntil(end, session, request) {
+async function sendUntil(end: number, session, request: Buffer) {
   let completed = 0;
   while (performance.now() < end) {
     const { error } = await session.exchange(request, readError);

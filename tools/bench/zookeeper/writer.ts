@@ -16,12 +16,11 @@ export class Writer {
   #addresses;
   #at;
   #session;
-  /** @type {{ sessionId?: bigint, password?: Buffer }} */
-  #identity = {};
+  #identity: { sessionId?: bigint; password?: Buffer } = {};
   #isStopped = false;
 
   /** Writes to an existing znode, starting at the server with index `first`. */
-  constructor(path, { addresses, first }) {
+  constructor(path: string, { addresses, first }) {
     this.#path = path;
     this.#addresses = addresses;
     this.#at = first;

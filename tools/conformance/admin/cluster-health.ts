@@ -1,5 +1,6 @@
 import { deepStrictEqual, match } from 'node:assert';
 import { spawn } from 'node:child_process';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milena, milenaJson } from '../harness/cluster.ts';
 import { checkTableIsComplete } from '../harness/health-findings/finding-table.ts';
 import { WITHIN_MS } from '../harness/health-findings/operated-cluster.ts';
@@ -20,10 +21,11 @@ export const covers = [
   'libs/cli/cli-runtime/src/gateway/',
 ];
 
-const cli = (...args) => runCommand(process.execPath, [milena, ...args], { anyExit: true, timeoutMs: 60_000 });
+const cli = (...args: string[]) =>
+  runCommand(process.execPath, [milena, ...args], { anyExit: true, timeoutMs: 60_000 });
 
 /** Waits until `milena cluster health` has this exit code, and prints this text. */
-function untilPrinted(gateway, code, pattern) {
+function untilPrinted(gateway: string[], code: number, pattern: RegExp) {
   let last;
   return until(`exit code ${code} with ${pattern}`, WITHIN_MS, async () => {
     last = await cli('cluster', 'health', ...gateway);
@@ -31,7 +33,7 @@ function untilPrinted(gateway, code, pattern) {
   }).catch((error) => Promise.reject(withDetails(error, JSON.stringify(last))));
 }
 
-async function checkMinIsr(operated, gateway) {
+async function checkMinIsr(operated, gateway: string[]) {
   // Neither the gateway's file nor the metadata has the setting.
   await Promise.all([1, 2, 3].map((id) => operated.restart(id, { 'min.insync.replicas': 2 })));
   // A broker is ready while its partition has no leader, so broker 3 may still be the only member of this ISR.
@@ -48,7 +50,7 @@ async function checkMinIsr(operated, gateway) {
   match(stderr, /Not enough in-sync replicas/);
 }
 
-async function checkBrokerCommands(gateway) {
+async function checkBrokerCommands(gateway: string[]) {
   const replicas = await milenaJson('broker', 'replicas', '1', ...gateway);
   deepStrictEqual(
     replicas.map(({ topic }) => topic),
@@ -83,7 +85,7 @@ async function checkCommand(operated) {
   }
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   await checkTableIsComplete();
   await runRows([placementRows], { startCluster, note, afterRows: checkCommand });
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
 import { MARK } from '../harness/canaries/canary-keys.cts';
-import { milena, startCluster } from '../harness/cluster.ts';
+import { milena, startCluster, type Cluster } from '../harness/cluster.ts';
 import { python } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { startSecuredNode } from '../harness/secured/secured-node.ts';
@@ -36,7 +36,7 @@ async function collect(connection, secrets) {
     const top = join(directory, 'milena-debug');
     const paths = readdirSync(top, { recursive: true, encoding: 'utf8' }).filter((path) => path.includes('.'));
     const files = Object.fromEntries(paths.map((path) => [path, readFileSync(join(top, path), 'utf8')]));
-    const encoded = (text) => [text, Buffer.from(text).toString('hex'), btoa(text).slice(0, 12)];
+    const encoded = (text: string) => [text, Buffer.from(text).toString('hex'), btoa(text).slice(0, 12)];
     for (const [path, text] of Object.entries(files))
       for (const secret of [...secrets.flatMap(encoded), 'PRIVATE KEY', 'storedKey'])
         expect(!text.includes(secret), `${path} contains the secret ${secret}`);
@@ -46,7 +46,7 @@ async function collect(connection, secrets) {
   }
 }
 
-async function plantSecrets(cluster) {
+async function plantSecrets(cluster: Cluster) {
   const broker = ['-b', cluster.bootstrap];
   await cli(['topic', 'create', 'orders', '--replication-factor=2', ...broker]);
   await cli(['produce', 'orders', ...broker], { input: `${PLANTED}-record\n` });
@@ -114,7 +114,7 @@ async function checkSecuredNode() {
   const directory = await makeSecurityDirectory();
   const node = await startSecuredNode(directory);
   try {
-    const as = (file) => ['--admin-server', node.at.GRPC, '--command-config', file];
+    const as = (file: string) => ['--admin-server', node.at.GRPC, '--command-config', file];
     const admin = as(directory.file('admin.properties'));
     await until(
       'a healthy cluster',
@@ -122,7 +122,7 @@ async function checkSecuredNode() {
       async () => (await cli(['cluster', 'health', ...admin], { anyExit: true })).code === 0,
     );
     deepStrictEqual((await collect(admin, [directory.admin['sasl.password'], MARK])).failed, []);
-    const rejected = async (connection, message, exitCode = 1) => {
+    const rejected = async (connection, message: RegExp, exitCode = 1) => {
       const { code, stderr } = await cli(['debug', 'bundle', directory.file('none'), ...connection], { anyExit: true });
       expect(code === exitCode && message.test(stderr), `exit code ${code}: ${stderr}`);
     };

@@ -1,9 +1,10 @@
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { addBroker, brokerConfigOf } from '../harness/clients/brokers.ts';
 import { shared, startMember } from '../harness/clients/group-member.ts';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
-import { milena } from '../harness/cluster.ts';
+import { milena, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
 
@@ -29,27 +30,28 @@ const partitions = 10;
 /** A topic with one replica, whose records are lost if a move drops the old replica too early. */
 const single = { topic: 'single', records: 2_000 };
 /** With two racks and three replicas, the racks restrict every move and still allow even counts on five brokers. */
-const rackOf = (id) => (id % 2 === 1 ? 'a' : 'b');
+const rackOf = (id: number) => (id % 2 === 1 ? 'a' : 'b');
 const boundMs = 240_000;
 const limits = ['--max-moves', '2', '--throttle', '5000000'];
 
 /** Runs a `milena` command against the gateway. */
-function admin(cluster, args, { anyExit = false } = {}) {
+function admin(cluster: Cluster, args, { anyExit = false } = {}) {
   const address = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
   return runCommand(process.execPath, [milena, ...args, '--admin-server', address], { timeoutMs: boundMs, anyExit });
 }
 
-const planOf = async (cluster) => JSON.parse((await admin(cluster, ['cluster', 'balance', '-o', 'json'])).stdout);
+const planOf = async (cluster: Cluster) =>
+  JSON.parse((await admin(cluster, ['cluster', 'balance', '-o', 'json'])).stdout);
 
 /** Moves broker 2 to rack b, and creates the topics. */
-async function prepare(cluster) {
+async function prepare(cluster: Cluster) {
   const config = brokerConfigOf(cluster, 2);
   writeProperties(config, { ...readProperties(config), 'broker.rack': rackOf(2) });
   cluster.signal('broker', 2, 'SIGTERM');
   await cluster.exited('broker', 2, boundMs);
   cluster.restart('broker', 2);
   await cluster.isReady('broker', 2, boundMs);
-  const create = (name, replicationFactor, minIsr) =>
+  const create = (name: string, replicationFactor: number, minIsr: string) =>
     gatewayCaller(cluster)('TopicService/CreateTopic', {
       topic: {
         name: `topics/${name}`,
@@ -65,7 +67,7 @@ async function prepare(cluster) {
 }
 
 /** Runs a command that follows a balance, and kills the active controller while some but not all moves have completed. */
-async function withFailover(cluster, args, reason) {
+async function withFailover(cluster: Cluster, args, reason: string) {
   const current = async () => (await gatewayCaller(cluster)('BalanceService/GetBalance')).balance;
   const command = admin(cluster, args);
   const begun = until(`a move of ${reason} to complete`, boundMs, async () => {
@@ -88,7 +90,7 @@ async function withFailover(cluster, args, reason) {
 }
 
 /** Checks racks, counts and ISRs as a Kafka client sees them, and that the next plan is empty. Returns the totals. */
-async function checkPlacement(cluster, ids) {
+async function checkPlacement(cluster: Cluster, ids: number[]) {
   const { topics } = await metadataOf(cluster.listener('broker', 3, 'PLAINTEXT'));
   const lists = (some) => some.flatMap((each) => each.partitions.map(({ replicas }) => replicas.map(({ id }) => id)));
   const counts = (some) => ids.map((id) => lists(some).filter((replicas) => replicas.includes(id)).length);
@@ -115,7 +117,7 @@ async function checkPlacement(cluster, ids) {
   return `replicas on brokers ${ids}: ${counts(topics)}`;
 }
 
-async function growAndBalance(cluster) {
+async function growAndBalance(cluster: Cluster) {
   for (const id of [4, 5]) await addBroker(cluster, { id, model: 1, set: { 'broker.rack': rackOf(id) } });
   for (const id of [4, 5]) await cluster.isReady('broker', id, boundMs);
   const { name } = await planOf(cluster);
@@ -127,7 +129,7 @@ async function growAndBalance(cluster) {
 }
 
 /** Removes two of the original brokers, so that the clients also lose two of their bootstrap servers. */
-async function decommission(cluster) {
+async function decommission(cluster: Cluster) {
   const failover = await withFailover(
     cluster,
     ['broker', 'decommission', '1', '2', '--wait', ...limits],
@@ -140,7 +142,7 @@ async function decommission(cluster) {
 }
 
 /** Maintenance mode cannot free the leader of a partition with one replica, until the topic has a second one. */
-async function maintain(cluster) {
+async function maintain(cluster: Cluster) {
   const { stdout } = await admin(cluster, ['broker', 'decommission', '4', '--undo']);
   expect(stdout.includes('no decommission to undo'), `--undo for a broker that stays: ${stdout}`);
   const maintenance = ['broker', 'maintenance', '4', '--wait', '-o', 'json'];
@@ -155,7 +157,7 @@ async function maintain(cluster) {
   expect(broker.leaderCount === 0 && broker.mode === 'MODE_MAINTENANCE', `broker 4 is ${JSON.stringify(broker)}`);
 }
 
-async function checkRecords(cluster, rows, members) {
+async function checkRecords(cluster: Cluster, rows, members) {
   const bootstrap = cluster.listener('broker', 3, 'PLAINTEXT');
   const failed = rows.filter(({ error }) => error !== undefined);
   expect(failed.length === 0, `${failed.length} records failed, the first with ${failed[0]?.error}`);
@@ -167,7 +169,7 @@ async function checkRecords(cluster, rows, members) {
   return `${summary}, ${distinct()} consumed by the group`;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const set = ['broker.rack=a', 'offsets.topic.num.partitions=20', 'offsets.topic.replication.factor=3'];
   const cluster = await startCluster({ gateways: 1, set, readyWithinMs: boundMs });
   const clients = [];

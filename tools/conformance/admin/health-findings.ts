@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { checkTableIsComplete, ROW_GROUPS } from '../harness/health-findings/finding-table.ts';
 import { runRows } from '../harness/health-findings/run-rows.ts';
 
@@ -7,7 +8,7 @@ export const tier = 'full';
 export const timeoutMs = 1_500_000;
 export const covers = ['libs/server/gateway-server/src/health/', 'tools/conformance/harness/health-findings/'];
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   await checkTableIsComplete();
   await runRows(ROW_GROUPS, { startCluster, note });
 }

@@ -2,6 +2,7 @@
 import { createExamples, startExampleCluster } from '../harness/admin-api-page/example-cluster.ts';
 import { pagePath, readPage } from '../harness/admin-api-page/read-page.ts';
 import { runSection } from '../harness/admin-api-page/run-section.ts';
+import type { Note } from '../harness/case-context.ts';
 import { adminPackage, runGrpcurl } from '../harness/clients/admin-callers.ts';
 import { expect } from '../harness/process.ts';
 
@@ -17,8 +18,8 @@ export const covers = [
 ];
 
 /** Returns every method of the admin API that reflection lists, as `Service/Method`. */
-async function reflectedMethods(address) {
-  const list = async (...service) => {
+async function reflectedMethods(address: string) {
+  const list = async (...service: string[]) => {
     const { code, stdout, stderr } = await runGrpcurl(address, 'list', ...service);
     expect(code === 0, `grpcurl list ${service}: ${stderr}`);
     return stdout.split('\n').filter((name) => name.startsWith(`${adminPackage}.`));
@@ -29,7 +30,7 @@ async function reflectedMethods(address) {
   return methods.map((method) => method.slice(adminPackage.length + 1).replace('.', '/'));
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const only = process.env.ADMIN_API_SECTION?.split(',');
   const isSelected = (name) => only?.includes(name) ?? true;
   const sections = readPage().filter((section) => isSelected(section.title));

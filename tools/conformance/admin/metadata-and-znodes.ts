@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { startKazoo } from '../harness/clients/kazoo.ts';
-import { milena, startCluster } from '../harness/cluster.ts';
+import { milena, startCluster, type Cluster } from '../harness/cluster.ts';
 import { capture, expect, run as runCommand, until } from '../harness/process.ts';
 
 export const title =
@@ -18,23 +18,23 @@ export const covers = [
 ];
 
 const withinMs = 90_000;
-const same = (what, actual, expected) =>
+const same = (what: string, actual, expected) =>
   expect(JSON.stringify(actual) === JSON.stringify(expected), `${what}: ${JSON.stringify(actual)}`);
 
 /** Runs `milena` against the gateway. */
-function commandLine(cluster) {
+function commandLine(cluster: Cluster) {
   const gateway = ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC')];
   const attempt = (...args) => runCommand(process.execPath, [milena, ...args, ...gateway], { anyExit: true });
-  const text = async (...args) => {
+  const text = async (...args: string[]) => {
     const { code, stdout, stderr } = await attempt(...args);
     expect(code === 0, `milena ${args.join(' ')}: ${stderr}`);
     return stdout;
   };
-  const json = async (...args) => JSON.parse(await text(...args, '-o', 'json'));
+  const json = async (...args: string[]) => JSON.parse(await text(...args, '-o', 'json'));
   return { gateway, attempt, text, json };
 }
 
-async function checkZnodes({ json, text }, clients, shims) {
+async function checkZnodes({ json, text }, clients, shims: number[]) {
   const [holder, waiter] = clients;
   await holder.result('create', '/locks');
   await holder.result('ephemeral', '/locks/one');
@@ -66,7 +66,7 @@ async function checkZnodes({ json, text }, clients, shims) {
 }
 
 /** Checks that `tail --follow` prints a change that is made after the active controller was killed. */
-async function checkFollow(cluster, { gateway }, client) {
+async function checkFollow(cluster: Cluster, { gateway }, client) {
   const tail = spawn(process.execPath, [milena, 'metadata', 'tail', '-f', ...gateway]);
   let printed = '';
   for (const stream of [tail.stdout, tail.stderr]) stream.on('data', (chunk) => (printed += chunk));

@@ -1,4 +1,5 @@
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { milenaJson } from '../harness/cluster.ts';
@@ -16,7 +17,7 @@ export const covers = [
   'apps/milena/src/commands/',
 ];
 
-const same = (actual, expected, what) =>
+const same = (actual, expected, what: string) =>
   expect(JSON.stringify(actual) === JSON.stringify(expected), `${what}: ${JSON.stringify(actual)}`);
 const rejection = (promise) =>
   promise.then(
@@ -46,7 +47,7 @@ async function logLevels({ cluster, call, viaGateway }, log) {
 
 async function configs({ call, viaKafka }) {
   const key = 'log.retention.ms';
-  const sources = async (filter) => {
+  const sources = async (filter: string) => {
     const [config] = (await call('BrokerService/ListBrokerConfigs', { parent: 'brokers/1', filter })).configs;
     return [config.value, config.source];
   };
@@ -129,7 +130,7 @@ async function diskUsage({ viaGateway }) {
   expect(isPlausible, `the log directory: ${JSON.stringify(directory)}`);
 }
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   let log = '';
   const options = { controllers: 1, brokers: 1, gateways: 2, shims: 1, readyWithinMs: 120_000 };
   const set = [

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import { metadataOf } from '../harness/clients/kcat.ts';
-import { milena, milenaJson, startCluster } from '../harness/cluster.ts';
+import { milena, milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
 import { expect, run as execute, until } from '../harness/process.ts';
 
 export const title = 'the restart check, a rolling restart, maintenance mode and decommissioning work by machine';
@@ -29,14 +29,14 @@ const SERVICES = {
   4: { machine: 'c', count: 1 },
 };
 
-const gatewayOf = (cluster, name) => cluster.listener('gateway', cluster.ids('gateway')[0], name);
-const call = (cluster, method, request = {}) =>
+const gatewayOf = (cluster: Cluster, name: string) => cluster.listener('gateway', cluster.ids('gateway')[0], name);
+const call = (cluster: Cluster, method: string, request = {}) =>
   adminCallers['JSON over HTTP']({ http: gatewayOf(cluster, 'HTTP') })(method, request);
-const brokersOf = async (cluster) => (await call(cluster, 'BrokerService/ListBrokers')).brokers ?? [];
-const argvOf = (cluster, args) => [milena, ...args, '--admin-server', gatewayOf(cluster, 'GRPC')];
+const brokersOf = async (cluster: Cluster) => (await call(cluster, 'BrokerService/ListBrokers')).brokers ?? [];
+const argvOf = (cluster: Cluster, args) => [milena, ...args, '--admin-server', gatewayOf(cluster, 'GRPC')];
 
 /** Runs a command, checks its exit code, and checks that its output matches `pattern`. */
-async function expectCommand(cluster, line, code, pattern) {
+async function expectCommand(cluster: Cluster, line: string, code: number, pattern: RegExp) {
   const result = await execute(process.execPath, argvOf(cluster, line.split(' ')), {
     anyExit: true,
     timeoutMs: withinMs,
@@ -45,7 +45,7 @@ async function expectCommand(cluster, line, code, pattern) {
   expect(result.code === code && pattern.test(output), `${line}: exit ${result.code}: ${output}`);
 }
 
-function isFree(port) {
+function isFree(port: number) {
   return new Promise((resolve) => {
     const server = createServer().once('error', () => resolve(false));
     server.listen(port, () => server.close(() => resolve(true)));
@@ -53,7 +53,7 @@ function isFree(port) {
 }
 
 /** A `broker.port.step` with which a second broker gets free ports. */
-async function freePortStep(cluster, id) {
+async function freePortStep(cluster: Cluster, id: number) {
   const ports = Object.values(cluster.process('broker', id).listeners).map((address) =>
     Number(address.split(':').at(-1)),
   );
@@ -61,7 +61,7 @@ async function freePortStep(cluster, id) {
     if ((await Promise.all(ports.map((port) => isFree(port + step)))).every(Boolean)) return step;
 }
 
-async function restartService(cluster, id, { machine, count } = SERVICES[id]) {
+async function restartService(cluster: Cluster, id: number, { machine, count } = SERVICES[id]) {
   cluster.signal('broker', id, 'SIGTERM');
   await cluster.exited('broker', id, withinMs);
   const settings = [
@@ -76,14 +76,14 @@ async function restartService(cluster, id, { machine, count } = SERVICES[id]) {
   );
 }
 
-function untilActive(cluster, ids) {
+function untilActive(cluster: Cluster, ids: number[]) {
   return until(`brokers ${ids} to be active`, withinMs, async () => {
     const active = (await brokersOf(cluster)).filter(({ state, machineId }) => state === 'STATE_ACTIVE' && machineId);
     return `${active.map(({ brokerId }) => brokerId)}` === `${ids}`;
   });
 }
 
-async function restartCheck(cluster) {
+async function restartCheck(cluster: Cluster) {
   const bootstrap = ['-b', cluster.bootstrap];
   await milenaJson('topic', 'create', 'shared', '--partitions', '1', '--replication-factor', '3', ...bootstrap);
   await expectCommand(cluster, 'broker restart-check --machine a --wait', 0, /Machine a \(nodes 1, 1001\) may stop/);
@@ -108,7 +108,7 @@ async function restartCheck(cluster) {
  * Runs a rolling restart of the brokers, and returns the ids for which it ran its command. The command only records the
  * id, and this function restarts the service. The CLI is killed and resumed while the first service restarts.
  */
-async function rollingRestart(cluster, options, services = SERVICES) {
+async function rollingRestart(cluster: Cluster, options, services = SERVICES) {
   const file = join(cluster.data, 'restarts');
   writeFileSync(file, '');
   const command = ['cluster', 'rolling-restart', '--role', 'broker', '--exec', `echo {id} >> ${file}`, ...options];
@@ -144,7 +144,7 @@ async function rollingRestart(cluster, options, services = SERVICES) {
   }
 }
 
-async function maintenance(cluster) {
+async function maintenance(cluster: Cluster) {
   const listed = await milenaJson('broker', 'list', '--machine', 'b', '-b', cluster.bootstrap);
   expect(`${listed.map(({ id }) => id)}` === '2,1002', `the brokers of machine b: ${JSON.stringify(listed)}`);
   await expectCommand(
@@ -164,7 +164,7 @@ async function maintenance(cluster) {
 }
 
 /** Machine a is restarted with a decommissioned broker still configured, and machine b with a lower count. */
-async function lowerCount(cluster) {
+async function lowerCount(cluster: Cluster) {
   await expectCommand(
     cluster,
     'broker decommission 1001 1002 --wait',
@@ -178,7 +178,7 @@ async function lowerCount(cluster) {
   expect(`${restarted}` === '1,2', `restarted services ${restarted}`);
 }
 
-async function removeMachine(cluster) {
+async function removeMachine(cluster: Cluster) {
   await call(cluster, 'TopicService/DeleteTopic', { name: 'topics/orders' });
   await expectCommand(cluster, 'broker decommission --machine c --wait', 0, /3 +decommissioned.*\n4 +decommissioned/);
   await expectCommand(cluster, 'broker decommission --machine c --undo', 0, /3 +recommissioned\n4 +recommissioned/);

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { milenaJson } from '../harness/cluster.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { metadataOf, readAll } from '../harness/clients/kcat.ts';
@@ -19,7 +20,7 @@ const topic = 'moving';
 const boundMs = 60_000;
 
 /** The partitions of a topic as kcat sees them, by index: leader, replicas and ISR as ids. */
-async function partitionsOf(cluster, name) {
+async function partitionsOf(cluster: Cluster, name: string) {
   const { topics } = await metadataOf(cluster.bootstrap, name);
   const partitions = topics[0].partitions.map(({ partition, leader, replicas, isrs }) => ({
     partition,
@@ -31,7 +32,7 @@ async function partitionsOf(cluster, name) {
 }
 
 /** kafka-reassign-partitions with a plan: lists of brokers by partition. */
-async function reassign(cluster, action, plan, ...args) {
+async function reassign(cluster: Cluster, action: string, plan, ...args: string[]) {
   const partitions = Object.entries(plan).map(([partition, replicas]) => ({
     topic,
     partition: Number(partition),
@@ -49,16 +50,16 @@ async function reassign(cluster, action, plan, ...args) {
   );
 }
 
-const listReassignments = (cluster) => kafkaTool('kafka-reassign-partitions', cluster.bootstrap, '--list');
+const listReassignments = (cluster: Cluster) => kafkaTool('kafka-reassign-partitions', cluster.bootstrap, '--list');
 
-async function create(cluster, name, replicas, ...args) {
+async function create(cluster: Cluster, name: string, replicas, ...args: string[]) {
   const assignment = replicas.map((ids) => ids.join(':')).join(',');
   const { bootstrap } = cluster;
   await kafkaTool('kafka-topics', bootstrap, '--create', '--topic', name, '--replica-assignment', assignment, ...args);
 }
 
 /** Moves all replicas of one partition, removes and adds replicas of others, and waits for completion. */
-async function moves(cluster, [a, b, c, d]) {
+async function moves(cluster: Cluster, [a, b, c, d]) {
   const plan = { 0: [d, b, c], 1: [b, c], 2: [a, b, c, d] };
   const executed = await reassign(cluster, 'execute', plan);
   expect(executed.includes('Successfully started partition reassignments'), `execute printed:\n${executed}`);
@@ -78,7 +79,7 @@ async function moves(cluster, [a, b, c, d]) {
 }
 
 /** A reassignment to an offline broker stays in progress and can be cancelled. */
-async function cancels(cluster, [a, b, c]) {
+async function cancels(cluster: Cluster, [a, b, c]) {
   const before = await partitionsOf(cluster, topic);
   await cluster.kill9('broker', a);
   await until(`broker ${a} to be fenced`, boundMs, async () => {
@@ -105,8 +106,9 @@ async function cancels(cluster, [a, b, c]) {
 }
 
 /** Checks preferred leader election, and a requested unclean election for a partition whose only ISR member is down. */
-async function elections(cluster, [a, , , d]) {
-  const elect = (...args) => kafkaTool('kafka-leader-election', cluster.bootstrap, '--election-type', ...args);
+async function elections(cluster: Cluster, [a, , , d]) {
+  const elect = (...args: string[]) =>
+    kafkaTool('kafka-leader-election', cluster.bootstrap, '--election-type', ...args);
   await create(cluster, 'fragile', [[d, a]], '--config', 'min.insync.replicas=1');
   await create(cluster, 'careful', [[a, d]], '--config', 'min.insync.replicas=2');
   await cluster.kill9('broker', a);
@@ -141,8 +143,8 @@ async function elections(cluster, [a, , , d]) {
   }
 }
 
-async function features(cluster) {
-  const tool = (...args) => kafkaTool('kafka-features', cluster.bootstrap, ...args);
+async function features(cluster: Cluster) {
+  const tool = (...args: string[]) => kafkaTool('kafka-features', cluster.bootstrap, ...args);
   const feature = 'eligible.leader.replicas.version';
   const level = async () =>
     new RegExp(`Feature: ${feature}.*FinalizedVersionLevel: (\\d+)`).exec(await tool('describe'))?.[1];
@@ -158,7 +160,7 @@ async function features(cluster) {
   );
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ brokers: 4 });
   let load;
   try {

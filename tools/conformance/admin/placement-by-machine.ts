@@ -1,7 +1,8 @@
 import { deepStrictEqual, match } from 'node:assert';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { brokerConfigOf } from '../harness/clients/brokers.ts';
 import { metadataOf } from '../harness/clients/kcat.ts';
-import { milena, milenaJson } from '../harness/cluster.ts';
+import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { label, OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
 import { stopNode } from '../harness/lost-quorum.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
@@ -29,18 +30,18 @@ const BOUND_MS = 120_000;
 const MACHINES = { 1: 'm1', 2: 'm1', 3: 'm2', 4: 'm3' };
 
 /** Broker 1 never stops. */
-const addressOf = (cluster) => cluster.listener('broker', 1, 'PLAINTEXT');
+const addressOf = (cluster: Cluster) => cluster.listener('broker', 1, 'PLAINTEXT');
 
-function createTopic(cluster, name) {
+function createTopic(cluster: Cluster, name: string) {
   const args = ['topic', 'create', name, '--partitions', '12', '--replication-factor', '3', '-b', addressOf(cluster)];
   return runCommand(process.execPath, [milena, ...args], { anyExit: true, timeoutMs: BOUND_MS });
 }
 
-async function expectRejected(cluster, name) {
+async function expectRejected(cluster: Cluster, name: string) {
   match((await createTopic(cluster, name)).stderr, /INVALID_REPLICATION_FACTOR.*must not share a machine/);
 }
 
-async function expectSpread(cluster, name) {
+async function expectSpread(cluster: Cluster, name: string) {
   const partitions = await until(`topic ${name} in the metadata`, BOUND_MS, async () => {
     const [topic] = (await metadataOf(addressOf(cluster), name)).topics;
     return topic?.partitions.length > 0 && topic.partitions;
@@ -51,18 +52,18 @@ async function expectSpread(cluster, name) {
   }
 }
 
-async function expectCreated(cluster, name) {
+async function expectCreated(cluster: Cluster, name: string) {
   const { code, stderr } = await createTopic(cluster, name);
   expect(code === 0, stderr);
   await expectSpread(cluster, name);
 }
 
-async function start(cluster, id) {
+async function start(cluster: Cluster, id: number) {
   cluster.restart('broker', id);
   await cluster.isReady('broker', id, BOUND_MS);
 }
 
-async function moveToOwnMachine(cluster, id) {
+async function moveToOwnMachine(cluster: Cluster, id: number) {
   await stopNode(cluster, 'broker', id);
   const config = brokerConfigOf(cluster, id);
   writeProperties(config, { ...readProperties(config), 'broker.machine.id': MACHINES[id] });
@@ -70,7 +71,7 @@ async function moveToOwnMachine(cluster, id) {
 }
 
 /** Waits until `milena broker list` shows exactly these brokers as live, each with its machine. */
-function untilLive(cluster, ids) {
+function untilLive(cluster: Cluster, ids: number[]) {
   return until(`brokers ${ids} to be listed with their machines`, BOUND_MS, async () => {
     const brokers = await milenaJson('broker', 'list', '-b', addressOf(cluster));
     const live = brokers.filter(({ state }) => state === 'live').map(({ id, machine }) => [id, machine]);
@@ -79,7 +80,7 @@ function untilLive(cluster, ids) {
 }
 
 /** In ZooKeeper mode, a dead broker is fenced first, and loses its registration when its session expires. */
-function untilUnregistered(cluster, brokerId) {
+function untilUnregistered(cluster: Cluster, brokerId: number) {
   return until(`broker ${brokerId} to lose its registration`, BOUND_MS, async () => {
     const brokers = await milenaJson('broker', 'list', '-b', addressOf(cluster));
     return brokers.every(({ id }) => id !== brokerId);
@@ -87,7 +88,7 @@ function untilUnregistered(cluster, brokerId) {
 }
 
 /** The reassignment waits for broker 4, which is down. Without the adding replica, the ISR would be on one machine. */
-async function expectCancellationRejected(cluster) {
+async function expectCancellationRejected(cluster: Cluster) {
   const operated = new OperatedCluster(cluster);
   await operated.createTopic('moving', [[1, 2, 4]], { 'min.insync.replicas': '2' });
   await operated.milena(['topic', 'reassign', 'moving', '0=3,4']);
@@ -100,9 +101,9 @@ async function expectCancellationRejected(cluster) {
   await operated.deleteTopics();
 }
 
-async function repairManualAssignment(cluster) {
+async function repairManualAssignment(cluster: Cluster) {
   const operated = new OperatedCluster(cluster);
-  const untilReport = (codes) => operated.untilFindings(`[${codes}]`, (all) => `${all.map(label)}` === codes);
+  const untilReport = (codes: string) => operated.untilFindings(`[${codes}]`, (all) => `${all.map(label)}` === codes);
   await operated.createTopic('manual', [[1, 2, 3]]);
   await operated.produce('manual', 10);
   const [finding] = await untilReport('REPLICAS_SHARE_MACHINE');
@@ -115,7 +116,7 @@ async function repairManualAssignment(cluster) {
   await operated.milena(['topic', 'set-replication-factor', 'manual', '4'], 1);
 }
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const set = ['broker.machine.id=m1', 'replica.placement.shared.machine.enable=false'];
   const cluster = await startCluster({ controllers: 1, brokers: 4, gateways: 1, set, readyWithinMs: BOUND_MS });
   try {

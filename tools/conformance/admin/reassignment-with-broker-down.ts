@@ -1,4 +1,5 @@
 import { deepStrictEqual, equal } from 'node:assert/strict';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
 import { until } from '../harness/process.ts';
@@ -15,9 +16,10 @@ const topic = 'moving';
 const records = 1_000;
 const boundMs = 60_000;
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 3 });
-  const command = (verb, ...args) => milenaJson('topic', verb, topic, ...args, '--bootstrap-server', cluster.bootstrap);
+  const command = (verb: string, ...args: string[]) =>
+    milenaJson('topic', verb, topic, ...args, '--bootstrap-server', cluster.bootstrap);
   const replicas = async () => {
     const [{ partitions }] = (await metadataOf(cluster.bootstrap, topic)).topics;
     const ordered = partitions.sort((left, right) => left.partition - right.partition);

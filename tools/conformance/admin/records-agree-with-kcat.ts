@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { isDeepStrictEqual } from 'node:util';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { adminCallers, adminPackage, grpcurlSecurity } from '../harness/clients/admin-callers.ts';
 import { metadataOf, produceLines } from '../harness/clients/kcat.ts';
 import { milena, milenaJson } from '../harness/cluster.ts';
@@ -21,10 +22,10 @@ export const covers = [
 const topic = 'orders';
 const parent = `topics/${topic}`;
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
-const range = (count) => Array.from({ length: count }, (_, index) => index);
+const range = (count: number) => Array.from({ length: count }, (_, index) => index);
 const byPlace = (left, right) => left[0] - right[0] || left[1] - right[1];
 
-function expectSame(what, actual, expected) {
+function expectSame(what: string, actual, expected) {
   const show = (value) => JSON.stringify(value).slice(0, 1_500);
   expect(isDeepStrictEqual(actual, expected), `${what}:\n${show(actual)}\ninstead of\n${show(expected)}`);
 }
@@ -176,7 +177,7 @@ async function tailThroughFailover(context) {
   tail.stdout.on('data', (chunk) => (output.stdout += chunk));
   tail.stderr.on('data', (chunk) => (output.stderr += chunk));
   const values = () => [...output.stdout.matchAll(/"value": "tail-(\d+)"/g)].map(([, index]) => Number(index));
-  const produce = (first) =>
+  const produce = (first: number) =>
     produceLines(
       cluster.bootstrap,
       topic,
@@ -204,7 +205,7 @@ async function tailThroughFailover(context) {
   }
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const set = ['transaction.state.log.num.partitions=1'];
   const cluster = await startCluster({ controllers: 1, brokers: 3, gateways: 1, set, readyWithinMs: 180_000 });
   try {

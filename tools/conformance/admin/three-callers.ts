@@ -1,4 +1,5 @@
-import { startCluster } from '../harness/cluster.ts';
+import type { Note } from '../harness/case-context.ts';
+import { startCluster, type Cluster } from '../harness/cluster.ts';
 import { AdminError, adminCallers, adminPackage, runBufCurl, runGrpcurl } from '../harness/clients/admin-callers.ts';
 import { startMember } from '../harness/clients/group-member.ts';
 import { startKazoo } from '../harness/clients/kazoo.ts';
@@ -23,7 +24,7 @@ const visibleWithinMs = 1_000;
 const timestamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/;
 const records = 50;
 
-async function expectRejection(promise, code, reason) {
+async function expectRejection(promise, code: string, reason: string) {
   const error = await promise.then(
     (response) => new Error(`should have been rejected with ${reason}, but returned ${JSON.stringify(response)}`),
     (thrown) => thrown,
@@ -37,7 +38,7 @@ async function expectRejection(promise, code, reason) {
 }
 
 /** Follows next_page_token with small pages until the end; gives all items. */
-async function allPages(call, method, request, field, pageSize = 1) {
+async function allPages(call, method: string, request, field: string, pageSize = 1) {
   const items = [];
   let pageToken = '';
   for (let pages = 0; pages < 500; pages += 1) {
@@ -51,7 +52,7 @@ async function allPages(call, method, request, field, pageSize = 1) {
   throw new Error(`${method}: pages without end`);
 }
 
-async function clusterAndQuorum(call, cluster) {
+async function clusterAndQuorum(call, cluster: Cluster) {
   const { cluster: described } = await call('ClusterService/GetCluster');
   expect(described.brokerCount === 3 && described.clusterId.length === 22, `GetCluster: ${JSON.stringify(described)}`);
   expect(timestamp.test(described.metadataTime), `GetCluster: metadataTime is ${described.metadataTime}`);
@@ -81,7 +82,7 @@ async function clusterAndQuorum(call, cluster) {
     expect(timestamp.test(replica.lastFetchTime), `GetQuorum: ${JSON.stringify(replica)} has no time of fetch`);
 }
 
-async function brokers(call, cluster) {
+async function brokers(call, cluster: Cluster) {
   const listed = await allPages(call, 'BrokerService/ListBrokers', {}, 'brokers');
   expect(`${listed.map(({ brokerId }) => brokerId)}` === '1,2,3', `ListBrokers: ${JSON.stringify(listed)}`);
   const { broker } = await call('BrokerService/GetBroker', { name: 'brokers/1' });
@@ -112,7 +113,7 @@ async function brokers(call, cluster) {
 }
 
 /** Creates a topic and times when Kafka clients of every broker and ZooKeeper clients see it. */
-async function createdIsSeen(call, cluster, zookeeper, topic) {
+async function createdIsSeen(call, cluster: Cluster, zookeeper, topic: string) {
   const request = { topic: { name: `topics/${topic}`, partitionCount: 3, replicationFactor: 3 } };
   request.topic.configs = { 'retention.ms': '3600000', 'cleanup.policy': 'delete' };
   const checked = await call('TopicService/CreateTopic', { ...request, validateOnly: true });
@@ -143,7 +144,7 @@ async function createdIsSeen(call, cluster, zookeeper, topic) {
   return last;
 }
 
-async function topicConfigs(call, name) {
+async function topicConfigs(call, name: string) {
   const listed = await allPages(call, 'TopicService/ListTopicConfigs', { parent: name }, 'configs', 15);
   const own = listed.find(({ key }) => key === 'retention.ms');
   expect(own?.value === '3600000' && own.source === 'CONFIG_SOURCE_TOPIC', `ListTopicConfigs: ${JSON.stringify(own)}`);
@@ -179,7 +180,7 @@ async function topicConfigs(call, name) {
 }
 
 /** Reorders a partition's replicas and checks that the new preferred replica becomes leader. */
-async function placement(call, name) {
+async function placement(call, name: string) {
   const first = async () => {
     const { partitions } = await call('TopicService/ListPartitions', { parent: name });
     return partitions.find(({ partitionIndex }) => partitionIndex === 0);
@@ -205,7 +206,7 @@ async function placement(call, name) {
 }
 
 /** Calls the methods that change the cluster, as far as that is harmless. */
-async function clusterChanges(call, cluster) {
+async function clusterChanges(call, cluster: Cluster) {
   const name = 'features/eligible.leader.replicas.version';
   const { feature } = await call('ClusterService/GetFeature', { name });
   expect(feature.finalizedLevel === 1 && feature.supported.maxLevel >= 1, `GetFeature: ${JSON.stringify(feature)}`);
@@ -229,7 +230,7 @@ async function acls(call) {
     await expectRejection(call(`AclService/${method}`, request), 'FAILED_PRECONDITION', 'SECURITY_DISABLED');
 }
 
-async function topics(call, name) {
+async function topics(call, name: string) {
   const listed = await allPages(call, 'TopicService/ListTopics', {}, 'topics');
   expect(
     listed.some((each) => each.name === name),
@@ -264,7 +265,7 @@ async function topics(call, name) {
 }
 
 /** A group with one kcat member can be listed and described, but deleted only once it is empty. */
-async function groups(call, cluster, topic, group) {
+async function groups(call, cluster: Cluster, topic: string, group: string) {
   const name = `groups/${group}`;
   const member = startMember('kcat', { bootstrap: cluster.bootstrap, topic, group });
   try {
@@ -326,8 +327,8 @@ async function groups(call, cluster, topic, group) {
 }
 
 /** Checks reflection: both tools and both versions list the services, and every type can be described. */
-async function listAndDescribe(address) {
-  const lines = (text) =>
+async function listAndDescribe(address: string) {
+  const lines = (text: string) =>
     text
       .split('\n')
       .map((line) => line.trim())
@@ -353,7 +354,7 @@ async function listAndDescribe(address) {
   expect(JSON.parse(stdout).status === 'SERVING', `grpcurl's health check: ${stdout}`);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const cluster = await startCluster({ gateways: 1, shims: 1 });
   let zookeeper;
   try {

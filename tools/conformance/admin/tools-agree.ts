@@ -1,4 +1,5 @@
-import { startCluster, milenaJson } from '../harness/cluster.ts';
+import type { Note } from '../harness/case-context.ts';
+import { startCluster, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import { startMember } from '../harness/clients/group-member.ts';
 import { metadataOf, produceLines } from '../harness/clients/kcat.ts';
@@ -18,9 +19,9 @@ const settleWithinMs = 30_000;
 const agreeWithinMs = 40_000;
 const sorted = (ids) => [...ids].sort((left, right) => left - right);
 /** Formats a partition with the fields that every tool reports. */
-const line = (topic, partition, leader, isr) => `${topic}-${partition}: leader ${leader}, ISR ${sorted(isr)}`;
+const line = (topic: string, partition, leader, isr) => `${topic}-${partition}: leader ${leader}, ISR ${sorted(isr)}`;
 
-async function byKcat(cluster) {
+async function byKcat(cluster: Cluster) {
   const { brokers, topics } = await metadataOf(cluster.bootstrap);
   const partitions = topics.flatMap(({ topic, partitions: each }) =>
     each.map(({ partition, leader, isrs }) =>
@@ -38,7 +39,7 @@ async function byKcat(cluster) {
   );
 }
 
-async function byMilena(cluster) {
+async function byMilena(cluster: Cluster) {
   const at = ['--bootstrap-server', cluster.bootstrap];
   const brokers = await milenaJson('broker', 'list', ...at);
   const partitions = [];
@@ -52,7 +53,7 @@ async function byMilena(cluster) {
   );
 }
 
-async function byGrpcurl(cluster) {
+async function byGrpcurl(cluster: Cluster) {
   const [gateway] = cluster.ids('gateway');
   const call = adminCallers.grpcurl({ grpc: cluster.listener('gateway', gateway, 'GRPC') });
   const { brokers } = await call('BrokerService/ListBrokers', { pageSize: 100 });
@@ -79,7 +80,7 @@ const names = ([text]) =>
     .filter((name) => name !== '');
 
 async function byZkCli(cli) {
-  const list = async (path) => names(await cli.command(`ls ${path}`, /^\[.*\]$/m));
+  const list = async (path: string) => names(await cli.command(`ls ${path}`, /^\[.*\]$/m));
   const brokers = await list('/brokers/ids');
   const partitions = [];
   for (const topic of await list('/brokers/topics'))
@@ -92,10 +93,10 @@ async function byZkCli(cli) {
   return view(brokers.map(Number), partitions);
 }
 
-const view = (brokers, partitions) => [`brokers ${sorted(brokers)}`, ...partitions.sort()];
+const view = (brokers, partitions: string[]) => [`brokers ${sorted(brokers)}`, ...partitions.sort()];
 
 /** Polls all four tools until they agree and `settled` accepts the result. */
-async function agree(cluster, cli, settled) {
+async function agree(cluster: Cluster, cli, settled) {
   // One round with all four tools takes many seconds, so it starts only when the cluster has settled.
   await until('the cluster to settle', settleWithinMs, async () => settled(await byKcat(cluster)));
   let views = {};
@@ -119,7 +120,7 @@ async function agree(cluster, cli, settled) {
 }
 
 /** Two topics with records and a group that has read them, so that there is something to show everywhere. */
-async function traffic(cluster) {
+async function traffic(cluster: Cluster) {
   const [gateway] = cluster.ids('gateway');
   const call = adminCallers.grpcurl({ grpc: cluster.listener('gateway', gateway, 'GRPC') });
   for (const [name, partitionCount] of Object.entries({ orders: 3, payments: 2 })) {
@@ -129,7 +130,7 @@ async function traffic(cluster) {
   return startMember('kcat', { bootstrap: cluster.bootstrap, topic: 'orders', group: 'readers' });
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const cluster = await startCluster({ gateways: 1, shims: 1 });
   let cli;
   let member;

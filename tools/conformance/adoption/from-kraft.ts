@@ -1,4 +1,5 @@
 import { adoptAndUndo } from '../harness/adoption/round-trip.ts';
+import type { Note } from '../harness/case-context.ts';
 
 export const title =
   'Milena adopts three brokers of Apache Kafka 4.4 with KRaft, and Kafka serves every record after an undo';
@@ -7,4 +8,4 @@ export const tier = 'full';
 export const timeoutMs = 600_000;
 export const covers = ['libs/cli/adopt-commands/', 'docs/migrate/from-apache-kafka.md'];
 
-export const run = (note) => adoptAndUndo('kraft', note);
+export const run = (note: Note) => adoptAndUndo('kraft', note);

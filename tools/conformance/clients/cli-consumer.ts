@@ -1,9 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import kafkajs from 'kafkajs';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { metadataOf, produceLines } from '../harness/clients/kcat.ts';
 import { coordinatorOf } from '../harness/clients/offsets-topic.ts';
-import { milena, milenaJson } from '../harness/cluster.ts';
+import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until, withDetails } from '../harness/process.ts';
 import { kafkajsSecurity } from '../harness/secured/client-security.ts';
 
@@ -30,7 +31,7 @@ function kafkajsClient({ bootstrap }) {
   });
 }
 
-async function createTopic(cluster, topic, replicaLists) {
+async function createTopic(cluster: Cluster, topic: string, replicaLists) {
   const admin = kafkajsClient(cluster).admin();
   await admin.connect();
   const replicaAssignment = replicaLists.map((replicas, partition) => ({ partition, replicas }));
@@ -43,7 +44,7 @@ async function createTopic(cluster, topic, replicaLists) {
   });
 }
 
-function startConsumer(name, args) {
+function startConsumer(name: string, args) {
   const child = spawn(process.execPath, [milena, 'consume', ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
   const consumer = { name, child, stdout: '', stderr: '', isClosed: false };
   child.stdout.on('data', (chunk) => (consumer.stdout += chunk));
@@ -55,7 +56,7 @@ function startConsumer(name, args) {
 const linesOf = ({ stdout }) => stdout.split('\n').slice(0, -1);
 
 /** Produces the values with themselves as keys, and waits until every consumer has printed them. */
-async function produceAndRead({ bootstrap }, topic, values, consumers) {
+async function produceAndRead({ bootstrap }, topic: string, values: string[], consumers) {
   await produceLines(bootstrap, topic, values.map((value) => `${value}:${value}\n`).join(''), { isKeyed: true });
   for (const consumer of consumers)
     await until(`the consumer ${consumer.name} to print all records`, settleMs, () => {
@@ -72,7 +73,7 @@ async function interrupt(consumer) {
 }
 
 /** The reader of the output exits right after the first record, before the first periodic commit. */
-async function checkClosedPipe(cluster, consumers) {
+async function checkClosedPipe(cluster: Cluster, consumers) {
   const topic = 'pipe';
   await createTopic(cluster, topic, assignments.slice(0, 1));
   await produceLines(cluster.bootstrap, topic, 'read\n');
@@ -88,14 +89,15 @@ async function checkClosedPipe(cluster, consumers) {
 }
 
 /** Broker 3 hangs. Its partition of one topic goes offline, and its partition of another topic moves to broker 2. */
-async function checkHungBroker(cluster, consumers, note) {
+async function checkHungBroker(cluster: Cluster, consumers, note: Note) {
   await createTopic(cluster, 'single', [[1], [3]]);
   await createTopic(cluster, 'moving', [[3, 2, 1]]);
   const address = (await metadataOf(cluster.bootstrap, 'single')).brokers.find(({ id }) => id === 1).name;
-  const produce = (topic, partition, value) =>
+  const produce = (topic: string, partition: string, value: string) =>
     runCommand(process.execPath, [milena, 'produce', topic, '-p', partition, '-b', address], { input: value });
-  const start = (name, ...args) => consumers[consumers.push(startConsumer(name, [...args, '-b', address])) - 1];
-  const printed = (consumer, value, withinMs) =>
+  const start = (name: string, ...args: string[]) =>
+    consumers[consumers.push(startConsumer(name, [...args, '-b', address])) - 1];
+  const printed = (consumer, value: string, withinMs: number) =>
     until(`the consumer ${consumer.name} to print ${value}`, withinMs, () => linesOf(consumer).includes(value));
   const [running, interrupted] = ['running', 'interrupted'].map((name) => start(name, 'single', 'moving'));
   await produce('single', '1', 'before');
@@ -134,7 +136,7 @@ async function checkHungBroker(cluster, consumers, note) {
  * Kills the only bootstrap server of two consumers, which also coordinates the group. The member of the group starts at
  * the end of the empty topic, and must not skip to the new end when it reconnects.
  */
-async function checkFailover(cluster, started, note) {
+async function checkFailover(cluster: Cluster, started, note: Note) {
   const topic = 'orders';
   const group = 'billing';
   await createTopic(cluster, topic, assignments);
@@ -159,7 +161,7 @@ async function checkFailover(cluster, started, note) {
 }
 
 /** Without any reachable broker, the consumers exit with the connection error of a fetch, or of a pending commit. */
-async function checkOutage(cluster, consumers) {
+async function checkOutage(cluster: Cluster, consumers) {
   for (const id of cluster.ids('broker')) if (cluster.isAlive('broker', id)) cluster.signal('broker', id, 'SIGKILL');
   for (const consumer of consumers) {
     await until(`the consumer ${consumer.name} to exit`, settleMs, () => consumer.isClosed);
@@ -173,7 +175,7 @@ async function checkOutage(cluster, consumers) {
   }
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 3, set: ['group.initial.rebalance.delay.ms=0'] });
   const consumers = [];
   try {

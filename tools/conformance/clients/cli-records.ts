@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { checkReauthentication, checkRecords, cliWith, SASL_SESSION_MS } from '../harness/clients/cli-records.ts';
 
 export const title =
@@ -8,7 +9,7 @@ export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = ['libs/server/kafka-client/', 'apps/milena/src/commands/records/'];
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const set = ['group.initial.rebalance.delay.ms=0', `connections.max.reauth.ms=${SASL_SESSION_MS}`];
   const cluster = await startCluster({ controllers: 1, brokers: 1, set });
   try {

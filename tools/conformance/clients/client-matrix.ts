@@ -1,9 +1,10 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { behaviours } from '../harness/client-matrix/behaviours.ts';
 import { clients } from '../harness/client-matrix/clients.ts';
 import { startClient } from '../harness/client-matrix/conversation.ts';
 import { comparePage, startMatrix } from '../harness/client-matrix/matrix.ts';
 import { readAll } from '../harness/clients/kcat.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, withDetails } from '../harness/process.ts';
 import { clientCredentials } from '../harness/secured/client-security.ts';
 
@@ -33,9 +34,10 @@ async function perform(matrix, running, group, context) {
 }
 
 /**
- * Runs the behaviours that need no other client, except the transactions of @platformatic/kafka. That client sends a
- * version of AddPartitionsToTxn that is meant for brokers, and needs CLUSTER_ACTION for it, in Apache Kafka too.
- * Returns a function that runs those transactions. Call it last, so that no other behaviour has that permission.
+ * Runs the behaviours that need no other client, except the transactions of
+ * @platformatic/kafka. That client sends a version of AddPartitionsToTxn that is meant for brokers, and needs
+ * CLUSTER_ACTION for it, in Apache Kafka too. Returns a function that runs those transactions. Call it last, so
+ * that no other behaviour has that permission.
  */
 async function performAlone(matrix, running, context) {
   const { transactions, ...withoutTransactions } = behaviours.alone;
@@ -52,7 +54,7 @@ async function performAlone(matrix, running, context) {
   };
 }
 
-async function kcatReads(bootstrap, written) {
+async function kcatReads(bootstrap: string, written) {
   for (const [topic, values] of written) {
     const found = (await readAll(bootstrap, topic)).map(([, , value]) => value);
     expect(`${found.sort()}` === `${[...values].sort()}`, `kcat reads ${found.length} of ${values.length} of ${topic}`);
@@ -60,9 +62,8 @@ async function kcatReads(bootstrap, written) {
 }
 
 /** Kills a broker while every client is producing. The clients continue until the broker is back in every ISR. */
-async function whileOneDies(cluster, matrix, running) {
-  /** @type {PromiseWithResolvers<void>} */
-  const back = Promise.withResolvers();
+async function whileOneDies(cluster: Cluster, matrix, running) {
+  const back: PromiseWithResolvers<void> = Promise.withResolvers();
   const writing = running.map(() => Promise.withResolvers());
   const performed = running.map(async (client, index) => {
     const context = { brokerIsBack: back.promise, atTheKill: writing[index].resolve };
@@ -83,7 +84,7 @@ async function whileOneDies(cluster, matrix, running) {
   }
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000', ...settings] });
   const { bootstrap } = cluster;
   const running = clients.map(({ name, command }) => {

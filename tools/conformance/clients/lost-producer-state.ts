@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { startLineProducer } from '../harness/clients/line-producer.ts';
 import { milenaJson } from '../harness/cluster.ts';
@@ -16,9 +17,9 @@ export const covers = [
   'libs/server/replica-manager/src/partition/new-producers.ts',
 ];
 
-const client = (name) => join(import.meta.dirname, '../harness/clients', name);
+const client = (name: string) => join(import.meta.dirname, '../harness/clients', name);
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const set = [
     'producer.id.expiration.ms=5000',
     'log.retention.check.interval.ms=500',
@@ -31,9 +32,10 @@ export async function run(note, { startCluster }) {
     startLineProducer('librdkafka', python(), [client('line_producer.py'), bootstrap]),
     startLineProducer('Java', 'java', [...java, bootstrap]),
   ];
-  const topicCommand = (...args) => milenaJson('topic', ...args, '--bootstrap-server', bootstrap);
-  const create = (topic) => topicCommand('create', topic, '--partitions', '1', '--config', 'max.message.bytes=1000');
-  const write = async (topic, when) => {
+  const topicCommand = (...args: string[]) => milenaJson('topic', ...args, '--bootstrap-server', bootstrap);
+  const create = (topic: string) =>
+    topicCommand('create', topic, '--partitions', '1', '--config', 'max.message.bytes=1000');
+  const write = async (topic: string, when: string) => {
     for (const { name, send } of producers) {
       const result = await send(topic, 10);
       expect(result === 'ok', `${name} failed ${when}: ${result}`);

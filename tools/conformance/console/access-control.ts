@@ -1,4 +1,6 @@
+import type { Page } from '../harness/admin-api-page/run-section.ts';
 import { withBrowser } from '../harness/browser.ts';
+import type { Note } from '../harness/case-context.ts';
 import { openConsole } from '../harness/console/console-tab.ts';
 import { expect } from '../harness/process.ts';
 import { startSecuredNode } from '../harness/secured/secured-node.ts';
@@ -13,7 +15,7 @@ export const covers = ['apps/console/src/', 'libs/process/gateway-process/src/co
 
 const PASSWORD = 'a password of alice';
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = await makeSecurityDirectory();
   const node = await startSecuredNode(directory, { set: { 'process.roles': directory.keys['process.roles'] } });
   try {
@@ -35,7 +37,7 @@ export async function run(note) {
   }
 }
 
-async function signIn(page, user, password) {
+async function signIn(page: Page, user: string, password: string) {
   await page.getByLabel('User name').fill(user);
   await page.getByLabel('Password').fill(password);
   await page.getByRole('button', { name: 'Sign in' }).click();

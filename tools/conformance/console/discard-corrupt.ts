@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { batchesIn, flip, HEADER_BYTES } from '../harness/bit-rot/segment-bytes.ts';
 import { withBrowser } from '../harness/browser.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { milena } from '../harness/cluster.ts';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
@@ -15,7 +16,7 @@ export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['apps/console/src/pages/overview/', 'apps/console/src/help/'];
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1 });
   try {
     const [id] = cluster.ids('broker');

@@ -1,5 +1,6 @@
 import { withBrowser } from '../harness/browser.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
 import { openConsole } from '../harness/console/console-tab.ts';
 import { colouredTexts, expectNoVerdict, navigate, VIEWS } from '../harness/console/outage-views.ts';
@@ -23,7 +24,7 @@ const SETTINGS = [
   'transaction.state.log.num.partitions=1',
 ];
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 3, gateways: 1, registries: 1, set: SETTINGS });
   try {
     await withBrowser(async (browser) => {
@@ -59,8 +60,8 @@ async function signIn(tab) {
 }
 
 /** The loss of broker 3 leaves one topic in each state of health. */
-async function createResources(cluster) {
-  const create = (name, replicas, minIsr) =>
+async function createResources(cluster: Cluster) {
+  const create = (name: string, replicas, minIsr: string) =>
     adminCalls(consoleUrl(cluster))('TopicService/CreateTopic', {
       topic: { name: `topics/${name}`, configs: { 'min.insync.replicas': minIsr } },
       assignments: replicas.map((replicaIds) => ({ replicaIds })),
@@ -74,7 +75,7 @@ async function createResources(cluster) {
       name: 'subjects/orders-value',
       schema: { text },
     });
-  const kcat = (args, options) => runTool('kcat', ['-b', cluster.bootstrap, ...args], options);
+  const kcat = (args: string[], options) => runTool('kcat', ['-b', cluster.bootstrap, ...args], options);
   await kcat(['-P', '-t', 'orders', '-X', 'transactional.id=pay'], { input: 'first order\n' });
   await kcat(['-G', 'billing', '-X', 'auto.offset.reset=earliest', '-c', '1', 'orders']);
 }
@@ -89,7 +90,7 @@ async function showEveryView({ page, visit, checkLayout }) {
   }
 }
 
-async function killBroker({ page, check }, cluster) {
+async function killBroker({ page, check }, cluster: Cluster) {
   const fencing = page.getByRole('list', { name: 'Events' }).getByText('Broker 3 was fenced.');
   await navigate(page, '/quorum');
   await page.getByText('Live', { exact: true }).waitFor();
@@ -116,7 +117,7 @@ async function killBroker({ page, check }, cluster) {
   await page.getByText('Live', { exact: true }).waitFor();
 }
 
-async function stopGateway({ page, check, checkLayout, withFailedRequests }, cluster) {
+async function stopGateway({ page, check, checkLayout, withFailedRequests }, cluster: Cluster) {
   const [gateway] = cluster.ids('gateway');
   const banner = page.getByText('The admin gateway last responded');
   const coloured = await colouredTexts(page);

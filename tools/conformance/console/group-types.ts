@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { withBrowser } from '../harness/browser.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startMember } from '../harness/clients/group-member.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { startShareMember } from '../harness/clients/share-member.ts';
@@ -30,7 +31,7 @@ const MEMBERS = {
     startWordCounter({ bootstrap, protocol: 'streams', application: APPLICATION, directory: join(data, APPLICATION) }),
 };
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const set = ['group.streams.initial.rebalance.delay.ms=0'];
   const cluster = await startCluster({ controllers: 1, gateways: 1, set });
   try {
@@ -62,7 +63,7 @@ export async function run(note, { startCluster }) {
   }
 }
 
-async function hasConsumed(admin, group) {
+async function hasConsumed(admin, group: string) {
   // The group does not exist until its member has joined.
   const { offsets = [] } = await admin('GroupService/ListGroupOffsets', { parent: `groups/${group}` }).catch(
     () => ({}),
@@ -70,7 +71,7 @@ async function hasConsumed(admin, group) {
   return offsets.some((each) => each.topic === `topics/${topic}` && each.committedOffset === `${RECORDS}`);
 }
 
-async function showMember({ page, visit, check }, type) {
+async function showMember({ page, visit, check }, type: string) {
   await visit(`/groups?type=${type}`);
   await tableRow(page, [type, type, 'Stable', /Broker \d/, '1'])
     .getByRole('link')
@@ -83,7 +84,7 @@ async function showMember({ page, visit, check }, type) {
   await check();
 }
 
-async function resetToEarliest({ page, check, openDialog, submitDialog }, type) {
+async function resetToEarliest({ page, check, openDialog, submitDialog }, type: string) {
   await page.getByText('The group has no members.').waitFor();
   await page.getByRole('link', { name: 'Offsets' }).click();
   const dialog = await openDialog(`Reset ${topic} partition 0`);

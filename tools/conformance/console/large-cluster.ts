@@ -1,7 +1,10 @@
 import { spawn } from 'node:child_process';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Page } from '../harness/admin-api-page/run-section.ts';
 import { withBrowser } from '../harness/browser.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
 import { openConsole } from '../harness/console/console-tab.ts';
 import { footprint } from '../harness/footprint.ts';
@@ -37,7 +40,7 @@ const VIEWS = {
   '/metadata/state': 'topic-',
 };
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   // The default audit budget of a principal ends at about 10,000 changes.
   const set = [`audit.log.principal.bytes.per.hour=${16 * 2 ** 20}`];
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1, set });
@@ -83,7 +86,7 @@ async function createTopics(admin) {
 }
 
 /** Checks the number of elements and the live heap of the page, and returns them as text. */
-async function boundedUse(page) {
+async function boundedUse(page: Page) {
   const devTools = await page.context().newCDPSession(page);
   await devTools.send('HeapProfiler.collectGarbage');
   const { usedSize, backingStorageSize } = await devTools.send('Runtime.getHeapUsage');
@@ -94,7 +97,7 @@ async function boundedUse(page) {
   return text;
 }
 
-async function tailBusyTopic(page, cluster) {
+async function tailBusyTopic(page: Page, cluster: Cluster) {
   const gateway = cluster.pid('gateway', cluster.ids('gateway')[0]);
   const beforeMib = footprint(gateway).rssMib;
   await page.getByLabel('Start').selectOption('live');

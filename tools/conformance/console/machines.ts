@@ -1,4 +1,5 @@
 import { withBrowser } from '../harness/browser.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { consoleUrl } from '../harness/console/admin-calls.ts';
 import { openConsole } from '../harness/console/console-tab.ts';
 import { OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
@@ -13,7 +14,7 @@ export const covers = ['apps/console/src/pages/brokers/'];
 
 const MACHINES = { 1: 'host-a', 2: 'host-a', 3: 'host-b', 4: 'host-c' };
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 4, gateways: 1 });
   try {
     const operated = new OperatedCluster(cluster);
@@ -29,12 +30,11 @@ export async function run(_note, { startCluster }) {
   }
 }
 
-/**
- * @param {Awaited<ReturnType<typeof openConsole>>} tab
- * @param {OperatedCluster} operated
- */
-async function operateMachine({ page, visit, check, openDialog, submitDialog }, { call }) {
-  const expectModes = async (expected) => {
+async function operateMachine(
+  { page, visit, check, openDialog, submitDialog }: Awaited<ReturnType<typeof openConsole>>,
+  { call }: OperatedCluster,
+) {
+  const expectModes = async (expected: string) => {
     const responses = await Promise.all(
       [1, 2, 3].map((id) => call('BrokerService/GetBroker', { name: `brokers/${id}` })),
     );

@@ -1,4 +1,5 @@
 import { withBrowser } from '../harness/browser.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { consoleUrl } from '../harness/console/admin-calls.ts';
 import { openConsole } from '../harness/console/console-tab.ts';
 import { tableRow } from '../harness/console/table-row.ts';
@@ -12,7 +13,7 @@ export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = ['apps/console/src/pages/mirrors/'];
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1, set: ['mirror.sync.interval.ms=500'] });
   let mirror;
   try {
@@ -29,13 +30,13 @@ export async function run(_note, { startCluster }) {
 }
 
 async function operate({ page, visit, check, openDialog, submitDialog }) {
-  const act = async (label, name, finding) => {
+  const act = async (label: string, name, finding?: string) => {
     const dialog = await openDialog(label);
     if (finding !== undefined) await dialog.getByLabel(`Accept ${finding}`).check();
     if (name !== undefined) await dialog.getByLabel(`Type “${name}” to confirm`).fill(name);
     await submitDialog();
   };
-  const follow = (name) => page.getByRole('main').getByRole('link', { name }).first().click();
+  const follow = (name: string) => page.getByRole('main').getByRole('link', { name }).first().click();
 
   await visit('/mirrors');
   await tableRow(page, ['prod', /active\s+1 failing topic/]).waitFor();

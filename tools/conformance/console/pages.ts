@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { withConsoleCluster } from '../harness/console/console-cluster.ts';
 import { runScenarios } from '../harness/console/run-scenarios.ts';
 
@@ -8,4 +9,4 @@ export const tier = 'rotation';
 export const timeoutMs = 900_000;
 export const covers = ['apps/console/', 'tools/build/console.ts', 'tools/conformance/harness/console/'];
 
-export const run = (note) => withConsoleCluster({}, (cluster) => runScenarios(cluster, note));
+export const run = (note: Note) => withConsoleCluster({}, (cluster) => runScenarios(cluster, note));

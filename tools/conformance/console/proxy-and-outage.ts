@@ -1,6 +1,9 @@
 import { once } from 'node:events';
 import { createServer, request as sendRequest } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { withBrowser } from '../harness/browser.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
 import { openConsole } from '../harness/console/console-tab.ts';
 import { expectNoVerdict } from '../harness/console/outage-views.ts';
@@ -18,7 +21,7 @@ const PREFIX = '/tools/kafka/';
 const FIRST_PAGE_BYTES_MAX = 300_000;
 const CHANGES = /^(Create|Delete|Produce|Add|Edit|Set|Reset|Change|Elect|Start maintenance|Decommission)/;
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1, shims: 1 });
   const [gateway] = cluster.ids('gateway');
   const proxy = await startProxy(consoleUrl(cluster));
@@ -43,7 +46,7 @@ export async function run(note, { startCluster }) {
   }
 }
 
-async function browseReadOnly({ page, visit }, baseUrl) {
+async function browseReadOnly({ page, visit }, baseUrl: string) {
   const paths = ['/topics', '/topics/orders', '/topics/orders/configs', '/brokers/1', '/security/users'];
   for (const path of paths) {
     await visit(path);
@@ -58,7 +61,7 @@ async function browseReadOnly({ page, visit }, baseUrl) {
   await page.getByText('no authorizer').first().waitFor();
 }
 
-async function browseDuringOutages({ page, visit }, cluster) {
+async function browseDuringOutages({ page, visit }, cluster: Cluster) {
   const [controller] = cluster.ids('controller');
   const banner = page.getByText('Active controller unreachable', { exact: true }).first();
   await cluster.kill9('controller', controller);
@@ -82,7 +85,7 @@ async function browseDuringOutages({ page, visit }, cluster) {
 }
 
 /** A reverse proxy that removes PREFIX, and counts the bytes of the files that the first page needs. */
-async function startProxy(target) {
+async function startProxy(target: string) {
   let isFirstPageShown = false;
   const server = createServer((request, response) => {
     const { url = '', method, headers } = request;
@@ -100,7 +103,7 @@ async function startProxy(target) {
     request.pipe(upstream);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  const { port } = server.address() as AddressInfo;
   const proxy = { url: `http://127.0.0.1:${port}${PREFIX}`, fileBytes: 0, close: () => server.close() };
   return proxy;
 }

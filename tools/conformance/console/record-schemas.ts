@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { withBrowser } from '../harness/browser.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
 import { openConsole } from '../harness/console/console-tab.ts';
 import { expect } from '../harness/process.ts';
@@ -22,10 +23,9 @@ const fields = [
 const PAYMENT = `{"id":${LONG},"customer":"alice"}`;
 const ORDER = '{"name":"o-1","customer":{"name":"bob"}}';
 
-/** @typedef {Awaited<ReturnType<typeof openConsole>>} Tab */
+export type Tab = Awaited<ReturnType<typeof openConsole>>;
 
-/** @param {Tab} tab */
-async function bySubject({ page, visit, check, openDialog }) {
+async function bySubject({ page, visit, check, openDialog }: Tab) {
   await visit('/topics/payments');
   const form = await openDialog('Produce');
   await form.getByLabel('Key format').selectOption('int64');
@@ -57,8 +57,7 @@ async function bySubject({ page, visit, check, openDialog }) {
   await dialog.getByRole('group', { name: 'Value', exact: true }).getByText('00 00 00 00 01 fe ff').waitFor();
 }
 
-/** @param {Tab} tab */
-async function byFile({ page, visit, check, openDialog }) {
+async function byFile({ page, visit, check, openDialog }: Tab) {
   const files = ['address.proto', 'customer.proto', 'order.proto'].map((name) => join(SCHEMAS, name));
   await visit('/topics/orders');
   const form = await openDialog('Produce');
@@ -77,7 +76,7 @@ async function byFile({ page, visit, check, openDialog }) {
   await check();
 }
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1, registries: 1 });
   try {
     const admin = adminCalls(consoleUrl(cluster));

@@ -1,4 +1,5 @@
 import { withBrowser } from '../harness/browser.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { consoleUrl } from '../harness/console/admin-calls.ts';
 import { openConsole } from '../harness/console/console-tab.ts';
@@ -13,7 +14,7 @@ export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = ['apps/console/src/pages/topics/', 'apps/console/src/pages/brokers/'];
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const store = await startS3Store();
   try {
     const cluster = await startCluster(store.clusterOptions({ controllers: 1, brokers: 1, gateways: 1 }));

@@ -1,7 +1,9 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ProcessRole } from '@milena/model';
 import { SERVICE_OF } from '../../build/services.ts';
+import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { Cluster, milena, milenaJson, root } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
@@ -26,7 +28,7 @@ const WAIT_MS = 120_000;
 const address = async () => `127.0.0.1:${await reservePort()}`;
 
 /** The keys of all nodes: TLS with roles between them, and a first administrator whose password is in a file. */
-function commonKeys(secured, controllers) {
+function commonKeys(secured, controllers: string[]) {
   mkdirSync(secured.file('secret'));
   writeFileSync(secured.file('secret/password'), secured.admin['sasl.password']);
   return {
@@ -50,7 +52,7 @@ async function configure(secured) {
   const controllers = await Promise.all(CONTROLLERS.map(address));
   const common = commonKeys(secured, controllers);
   const processes = [];
-  async function add(role, id, keys, listeners = {}) {
+  async function add(role: ProcessRole, id: number, keys, listeners = {}) {
     const config = secured.file(`${id}.properties`);
     const monitor = await address();
     const roles = role.split(',');
@@ -65,7 +67,7 @@ async function configure(secured) {
     const argv = [process.execPath, ...main, '--config', config];
     processes.push({ role, id, listeners: { monitor, ...listeners }, argv, cwd: root });
   }
-  const stateful = (id, listeners) => ({
+  const stateful = (id: number, listeners: string) => ({
     'node.id': id,
     'log.dirs': `${dirOf(secured, id)},${dirOf(secured, id)}-b`,
     listeners,
@@ -93,8 +95,8 @@ async function configure(secured) {
   return { cluster, secured, controllers: controllers.join() };
 }
 
-const dirOf = (secured, id) => secured.file(`data-${id}`);
-const identityOf = (secured, id) => readProperties(join(dirOf(secured, id), 'meta.properties'));
+const dirOf = (secured, id: number) => secured.file(`data-${id}`);
+const identityOf = (secured, id: number) => readProperties(join(dirOf(secured, id), 'meta.properties'));
 
 /** Waits until the quorum's voters are exactly the controllers' current directories. */
 function untilThreeVoters({ secured, controllers }) {
@@ -108,7 +110,7 @@ function untilThreeVoters({ secured, controllers }) {
 }
 
 /** Starts the nodes in a random order. While one controller is missing, none may format itself. */
-async function form(setup, note) {
+async function form(setup, note: Note) {
   const { cluster, secured } = setup;
   const shuffled = cluster.ready.processes
     .filter(({ role }) => role in SERVICE_OF)
@@ -131,14 +133,14 @@ async function form(setup, note) {
   for (const { role, id } of shuffled) await cluster.isReady(role, id, WAIT_MS);
 }
 
-async function wipe({ cluster, secured }, role, id) {
+async function wipe({ cluster, secured }, role: ProcessRole, id: number) {
   await cluster.kill9(role, id);
   for (const suffix of ['', '-b']) rmSync(dirOf(secured, id) + suffix, { recursive: true, force: true });
   cluster.restart(role, id);
   await cluster.isReady(role, id, WAIT_MS);
 }
 
-const kcat = ({ cluster, secured }, args, input) =>
+const kcat = ({ cluster, secured }, args: string[], input?: string) =>
   runCommand('kcat', ['-F', secured.file('plain.kcat.conf'), '-b', cluster.bootstrap, ...args], { input });
 
 function untilFullIsr(setup) {
@@ -173,7 +175,7 @@ async function checkStateless({ cluster, secured }, { observers }) {
 }
 
 /** A combined node founds a quorum of one at the old address. A broker with the old cluster's records rejects it. */
-async function loseAllControllers({ cluster, secured }, clusterId) {
+async function loseAllControllers({ cluster, secured }, clusterId: string) {
   for (const id of CONTROLLERS) await cluster.kill9('controller', id);
   // Any running node of the old cluster would prevent the founding.
   await cluster.kill9('broker', 1);
@@ -188,7 +190,7 @@ async function loseAllControllers({ cluster, secured }, clusterId) {
   await until(`"${rejection}"`, 5_000, () => Buffer.concat(cluster.errors).includes(rejection));
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const secured = await makeSecurityDirectory();
   const setup = await configure(secured);
   const { cluster } = setup;

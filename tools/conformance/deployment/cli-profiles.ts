@@ -2,7 +2,7 @@ import { deepStrictEqual } from 'node:assert';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeQuorum } from '../harness/clients/controllers.ts';
-import { milena, milenaJson, startCluster } from '../harness/cluster.ts';
+import { milena, milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 
 export const title = 'the CLI finds its cluster in a profile, and describes and changes the quorum through a broker';
@@ -17,12 +17,12 @@ const membership = ({ clusterId, voters }) => ({
   voters: voters.map(({ id, directoryId, endpoint }) => ({ id, directoryId, endpoint })).sort((a, b) => a.id - b.id),
 });
 
-async function checkDefaultProfile(cluster) {
+async function checkDefaultProfile(cluster: Cluster) {
   const profiles = join(cluster.data, 'milena', 'profiles');
   mkdirSync(profiles, { recursive: true });
-  const write = (text) => writeFileSync(join(profiles, 'default.properties'), text);
+  const write = (text: string) => writeFileSync(join(profiles, 'default.properties'), text);
   const env = { XDG_CONFIG_HOME: cluster.data, MILENA_PROFILE: '' };
-  const cli = (args, input) => runCommand(process.execPath, [milena, ...args], { env, input });
+  const cli = (args: string[], input?: string) => runCommand(process.execPath, [milena, ...args], { env, input });
   write(`bootstrap.servers=${cluster.bootstrap}\n`);
   await cli(['topic', 'create', 'orders']);
   await cli(['produce', 'orders'], 'hello\n');
@@ -33,8 +33,8 @@ async function checkDefaultProfile(cluster) {
   expect(stdout === 'hello\n', `consumed ${stdout}`);
 }
 
-async function checkQuorumThroughBroker(cluster) {
-  const quorum = (...args) => milenaJson('quorum', ...args, '-b', cluster.bootstrap);
+async function checkQuorumThroughBroker(cluster: Cluster) {
+  const quorum = (...args: string[]) => milenaJson('quorum', ...args, '-b', cluster.bootstrap);
   const direct = await describeQuorum(cluster, cluster.ids('controller'));
   deepStrictEqual(membership(await quorum('describe')), membership(direct));
 

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { milenaJson, startCluster } from '../harness/cluster.ts';
+import { milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
 import { capture, expect, until } from '../harness/process.ts';
 
 export const title =
@@ -13,7 +13,7 @@ export const timeoutMs = 180_000;
 export const covers = ['libs/adapter/telemetry/', 'libs/process/service-process/', 'tools/build/'];
 
 /** Runs broker 1 on a terminal of its own, closes the terminal, and checks that the broker still serves and stops. */
-async function runOnTerminal(cluster, format) {
+async function runOnTerminal(cluster: Cluster, format: string) {
   const exitCodeFile = join(cluster.data, `exit-code-${format}`);
   const command = cluster.process('broker', 1).argv.map((word) => `'${word}'`);
   // The shell ignores SIGHUP so that it can record the exit code. Node does not inherit that.

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { startDocker } from '../harness/docker.ts';
 import { codeBlocks } from '../harness/page-commands.ts';
 import { expect, until } from '../harness/process.ts';
@@ -11,7 +12,7 @@ export const isAlone = true;
 export const covers = ['docker/Dockerfile', 'docker/dev/', 'apps/milena/src/container/'];
 
 const SLOW = { timeoutMs: 120_000 };
-const saslOf = (mechanism, password = 'alice-secret') => [
+const saslOf = (mechanism: string, password = 'alice-secret') => [
   'security.protocol=SASL_PLAINTEXT',
   `sasl.mechanism=${mechanism}`,
   'sasl.username=alice',
@@ -24,8 +25,7 @@ const COMPOSE_FILES = {
   confluent: { client: [], hasInit: true },
 };
 
-/** @param {Awaited<ReturnType<typeof startDocker>>} engine */
-async function followReadme(engine, note) {
+async function followReadme(engine: Awaited<ReturnType<typeof startDocker>>, note: Note) {
   const block = codeBlocks('../README.md', 'sh').find((each) => each.includes('docker run')) ?? '';
   // The harness has built the image, from archives.
   const script = block.replace(/^docker build .*\n/, '');
@@ -54,11 +54,11 @@ async function followReadme(engine, note) {
   }
 }
 
-/** @param {Awaited<ReturnType<typeof startDocker>>} engine */
-async function carryRecord(engine, name, { client, hasInit }) {
+async function carryRecord(engine: Awaited<ReturnType<typeof startDocker>>, name: string, { client, hasInit }) {
   const file = join(import.meta.dirname, '..', 'harness', 'compose', `${name}.yaml`);
-  const compose = (...args) => engine.compose(['--project-name', `milena-${name}`, '--file', file, ...args], SLOW);
-  const kcat = (settings, args, options) =>
+  const compose = (...args: string[]) =>
+    engine.compose(['--project-name', `milena-${name}`, '--file', file, ...args], SLOW);
+  const kcat = (settings: string[], args: string[], options) =>
     engine.run('kcat', ['-b', '127.0.0.1:9092', ...settings.flatMap((each) => ['-X', each]), ...args], {
       ...SLOW,
       ...options,
@@ -88,7 +88,7 @@ async function carryRecord(engine, name, { client, hasInit }) {
   }
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const engine = await startDocker({ lifetimeMs: timeoutMs });
   try {
     await engine.buildImages(['dev']);

@@ -3,6 +3,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ARCHIVES } from '../../release/archives.ts';
+import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { root } from '../harness/cluster.ts';
 import { startDocker } from '../harness/docker.ts';
@@ -25,7 +26,7 @@ export const covers = [
 const PROJECT = `milena-conformance-${process.pid}`;
 const SERVICES = ARCHIVES.map(({ service }) => service);
 
-const inspect = async ({ docker }, ...names) => JSON.parse((await docker(['inspect', ...names])).stdout);
+const inspect = async ({ docker }, ...names: string[]) => JSON.parse((await docker(['inspect', ...names])).stdout);
 
 async function checkImages(engine) {
   for (const service of SERVICES) {
@@ -42,7 +43,7 @@ async function checkImages(engine) {
 function composeProject(engine) {
   const options = { env: { JAEGER_VERSION: STAND_IN_VERSION }, timeoutMs: 300_000 };
   const project = ['--project-name', PROJECT, '--file', join(root, 'docker', 'compose.yaml')];
-  const compose = async (...args) => (await engine.compose([...project, ...args], options)).stdout.trim();
+  const compose = async (...args: string[]) => (await engine.compose([...project, ...args], options)).stdout.trim();
   const containers = async () => inspect(engine, ...(await compose('ps', '--all', '--quiet')).split('\n'));
   async function up() {
     await compose('up', '--detach', '--no-build');
@@ -69,9 +70,10 @@ function hasReplicatedProduce(spans) {
   );
 }
 
-async function checkCompose(engine, note) {
+async function checkCompose(engine, note: Note) {
   const { compose, containers, up } = composeProject(engine);
-  const curl = async (...args) => (await engine.run('curl', ['--silent', '--fail-with-body', ...args])).stdout;
+  const curl = async (...args: string[]) =>
+    (await engine.run('curl', ['--silent', '--fail-with-body', ...args])).stdout;
   const schemas = 'http://127.0.0.1:8081/subjects/payments-value/versions';
   try {
     await up();
@@ -144,7 +146,7 @@ async function checkFormattedNodes(engine) {
   }
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const engine = await startDocker({ lifetimeMs: timeoutMs });
   try {
     await engine.buildImages(SERVICES);

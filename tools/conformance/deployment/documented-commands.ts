@@ -1,5 +1,6 @@
 import { globSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { runOnDevCluster } from '../harness/dev-cluster-pages.ts';
 import { codeBlocks } from '../harness/page-commands.ts';
 import { capture, expect } from '../harness/process.ts';
@@ -35,7 +36,7 @@ function onLoopback(text) {
   });
 }
 
-async function checkProductionDeployment(note) {
+async function checkProductionDeployment(note: Note) {
   const { cwd, output } = await rehearse({
     clusterFile: onLoopback(codeBlocks(PRODUCTION_PAGE, 'yaml')[0]),
     script: onLoopback(
@@ -54,7 +55,7 @@ async function checkProductionDeployment(note) {
   note(`leader changed from ${killed} to ${leader}`);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const startedAtMs = Date.now();
   await checkQuickstart();
   note(`quickstart: ${Date.now() - startedAtMs} ms`);

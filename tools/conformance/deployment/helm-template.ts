@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { parseAllDocuments } from 'yaml';
+import type { Note } from '../harness/case-context.ts';
 import { chart, imageOfService, renderChart, variants } from '../harness/kubernetes/chart.ts';
 import { mayConnect } from '../harness/kubernetes/network-policies.ts';
 import { helm } from '../harness/prerequisites.ts';
@@ -18,7 +19,7 @@ export const covers = ['docker/helm/'];
 
 const services = Object.keys(imageOfService);
 const external = { enabled: true, host: 'broker-{id}.example.com' };
-const inNamespace = (name) => ({ namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': name } } });
+const inNamespace = (name: string) => ({ namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': name } } });
 
 /** Values that the chart must reject, each with a pattern of the error. */
 const rejections = [
@@ -54,7 +55,7 @@ const rejections = [
 ];
 
 /** The rendered objects, by `KIND/NAME`. */
-async function render(values, directory) {
+async function render(values, directory?: string) {
   const objects = parseAllDocuments(await renderChart(values, directory)).flatMap((document) => {
     expect(document.errors.length === 0, `invalid YAML for ${JSON.stringify(values)}: ${document.errors[0]}`);
     return document.toJS() ?? [];
@@ -62,9 +63,9 @@ async function render(values, directory) {
   return Object.fromEntries(objects.map((object) => [`${object.kind}/${object.metadata.name}`, object]));
 }
 
-const podOf = (objects, service) =>
+const podOf = (objects, service: string) =>
   (objects[`StatefulSet/milena-${service}`] ?? objects[`Deployment/milena-${service}`])?.spec.template;
-const propertiesOf = (objects, service) => objects[`ConfigMap/milena-${service}`].data['server.properties'];
+const propertiesOf = (objects, service: string) => objects[`ConfigMap/milena-${service}`].data['server.properties'];
 
 function checkDefaults(objects) {
   for (const service of services) {
@@ -123,9 +124,9 @@ function checkMachines(rendered) {
 
 /** The hook runs before upgrades and rollbacks, gets the new ids, and finds the old ones in the brokers' ConfigMap. */
 function checkScalingHook(rendered) {
-  const jobOf = (variant) => rendered[variant]['Job/milena-scale-brokers'];
-  const containerOf = (variant) => jobOf(variant).spec.template.spec.containers[0];
-  const variableOf = (variant, key) => containerOf(variant).env.find(({ name }) => name === key)?.value;
+  const jobOf = (variant: string) => rendered[variant]['Job/milena-scale-brokers'];
+  const containerOf = (variant: string) => jobOf(variant).spec.template.spec.containers[0];
+  const variableOf = (variant: string, key: string) => containerOf(variant).env.find(({ name }) => name === key)?.value;
   deepStrictEqual(jobOf('default').metadata.annotations['helm.sh/hook'], 'pre-upgrade,pre-rollback');
   deepStrictEqual(containerOf('default').command.at(-1), '1 2 3');
   deepStrictEqual(rendered.default['ConfigMap/milena-broker'].data['node-ids'], '1 2 3');
@@ -234,7 +235,7 @@ async function reachability(networkPolicy) {
 }
 
 async function checkNetworkPolicies() {
-  const monitorPorts = (peers) => Object.fromEntries(services.map((service) => [`${service}:9404`, peers]));
+  const monitorPorts = (peers: string) => Object.fromEntries(services.map((service) => [`${service}:9404`, peers]));
   deepStrictEqual(await reachability({}), {
     'controller:9093': 'broker controller gateway other-release registry shim',
     'broker:9094': 'broker controller gateway registry',
@@ -290,7 +291,7 @@ async function checkRestarts(defaults) {
   await expectRestarts([], {}, copy);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   await runCommand(helm(), ['lint', '--strict', chart]);
   const rendered = {};
   for (const [name, values] of Object.entries(variants)) rendered[name] = await render(values);

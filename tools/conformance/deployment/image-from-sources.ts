@@ -17,7 +17,7 @@ const CERTIFICATES = '/etc/ssl/certs/ca-certificates.crt';
 /** Creates `localhost/base` and `localhost/builder`, in place of the default images, which cannot be pulled. */
 async function createBaseImages(buildah) {
   const container = await buildah('from', 'scratch');
-  const add = (from, to) => buildah('copy', '--quiet', container, from, to);
+  const add = (from: string, to: string) => buildah('copy', '--quiet', container, from, to);
   await buildah('add', '--quiet', container, baseImage(), '/');
   await buildah('run', container, 'dpkg', '--purge', 'libatomic1', 'tini');
   await buildah('commit', '--quiet', container, 'localhost/base');

@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { isrHistory } from '../harness/clients/isr-history.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
@@ -67,7 +68,7 @@ function adminClients(kubernetes, { directory, password }) {
   const ca = join(directory, 'ca.crt');
   const certificate = join(directory, 'admin.pem');
   const curl = ['-sS', '--fail-with-body', '--cacert', ca];
-  async function call(method, request, { release = 'milena', user = ['-u', `admin:${password}`] } = {}) {
+  async function call(method: string, request, { release = 'milena', user = ['-u', `admin:${password}`] } = {}) {
     const url = `https://${release}-gateway.${domain}:8080/milena.admin.v1.${method}`;
     return JSON.parse(
       (await kubernetes.run('curl', [...curl, '--json', JSON.stringify(request), ...user, url])).stdout,
@@ -133,7 +134,7 @@ async function checkInstallation({ kubernetes, release, admin }) {
 }
 
 /** Gives one service a new image tag. All its pods must be replaced, and no other pod. */
-async function upgradeAlone(release, service) {
+async function upgradeAlone(release, service: string) {
   const before = new Set((await release.pods()).map(({ metadata }) => metadata.uid));
   await release.apply({ [service]: { image: { tag: upgradeTag } } });
   for (const { metadata } of await release.pods()) {
@@ -146,18 +147,18 @@ async function upgradeAlone(release, service) {
   }
 }
 
-async function replaceVolume(release, pod) {
+async function replaceVolume(release, pod: string) {
   const identity = async () => readFileSync(join(await release.logDirectory(pod), 'meta.properties'), 'utf8');
   const before = await identity();
   await release.replaceVolume(pod);
   const after = await identity();
-  const isSame = (key) => after.split('\n').some((line) => line.startsWith(`${key}=`) && before.includes(line));
+  const isSame = (key: string) => after.split('\n').some((line) => line.startsWith(`${key}=`) && before.includes(line));
   expect(isSame('cluster.id') && !isSame('directory.id'), `${pod} had\n${before}\nand now has\n${after}`);
 }
 
 /** The steps that run under load, by name. Controller 1001 keeps its volume, and so the whole metadata log. */
 function disruptions({ kubernetes, release, admin }) {
-  const deletePods = (...args) => release.kubectl(['delete', 'pod', ...args]).then(release.settled);
+  const deletePods = (...args: string[]) => release.kubectl(['delete', 'pod', ...args]).then(release.settled);
   const upgrades = Object.keys(imageOfService).map((each) => [`upgrade ${each}`, () => upgradeAlone(release, each)]);
   return {
     ...scalingSteps({ release, admin }),
@@ -182,7 +183,7 @@ function disruptions({ kubernetes, release, admin }) {
 }
 
 /** Runs the disruptions under a producer inside the cluster, and reads the records back through the node ports. */
-async function disruptUnderLoad(context, note) {
+async function disruptUnderLoad(context, note: Note) {
   const { kubernetes, release, admin, directory } = context;
   const { launcher } = kubernetes;
   await release.cli('topic', 'create', topic, '--partitions', `${partitions}`);
@@ -209,7 +210,7 @@ async function disruptUnderLoad(context, note) {
   }
 }
 
-async function checkIsrHistory(release, note) {
+async function checkIsrHistory(release, note: Note) {
   const logDirectory = await release.logDirectory('milena-controller-1001');
   const isTooSmall = ({ isr }) => isr.length < minInsyncReplicas;
   // The registry may create its topic while the installation has only one active broker, which is then the whole ISR.
@@ -235,7 +236,7 @@ async function checkIsrHistory(release, note) {
   );
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-chart-'));
   const images = await buildImages(directory);
   const kubernetes = await startKubernetes({ lifetimeMs: timeoutMs, volumes: 10 });

@@ -1,7 +1,9 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { configOf } from '../harness/clients/controllers.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import {
   eraseControllers,
   startServingCheck,
@@ -22,7 +24,7 @@ export const covers = ['libs/process/service-process/src/auto-format/'];
 /** Longer than the time for which empty controllers listen for the nodes of an existing cluster. */
 const FOUNDING_MS = 8_000;
 
-function brokerConfigOf(cluster, id) {
+function brokerConfigOf(cluster: Cluster, id: number) {
   const { argv } = cluster.process('broker', id);
   return argv[argv.indexOf('--config') + 1];
 }
@@ -31,14 +33,14 @@ function configure(path, keys) {
   writeProperties(path, { ...readProperties(path), 'storage.auto.format': 'true', ...keys });
 }
 
-function startEmptyControllers(cluster, keys) {
+function startEmptyControllers(cluster: Cluster, keys) {
   for (const id of cluster.ids('controller')) {
     configure(configOf(cluster, id), { 'controller.quorum.auto.bootstrap': 'true', ...keys });
     cluster.restart('controller', id);
   }
 }
 
-async function expectWaiting(cluster, reason) {
+async function expectWaiting(cluster: Cluster, reason: RegExp) {
   const ids = cluster.ids('controller');
   for (const id of ids) await untilNotReady(cluster, 'controller', id, reason);
   await delay(FOUNDING_MS);
@@ -46,7 +48,7 @@ async function expectWaiting(cluster, reason) {
   expect(!ids.some(isFormatted), 'the controllers founded a cluster');
 }
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 3, brokers: 2, readyWithinMs: 2 * WAIT_MS });
   const brokers = cluster.ids('broker');
   try {

@@ -3,9 +3,11 @@ import { deepStrictEqual } from 'node:assert';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { ProcessRole } from '@milena/model';
 import { parse } from 'yaml';
 import { SERVICE_OF } from '../../build/services.ts';
 import { buildArchives } from '../harness/archives.ts';
+import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { startLoad, verifyLoad } from '../harness/clients/load.ts';
 import { startDocker } from '../harness/docker.ts';
@@ -34,24 +36,23 @@ const partitions = 6;
 const WITHIN_MS = 240_000;
 const page = readPage(PRODUCTION_PAGE);
 const [clusterFile] = codeBlocks(PRODUCTION_PAGE, 'yaml');
-/** @type {{ name: string, roles: string[] }[]} */
-const listedHosts = parse(clusterFile).hosts;
+const listedHosts: { name: string; roles: string[] }[] = parse(clusterFile).hosts;
 /** The commands of the numbered sections, of which the last verifies the cluster. */
 const steps = page
   .split(/^## /m)
   .filter((section) => /^\d/.test(section))
   .flatMap((section) => [...section.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, commands]) => commands));
-const sectionOf = (heading) => capture(new RegExp(`^## ${heading}\\n([^]*?)^## `, 'm'), page);
+const sectionOf = (heading: string) => capture(new RegExp(`^## ${heading}\\n([^]*?)^## `, 'm'), page);
 /** The commands in the text of a section, in their order. */
-const inlineCommands = (heading) =>
+const inlineCommands = (heading: string) =>
   Array.from(sectionOf(heading).matchAll(/`((?:milena|ssh|sh) [^`]*)`/g), ([, command]) => command);
-const unitOf = (role) => `milena-${SERVICE_OF[role]}`;
+const unitOf = (role: ProcessRole) => `milena-${SERVICE_OF[role]}`;
 
 /** Counts the commands that the operator types once, and those in the loop over the hosts. */
 function countCommands() {
   const script = steps.join('');
   const loop = /^for host in .*; do\n([^]*?)^done$/m;
-  const count = (text) => text.split(/[\n;&|]+/).filter((command) => command.trim() !== '').length;
+  const count = (text: string) => text.split(/[\n;&|]+/).filter((command) => command.trim() !== '').length;
   // Writing cluster.yaml counts as a command.
   return { fixed: 1 + count(script.replace(loop, '')), perHost: count(capture(loop, script)) };
 }
@@ -59,7 +60,7 @@ function countCommands() {
 /** The operator's shell, in the directory that has the archives. */
 function createOperator(machines) {
   const exports = capture(/^(export .*)$/m, steps.join(''));
-  const run = (script, options) => machines.run('operator', `${exports}\n${script}`, options);
+  const run = (script: string, options) => machines.run('operator', `${exports}\n${script}`, options);
   return { run, json: async (command) => JSON.parse((await run(`${command} -o json`)).stdout) };
 }
 
@@ -73,7 +74,7 @@ async function untilHealthy(operator) {
 }
 
 /** Mounts an empty directory as the disk of a role, now and at every boot. */
-const mountNewDisk = (role) => `
+const mountNewDisk = (role: ProcessRole) => `
   mkdir -p /var/lib/milena/${role}
   echo "$(mktemp -d /srv/disk.XXXXXX) /var/lib/milena/${role} none bind" > /etc/fstab
   systemctl daemon-reload
@@ -148,7 +149,7 @@ async function rollingRestart({ operator, machines }) {
   const [dryRun, command] = codeBlocks('operate/rolling-upgrade.md', 'sh');
   const before = (await machines.events()).length;
   const plan = await checkedPlan(operator, dryRun);
-  const first = (role) => plan.find(({ roles }) => roles.includes(role));
+  const first = (role: ProcessRole) => plan.find(({ roles }) => roles.includes(role));
   await interrupt(operator, { command, node: first('broker'), signal: 'INT' });
   const again = await operator.run(command, { anyExit: true });
   expect(again.code === 2 && again.stderr.includes('--resume'), `a second run was not rejected: ${again.stderr}`);
@@ -175,7 +176,7 @@ async function reboot({ operator, machines }) {
   const [checkMachine, checkController, command] = inlineCommands('Reboot a host');
   const { leaderId } = await quorumOf(operator);
   const { host } = await operator.json(`milena node describe ${leaderId}`);
-  const first = (role) => listedHosts.find(({ roles }) => roles.includes(role))?.name;
+  const first = (role: ProcessRole) => listedHosts.find(({ roles }) => roles.includes(role))?.name;
   for (const [name, check] of [[host, checkController], [first('broker'), checkMachine], [first('gateway')]]) {
     const before = (await machines.events()).length;
     if (check !== undefined) await operator.run(check.replace('HOST', name).replace('ID', leaderId));
@@ -243,7 +244,8 @@ async function operateUnderLoad(context) {
   const set = readProperties(configFile);
   expect(/^sasl_ssl$/i.test(set['security.protocol']), `clients use ${set['security.protocol']}`);
   const load = await startLoad({ bootstrap, topic, partitions, rate: 100, set, directory, launcher });
-  const moreRecords = (count) => until('more acknowledgements', WITHIN_MS, () => load.rows().length > count + 100);
+  const moreRecords = (count: number) =>
+    until('more acknowledgements', WITHIN_MS, () => load.rows().length > count + 100);
   await moreRecords(0);
   for (const [name, work] of Object.entries(OPERATIONS)) {
     const startedMs = performance.now();
@@ -263,7 +265,7 @@ async function operateUnderLoad(context) {
   );
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-production-'));
   await buildArchives(join(directory, 'archives'), { level: 1 });
   const inPortTable = (role) => (role === 'zookeeper' ? 'shim' : role);

@@ -7,8 +7,10 @@ import { loadSource } from '../../generate/load-source.ts';
 import { version } from '../../release/archives.ts';
 import { startArchiveCluster, WITHOUT_NODE } from '../harness/archive-cluster.ts';
 import { buildArchives, unpackArchives } from '../harness/archives.ts';
+import type { Note } from '../harness/case-context.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { olderNodes } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
@@ -23,17 +25,17 @@ export const covers = ['tools/release/', 'tools/build/', 'libs/process/service-p
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 const RECORDS_PER_CODEC = 100;
 
-const mib = (bytes) => `${(bytes / 2 ** 20).toFixed(0)} MiB`;
-const launch = ({ command }, args, options = {}) =>
+const mib = (bytes: number) => `${(bytes / 2 ** 20).toFixed(0)} MiB`;
+const launch = ({ command }, args: string[], options = {}) =>
   runCommand(command, args, { cwd: tmpdir(), ...options, env: { ...WITHOUT_NODE, ...options.env } });
 
 /** Checks --version and --help, and that the SBOM lists every package in the archive. */
-async function checkContent(service, archive, note) {
+async function checkContent(service: string, archive, note: Note) {
   const { home, archiveBytes } = archive;
   const printed = (await launch(archive, ['--version'])).stdout.trim();
   expect(printed === version, `${service} --version printed ${printed}`);
   expect((await launch(archive, ['--help'])).stdout.startsWith('Usage: milena'), `${service} --help printed no usage`);
-  const json = (path) => JSON.parse(readFileSync(join(home, path), 'utf8'));
+  const json = (path: string) => JSON.parse(readFileSync(join(home, path), 'utf8'));
   const listed = json('sbom.cdx.json').components.map((each) => `${each.name}@${each.version}`);
   const packages = globSync('lib/**/node_modules/{*,@*/*}/package.json', { cwd: home }).map(json);
   const missing = packages.map((each) => `${each.name}@${each.version}`).filter((each) => !listed.includes(each));
@@ -57,7 +59,7 @@ async function checkContent(service, archive, note) {
 /** A broker that lacks a module, or has an old Node, exits with one line before it touches a log directory. */
 async function checkBrokenInstallation(broker) {
   const args = ['--config', join(broker.home, 'config', 'broker.properties'), '--set', `log.dirs=${broker.home}/data`];
-  const rejects = ({ code, stderr }, text) =>
+  const rejects = ({ code, stderr }, text: string) =>
     expect(code === 1 && /^broker: .*\n$/.test(stderr) && stderr.includes(text), `${text}: exit ${code}, ${stderr}`);
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:1' };
   for (const name of ['snappy', 'lz4-napi', 'rocksdb-native', '@node-rs/crc32', '@opentelemetry/sdk-trace']) {
@@ -70,11 +72,12 @@ async function checkBrokenInstallation(broker) {
   rejects(await runCommand(olderNodes()[0], [main, ...args], { anyExit: true }), 'Node 24 or later is required');
 }
 
-async function checkRecords(cluster, cli) {
+async function checkRecords(cluster: Cluster, cli) {
   const client = ['-b', cluster.bootstrap, '--command-config', join(cli.home, 'config', 'cli.properties')];
   await launch(cli, ['topic', 'create', 'codecs', '--partitions', '1', ...client]);
   // Long, repetitive values, because librdkafka does not compress a batch that would not shrink.
-  const lines = (codec) => Array.from({ length: RECORDS_PER_CODEC }, (_, at) => `${at}-${codec.repeat(50)}\n`).join('');
+  const lines = (codec: string) =>
+    Array.from({ length: RECORDS_PER_CODEC }, (_, at) => `${at}-${codec.repeat(50)}\n`).join('');
   for (const codec of CODECS) await produceLines(cluster.bootstrap, 'codecs', lines(codec), { codec });
   const sent = CODECS.map(lines).join('');
   const read = await launch(cli, ['consume', 'codecs', '-e', ...client]);
@@ -86,7 +89,7 @@ async function checkRecords(cluster, cli) {
 }
 
 /** The gateway serves the page of the web console and the files that it names. */
-async function checkConsole(cluster) {
+async function checkConsole(cluster: Cluster) {
   const root = `http://${cluster.listener('gateway', 201, 'HTTP')}/`;
   const page = await (await fetch(root, { headers: { accept: 'text/html' } })).text();
   const assets = page.match(/assets\/[\w.-]+/g) ?? [];
@@ -95,7 +98,7 @@ async function checkConsole(cluster) {
 }
 
 /** The stateless services each serve a request, and all five services export spans. */
-async function checkTraces(cluster, receiver) {
+async function checkTraces(cluster: Cluster, receiver) {
   const call = adminCallers['JSON over HTTP']({ http: cluster.listener('gateway', 201, 'HTTP') });
   await call('TopicService/ListTopics', {});
   await openZookeeperSession(cluster.listener('zookeeper', 301, 'ZOOKEEPER'));
@@ -107,7 +110,7 @@ async function checkTraces(cluster, receiver) {
 }
 
 /** Sends a ConnectRequest and a getChildren request for `/`, and waits for a response. */
-async function openZookeeperSession(address) {
+async function openZookeeperSession(address: string) {
   const [host, port] = address.split(':');
   const connectRequest = `0000002d 00000000 ${'0'.repeat(16)} 00007530 ${'0'.repeat(16)} 00000010 ${'0'.repeat(32)} 00`;
   const socket = connect(Number(port), host);
@@ -121,7 +124,7 @@ async function openZookeeperSession(address) {
   }
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-archives-'));
   const built = join(directory, 'built');
   const data = join(directory, 'data');

@@ -1,7 +1,9 @@
+import type { ProcessRole } from '@milena/model';
+import type { Note } from '../harness/case-context.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import { metadataOf } from '../harness/clients/kcat.ts';
 import { clusterKinds } from '../harness/cluster-kinds.ts';
-import { milena, milenaJson, startCluster } from '../harness/cluster.ts';
+import { milena, milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect, run as execute, until } from '../harness/process.ts';
 
@@ -24,13 +26,13 @@ export const covers = [
 const withinMs = 60_000;
 
 /** The status and text of a page of the monitoring listener; the status is 0 if the node does not respond. */
-async function get(cluster, role, id, path) {
+async function get(cluster: Cluster, role: ProcessRole, id: number, path: string) {
   const response = await fetch(`http://${cluster.monitor(role, id)}${path}`).catch(() => undefined);
   return { status: response?.status ?? 0, text: (await response?.text()) ?? '' };
 }
 
 /** Polls `/restart-check` until `accepts` returns true for its body. */
-function untilCheck(cluster, role, id, what, accepts) {
+function untilCheck(cluster: Cluster, role: ProcessRole, id: number, what: string, accepts) {
   return until(`the restart check of ${role} ${id} to report ${what}`, withinMs, async () => {
     const { status, text } = await get(cluster, role, id, '/restart-check');
     if (status === 0) return false;
@@ -40,22 +42,23 @@ function untilCheck(cluster, role, id, what, accepts) {
   });
 }
 
-const untilSafe = (cluster, role, id) => untilCheck(cluster, role, id, 'safe', ({ safe }) => safe);
+const untilSafe = (cluster: Cluster, role: ProcessRole, id) =>
+  untilCheck(cluster, role, id, 'safe', ({ safe }) => safe);
 
 /** The first result must not be safe. On a loaded machine it may be inconclusive, so the details are awaited. */
-async function expectUnsafe(cluster, role, id, what, accepts) {
+async function expectUnsafe(cluster: Cluster, role: ProcessRole, id, what: string, accepts) {
   const { status, text } = await get(cluster, role, id, '/restart-check');
   expect(status === 503, `${role} ${id} should report ${what}: ${status} ${text}`);
   return untilCheck(cluster, role, id, what, accepts);
 }
 
-function untilInSync(cluster, role, id) {
+function untilInSync(cluster: Cluster, role: ProcessRole, id) {
   return until(`${role} ${id} to be in sync`, withinMs, async () => {
     return (await get(cluster, role, id, '/readyz?isr=true')).status === 200;
   });
 }
 
-async function expectExit(cluster, code, ...args) {
+async function expectExit(cluster: Cluster, code: number, ...args: string[]) {
   const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
   const command = [milena, 'broker', 'restart-check', ...args, '--admin-server', gateway];
   const result = await execute(process.execPath, command, { anyExit: true, timeoutMs: 2 * withinMs });
@@ -66,12 +69,12 @@ async function expectExit(cluster, code, ...args) {
   return result.stdout + result.stderr;
 }
 
-function createTopic(cluster, name, replicationFactor) {
+function createTopic(cluster: Cluster, name: string, replicationFactor: number) {
   const sizes = ['--partitions', '3', '--replication-factor', `${replicationFactor}`];
   return milenaJson('topic', 'create', name, ...sizes, '-b', cluster.bootstrap);
 }
 
-async function stop(cluster, role, id) {
+async function stop(cluster: Cluster, role: ProcessRole, id: number) {
   cluster.signal(role, id, 'SIGTERM');
   await cluster.exited(role, id, withinMs);
 }
@@ -79,7 +82,7 @@ async function stop(cluster, role, id) {
 const losesMinIsr = ({ underMinIsr }) => underMinIsr?.count === 3;
 const losesMajority = ({ quorum }) => quorum?.remainingVoters.length === 1;
 
-async function brokers(cluster) {
+async function brokers(cluster: Cluster) {
   await createTopic(cluster, 'single', 1);
   await untilCheck(cluster, 'broker', 1, 'a warning', ({ safe, neverSafe }) => safe && neverSafe.count === 1);
   await expectExit(cluster, 1, '1', '--strict');
@@ -118,7 +121,7 @@ async function brokers(cluster) {
   await expectExit(cluster, 0, '2', '--wait', '--timeout', '60s');
 }
 
-async function controllers(cluster) {
+async function controllers(cluster: Cluster) {
   const [first, second, third] = cluster.ids('controller');
   for (const id of [first, second, third]) await untilInSync(cluster, 'controller', id);
   await untilSafe(cluster, 'controller', first);
@@ -139,7 +142,7 @@ async function controllers(cluster) {
 }
 
 /** Stops broker 3, expects the check of broker 1 to satisfy `accepts`, and restarts broker 3. */
-async function restartOne(cluster, accepts) {
+async function restartOne(cluster: Cluster, accepts) {
   await untilSafe(cluster, 'broker', 1);
   await stop(cluster, 'broker', 3);
   await expectUnsafe(cluster, 'broker', 1, 'what depends on it', accepts);
@@ -149,7 +152,7 @@ async function restartOne(cluster, accepts) {
 }
 
 /** After all nodes were killed, two become ready although a partition on the third has no leader. */
-async function coldStart(cluster) {
+async function coldStart(cluster: Cluster) {
   await createTopic(cluster, 'single', 1);
   for (const id of [1, 2, 3]) cluster.signal('broker', id, 'SIGKILL');
   for (const id of [1, 2, 3]) await cluster.exited('broker', id, withinMs);
@@ -168,7 +171,7 @@ async function on(starting, scenario) {
   }
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const set = ['min.insync.replicas=2'];
   const patient = [...set, 'broker.session.timeout.ms=40000', 'broker.fast.fencing.timeout.ms=0'];
   await on(startCluster({ gateways: 1, set: patient, readyWithinMs: 2 * withinMs }), async (cluster) => {

@@ -1,8 +1,10 @@
+import type { ProcessRole } from '@milena/model';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import { configOf, startJoiner } from '../harness/clients/controllers.ts';
 import { disksAgree } from '../harness/clients/metadata-on-disks.ts';
 import { startWriters } from '../harness/clients/metadata-writers.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, until } from '../harness/process.ts';
 import { fetchFrom } from '../harness/secured/client-security.ts';
 
@@ -23,7 +25,7 @@ export const covers = [
 const responseWithinMs = 5_000;
 
 /** Describes the quorum through the admin gateway. */
-function quorumOf(cluster) {
+function quorumOf(cluster: Cluster) {
   const [gateway] = cluster.ids('gateway');
   return adminCallers['JSON over HTTP']({ http: cluster.listener('gateway', gateway, 'HTTP') })(
     'QuorumService/GetQuorum',
@@ -32,7 +34,7 @@ function quorumOf(cluster) {
 }
 
 /** Waits until `accepts` returns true for the quorum description. */
-function untilQuorum(what, cluster, accepts) {
+function untilQuorum(what: string, cluster: Cluster, accepts) {
   return until(what, 60_000, async () => {
     const quorum = (await quorumOf(cluster).catch(() => undefined))?.quorum;
     return quorum !== undefined && accepts(quorum) ? quorum : undefined;
@@ -40,7 +42,7 @@ function untilQuorum(what, cluster, accepts) {
 }
 
 /** Waits until exactly `ids` are the voters and all have caught up. */
-function untilLevel(cluster, ids) {
+function untilLevel(cluster: Cluster, ids) {
   const isLevel = ({ nodeId, lag }) => ids.includes(nodeId) && lag !== undefined && Number(lag) < 50;
   return untilQuorum(
     `voters ${ids} to be level`,
@@ -49,14 +51,14 @@ function untilLevel(cluster, ids) {
   );
 }
 
-async function isReady(cluster, role, id) {
+async function isReady(cluster: Cluster, role: ProcessRole, id: number) {
   const monitor = cluster.monitor(role, id);
   return (
     (await fetchFrom(monitor, '/readyz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200
   );
 }
 
-async function restartOne(cluster, role, id) {
+async function restartOne(cluster: Cluster, role: ProcessRole, id: number) {
   cluster.signal(role, id, 'SIGTERM');
   const code = await cluster.exited(role, id, 20_000);
   expect(code === undefined || code === 0, `${role} ${id} ended with code ${code}`);
@@ -64,14 +66,14 @@ async function restartOne(cluster, role, id) {
   await until(`${role} ${id} to be ready`, 30_000, () => isReady(cluster, role, id));
 }
 
-async function restartControllers(cluster, ids) {
+async function restartControllers(cluster: Cluster, ids: number[]) {
   for (const id of ids) {
     await restartOne(cluster, 'controller', id);
     await untilLevel(cluster, ids);
   }
 }
 
-async function restartBrokers(cluster) {
+async function restartBrokers(cluster: Cluster) {
   for (const id of cluster.ids('broker')) {
     await restartOne(cluster, 'broker', id);
     await cluster.seesBrokers(cluster.ids('broker').length, 30_000);
@@ -79,9 +81,9 @@ async function restartBrokers(cluster) {
 }
 
 /** Adds a controller with a new ID and disk, then removes an old one. Returns the new voters. */
-async function replace(cluster, { old, id, voters, note }) {
+async function replace(cluster: Cluster, { old, id, voters, note }) {
   const steps = [];
-  const step = async (name, work) => {
+  const step = async (name: string, work) => {
     const started = performance.now();
     const result = await work;
     steps.push(`${name} ${((performance.now() - started) / 1000).toFixed(1)} s`);
@@ -105,12 +107,12 @@ async function replace(cluster, { old, id, voters, note }) {
   return left;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 3, brokers: 3, gateways: 1 });
   const first = cluster.ids('controller');
   const [gateway] = cluster.ids('gateway');
   const load = startWriters({ bootstrap: cluster.bootstrap, gateway: cluster.listener('gateway', gateway, 'HTTP') });
-  const timed = async (what, work) => {
+  const timed = async (what: string, work) => {
     const started = performance.now();
     const before = load.acknowledged();
     const result = await work();

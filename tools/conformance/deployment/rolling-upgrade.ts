@@ -3,8 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startArchiveCluster } from '../harness/archive-cluster.ts';
 import { buildArchives, buildArchivesOf, unpackArchives } from '../harness/archives.ts';
+import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
 
@@ -22,7 +24,7 @@ const partitions = 6;
 const WITHIN_MS = 120_000;
 
 /** Waits until the next node may stop: all ISRs are complete, all voters have caught up, and records are acknowledged. */
-async function untilRecovered(cluster, load) {
+async function untilRecovered(cluster: Cluster, load) {
   for (const id of cluster.ids('broker')) await cluster.inEveryIsr(topic, id, WITHIN_MS);
   // The monitoring endpoint, unlike the admin API, is the same in both versions.
   for (const id of cluster.ids('controller')) {
@@ -35,13 +37,13 @@ async function untilRecovered(cluster, load) {
   await until('more acknowledgements', WITHIN_MS, () => load.rows().length > before + 100);
 }
 
-async function createTopic(cluster, release, name) {
+async function createTopic(cluster: Cluster, release, name: string) {
   const settings = ['--partitions', `${partitions}`, '--replication-factor', '3', '--config', 'min.insync.replicas=2'];
   await runCommand(release.cli.command, ['topic', 'create', name, ...settings, '-b', cluster.bootstrap]);
 }
 
 /** Registers a new schema at each registry, and checks that every registry returns all schemas in `ids`, a map by id. */
-async function registerSchemas(cluster, ids) {
+async function registerSchemas(cluster: Cluster, ids) {
   const registries = cluster.ids('registry').map((id) => registryCalls(cluster, id));
   for (const call of registries) {
     const name = `Schema${ids.size}`;
@@ -58,9 +60,9 @@ async function registerSchemas(cluster, ids) {
   }
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-upgrade-'));
-  const at = (name) => join(directory, name);
+  const at = (name: string) => join(directory, name);
   let started;
   let load;
   try {

@@ -3,6 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ProcessRole } from '@milena/model';
+import type { Note } from '../harness/case-context.ts';
 import { health } from '../harness/clients/grpc-health.ts';
 import { milena, root } from '../harness/cluster.ts';
 import { expect, run as runCommand, until, withDetails } from '../harness/process.ts';
@@ -22,16 +24,16 @@ const stopWithinMs = 10_000;
  * Configures one controller of three (so without a quorum), and one of each other service with unreachable
  * controllers.
  */
-async function services(directory) {
+async function services(directory: string) {
   const address = async () => `127.0.0.1:${await reservePort()}`;
   const controller = await address();
   const voters = [controller, await address(), await address()];
   const absent = [await address(), await address(), await address()];
-  const quorum = (addresses) => ({
+  const quorum = (addresses: string[]) => ({
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.voters': addresses.map((each, index) => `${101 + index}@${each}`).join(','),
   });
-  function service(app, id, role, { grpc, monitor, ...keys }) {
+  function service(app: string, id: number, role: ProcessRole, { grpc, monitor, ...keys }) {
     return {
       app,
       grpc,
@@ -84,7 +86,7 @@ async function services(directory) {
 }
 
 /** HTTP status of a monitoring endpoint. */
-async function page(monitor, path) {
+async function page(monitor, path: string) {
   const response = await fetch(`http://${monitor}${path}`, { signal: AbortSignal.timeout(2_000) });
   await response.arrayBuffer();
   return response.status;
@@ -92,7 +94,7 @@ async function page(monitor, path) {
 
 const main = (app) => join(root, 'dist', 'apps', app, 'main.js');
 
-async function aloneAndStopped({ app, grpc, monitor, properties }, directory, note) {
+async function aloneAndStopped({ app, grpc, monitor, properties }, directory: string, note: Note) {
   mkdirSync(join(directory, app));
   const config = join(directory, app, 'server.properties');
   writeProperties(config, properties);
@@ -142,7 +144,7 @@ async function aloneAndStopped({ app, grpc, monitor, properties }, directory, no
 }
 
 /** An invalid, a missing and a misspelt config key each cause exit code 2 and one line that names the key. */
-async function badKeys({ app, properties }, directory, note) {
+async function badKeys({ app, properties }, directory: string, note: Note) {
   const { 'process.roles': _roles, ...withoutRoles } = properties;
   const bad = [
     ['node.id', { ...properties, 'node.id': 'seven' }],
@@ -166,7 +168,7 @@ async function badKeys({ app, properties }, directory, note) {
   note(`${app}: wrong, missing and misspelt keys named, exit code 2`);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-alone-'));
   try {
     const each = async (service) => {

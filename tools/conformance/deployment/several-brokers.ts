@@ -1,9 +1,10 @@
 import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { brokerConfigOf } from '../harness/clients/brokers.ts';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
-import { milena, milenaJson } from '../harness/cluster.ts';
+import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { freePortStep } from '../harness/free-port-step.ts';
 import { metricsLinter } from '../harness/prerequisites.ts';
 import { capture, expect, run as execute, until } from '../harness/process.ts';
@@ -30,7 +31,7 @@ const records = 3_000;
 const brokerIds = [3, 1003, 2003];
 
 /** A process that has exited counts as gone, even if nothing has reaped it yet. */
-function isRunning(pid) {
+function isRunning(pid: number) {
   try {
     return !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
   } catch {
@@ -43,13 +44,13 @@ class Machine {
   /** What the latest command has written to stderr. */
   output = '';
 
-  constructor(cluster) {
+  constructor(cluster: Cluster) {
     this.cluster = cluster;
     this.config = brokerConfigOf(cluster, 3);
     this.brokersDir = join(readProperties(this.config)['log.dirs'], 'brokers');
   }
 
-  start(count) {
+  start(count: number) {
     this.output = '';
     const child = this.cluster.restart('broker', 3, ['--brokers', `${count}`]);
     child.stderr.on('data', (chunk) => (this.output += chunk));
@@ -65,7 +66,7 @@ class Machine {
   }
 
   /** Runs the configuration with `milena server`, and expects the given exit code and error. */
-  async expectFailure(count, code, error) {
+  async expectFailure(count: number, code: number, error: RegExp) {
     const args = [milena, 'server', '--config', this.config, '--set', `broker.count=${count}`];
     const result = await execute(process.execPath, args, { anyExit: true, timeoutMs: withinMs });
     expect(result.code === code && error.test(result.stderr), `with ${count}: exit ${result.code}: ${result.stderr}`);
@@ -81,13 +82,13 @@ class Machine {
   pidOf = (id) =>
     this.logLines().findLast((line) => line.msg === 'started a broker process' && line.node_id === id).pid;
 
-  async get(path) {
+  async get(path: string) {
     const response = await fetchFrom(this.cluster.monitor('broker', 3), path).catch(() => undefined);
     return { status: response?.status ?? 0, text: (await response?.text()) ?? '' };
   }
 
   /** Polls a page until its text matches, and returns the text. */
-  async shows(path, pattern) {
+  async shows(path: string, pattern: RegExp) {
     let text = '';
     await until(`${path} to match ${pattern}`, withinMs, async () =>
       pattern.test((text = (await this.get(path)).text)),
@@ -103,12 +104,12 @@ class Machine {
   }
 }
 
-async function replicasOf(cluster) {
+async function replicasOf(cluster: Cluster) {
   const { partitions } = (await metadataOf(cluster.bootstrap, topic)).topics[0];
   return partitions.map(({ replicas }) => replicas.map(({ id }) => id));
 }
 
-async function raise(machine, note) {
+async function raise(machine, note: Note) {
   const { cluster, config } = machine;
   const settings = { 'broker.port.step': await freePortStep(cluster, 3), 'broker.restart.backoff.ms': 200 };
   writeProperties(config, { ...readProperties(config), ...settings });
@@ -149,7 +150,7 @@ async function failChildren(machine) {
 }
 
 /** Broker 2003 is still stopped, so it cannot notice anything by itself. */
-async function killSupervisor(machine, note) {
+async function killSupervisor(machine, note: Note) {
   const pids = brokerIds.map(machine.pidOf);
   const startedMs = performance.now();
   machine.cluster.signal('broker', 3, 'SIGKILL');
@@ -173,10 +174,10 @@ async function loseDirectory(machine) {
   await machine.isInSync();
 }
 
-async function lower(machine, note) {
+async function lower(machine, note: Note) {
   await machine.admin('broker', 'decommission', '1003', '2003', '--wait');
   for (const id of [1003, 2003]) {
-    const isRejected = (line) => line.node_id === id && JSON.stringify(line).includes('was decommissioned');
+    const isRejected = (line: string) => line.node_id === id && JSON.stringify(line).includes('was decommissioned');
     await until(`broker ${id} to notice its decommission`, withinMs, () => machine.logLines().some(isRejected));
   }
   await machine.shows('/readyz', /^ready/);
@@ -192,7 +193,7 @@ async function lower(machine, note) {
   await machine.cluster.seesBrokers(4, withinMs);
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, gateways: 1, readyWithinMs: withinMs });
   try {
     const machine = new Machine(cluster);

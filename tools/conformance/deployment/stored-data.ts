@@ -1,6 +1,7 @@
 import { deepStrictEqual } from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { expect, run as runCommand, withDetails } from '../harness/process.ts';
 import { AREAS } from '../harness/stored-data/areas.ts';
 import { checkRestore } from '../harness/stored-data/areas/tiered-storage.ts';
@@ -34,7 +35,7 @@ export const covers = [
 
 const READ_MS = WRITTEN_MS + 3_600_000;
 
-async function checkArchive(archive) {
+async function checkArchive(archive: string) {
   const data = newDirectory();
   await runCommand('tar', ['-C', data, '--no-same-owner', '-xzf', join(VERSIONS, archive)]);
   const { areas, recordTypes } = JSON.parse(readFileSync(join(data, 'stored.json'), 'utf8'));
@@ -50,7 +51,7 @@ async function checkArchive(archive) {
   return `${Object.keys(areas).length} areas, ${Object.keys(recordTypes).length} types of metadata records`;
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const archives = readdirSync(VERSIONS);
   expect(archives.length > 0, `${VERSIONS} has no archive`);
   for (const archive of archives) {

@@ -5,8 +5,9 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
-import { milenaJson, root, startCluster } from '../harness/cluster.ts';
+import { milenaJson, root, startCluster, type Cluster } from '../harness/cluster.ts';
 import { freePortStep } from '../harness/free-port-step.ts';
 import { capture, expect, run as runCommand, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
@@ -29,16 +30,16 @@ const SERVICES = Object.keys(ROLES);
 /** systemd-analyze rates a unit from 0 to 10, where 0 is best. Version 252 rates these units 1.5; others weigh differently. */
 const EXPOSURE_MAX = 2;
 
-const source = (name) => join(root, 'docker', 'systemd', name);
-const unitOf = (service) => source(`milena-${service}.service`);
+const source = (name: string) => join(root, 'docker', 'systemd', name);
+const unitOf = (service: string) => source(`milena-${service}.service`);
 
 /** The values of all assignments to `key` in a service's unit. */
-function settings(service, key) {
+function settings(service: string, key: string) {
   const assignments = readFileSync(unitOf(service), 'utf8').matchAll(new RegExp(`^${key}=(.*)$`, 'gm'));
   return [...assignments].map(([, value]) => value);
 }
 
-async function checkUnit(service, directory, note) {
+async function checkUnit(service: string, directory: string, note: Note) {
   // verify requires that the program exists, so it gets a copy of the unit with /opt/milena moved.
   const program = join(directory, service, 'bin', `milena-${service}`);
   mkdirSync(dirname(program), { recursive: true });
@@ -55,7 +56,7 @@ async function checkUnit(service, directory, note) {
 }
 
 /** Applies the sysusers and tmpfiles files to an empty root. Each unit's identity must own its configuration. */
-async function checkIdentities(directory) {
+async function checkIdentities(directory: string) {
   mkdirSync(join(directory, 'etc'));
   writeFileSync(join(directory, 'etc', 'passwd'), 'root:x:0:0::/root:/bin/sh\n');
   writeFileSync(join(directory, 'etc', 'group'), 'root:x:0:\n');
@@ -74,7 +75,7 @@ async function checkIdentities(directory) {
 }
 
 /** The system calls that a unit's SystemCallFilter lines allow. */
-async function allowedCalls(service) {
+async function allowedCalls(service: string) {
   const { stdout } = await runCommand('systemd-analyze', ['syscall-filter']);
   const sets = new Map(
     stdout.split('\n\n').map((block) => {
@@ -82,7 +83,7 @@ async function allowedCalls(service) {
       return [name, members.filter((line) => !line.startsWith('#'))];
     }),
   );
-  const expand = (name) => sets.get(name)?.flatMap(expand) ?? [name];
+  const expand = (name: string) => sets.get(name)?.flatMap(expand) ?? [name];
   const allowed = new Set();
   for (const line of settings(service, 'SystemCallFilter')) {
     for (const call of line.replace('~', '').split(' ').flatMap(expand)) {
@@ -94,7 +95,7 @@ async function allowedCalls(service) {
 }
 
 /** Restarts one process of each service under strace, uses the cluster, and stops these processes. */
-async function traceServices(cluster, directory) {
+async function traceServices(cluster: Cluster, directory: string) {
   const traced = [];
   for (const service of SERVICES.toReversed()) {
     const role = ROLES[service];
@@ -126,9 +127,9 @@ async function traceServices(cluster, directory) {
   }
 }
 
-async function checkTrace(service, directory, note) {
+async function checkTrace(service: string, directory: string, note: Note) {
   const trace = readFileSync(join(directory, `${service}.trace`), 'utf8');
-  const distinct = (pattern) => [...new Set(Array.from(trace.matchAll(pattern), ([, name]) => name))];
+  const distinct = (pattern: RegExp) => [...new Set(Array.from(trace.matchAll(pattern), ([, name]) => name))];
   const calls = distinct(/^\d+ +(\w+)\(/gm);
   expect(calls.includes('listen') && calls.includes('exit_group'), `the trace of ${service} is incomplete: ${calls}`);
   const families = distinct(/ socket\((\w+)/g);
@@ -142,7 +143,7 @@ async function checkTrace(service, directory, note) {
   note(`${service}: ${calls.length} system calls, ${families.join(', ')}`);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-systemd-'));
   for (const service of SERVICES) await checkUnit(service, directory, note);
   if (process.getuid?.() === 0) await checkIdentities(directory);

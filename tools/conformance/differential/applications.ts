@@ -3,6 +3,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startApacheKafka } from '../harness/apache-kafka.ts';
+import type { StartCluster, Note } from '../harness/case-context.ts';
 import { startClient } from '../harness/client-matrix/conversation.ts';
 import { root } from '../harness/cluster.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
@@ -23,7 +24,7 @@ export const covers = [
   'tools/conformance/harness/kafka-go/',
 ];
 
-const here = (file) => join(import.meta.dirname, '..', 'harness', 'differential', 'applications', file);
+const here = (file: string) => join(import.meta.dirname, '..', 'harness', 'differential', 'applications', file);
 const applications = () => [
   { name: 'kafkajs', command: process.execPath, args: [here('kafkajs.ts')] },
   { name: 'librdkafka', command: python(), args: [here('librdkafka.py')] },
@@ -60,7 +61,7 @@ async function milenaServer() {
   };
 }
 
-async function milenaPackage(directory) {
+async function milenaPackage(directory: string) {
   const { startKafka } = createRequire(import.meta.url)(directory);
   const kafka = await startKafka({ developmentDefaults: false, config: set });
   return {
@@ -72,7 +73,7 @@ async function milenaPackage(directory) {
 }
 
 /** Runs an application on a cluster of its own, because a cluster is cold only once. */
-async function outcomesOn(startCluster, program) {
+async function outcomesOn(startCluster: StartCluster, program) {
   const cluster = await startCluster();
   const application = startClient(program, cluster.address);
   try {
@@ -85,7 +86,7 @@ async function outcomesOn(startCluster, program) {
   }
 }
 
-const raceOf = (step, client) => RACES[step]?.[client] ?? RACES[step]?.all;
+const raceOf = (step, client: string) => RACES[step]?.[client] ?? RACES[step]?.all;
 
 function isAlike({ reference, milena }, race) {
   if (race !== undefined) return milena.startsWith('ok') || race.test(milena);
@@ -94,7 +95,7 @@ function isAlike({ reference, milena }, race) {
     : milena.startsWith(reference.slice(0, COMPARED_ERROR_CHARS));
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-package-'));
   const found = [];
   try {

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { loadSource } from '../../generate/load-source.ts';
 import { avroPair } from '../harness/avro-pairs.ts';
+import type { Note } from '../harness/case-context.ts';
 import { avroClassPath } from '../harness/prerequisites.ts';
 import { expect, run as runProgram } from '../harness/process.ts';
 
@@ -44,7 +45,7 @@ function roundTrip(format, { schema, canonical }, hex) {
   return isEqual ? hex : Buffer.from(encoded.value).toString('hex');
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const { avroFormat } = await loadSource('libs/adapter/schema-formats/src/avro/avro-format.ts');
   const pairs = Array.from({ length: PAIRS }, (_, seed) => avroPair(seed));
   const oracle = join(import.meta.dirname, '..', 'harness', 'clients', 'AvroOracle.java');
@@ -56,7 +57,7 @@ export async function run(note) {
   const kinds = new Map();
   for (const [seed, pair] of pairs.entries()) {
     const [verdict, canonical, hex] = lines[seed].split('\t');
-    const agree = (what, ours, theirs) =>
+    const agree = (what: string, ours: string, theirs) =>
       expect(
         ours === theirs,
         `seed ${seed}: ${what} is\n${ours}\nbut in Java\n${theirs}\n${pair.reader}\n${pair.writer}`,

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startApacheKafka } from '../harness/apache-kafka.ts';
 import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
+import type { Note } from '../harness/case-context.ts';
 import { checkReauthentication, checkRecords, cliWith, SASL_SESSION_MS } from '../harness/clients/cli-records.ts';
 import { kafka2ClassPath } from '../harness/prerequisites.ts';
 import { reservePort, writeProperties } from '../harness/properties.ts';
@@ -25,7 +26,7 @@ const set = {
   'listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config': `${modules}.scram.ScramLoginModule required;`,
 };
 
-async function checkKafka(directory, options) {
+async function checkKafka(directory: string, options) {
   const saslPort = await reservePort();
   const kafka = await startApacheKafka({ ...options, set, saslPort });
   try {
@@ -45,7 +46,7 @@ async function checkKafka(directory, options) {
   }
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-cli-records-'));
   const zookeeper = await startApacheZookeeper();
   try {

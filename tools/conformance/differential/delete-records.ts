@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startApacheKafka } from '../harness/apache-kafka.ts';
+import type { Note } from '../harness/case-context.ts';
 import { brokerConfigOf } from '../harness/clients/brokers.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { newProducer } from '../harness/differential/kafka-protocol/producer-ids.ts';
@@ -27,23 +28,23 @@ const REQUEST_TIMED_OUT = 7;
 /** The attribute of a transactional batch. */
 const TRANSACTIONAL = 0x10;
 
-const deletion = (Topic, Offset, TimeoutMillis) => ({
+const deletion = (Topic: string, Offset: number, TimeoutMillis: number) => ({
   TimeoutMillis,
   Topics: [{ Topic, Partitions: [{ Partition: 0, Offset }] }],
 });
 
-function expectAlike(reference, responses, note) {
+function expectAlike(reference, responses, note: Note) {
   const expected = JSON.stringify(reference);
   expect(JSON.stringify(responses) === expected, `Kafka: ${expected}\nMilena: ${JSON.stringify(responses)}`);
   note(expected);
 }
 
 /** Returns the error code, or the low watermark, of each request by its name. `signal` signals the third broker. */
-async function responsesOf(bootstrap, signal) {
+async function responsesOf(bootstrap: string, signal) {
   const leader = new RecordingKafkaClient(bootstrap.split(',')[0], '');
-  const send = async (api, version, body) =>
+  const send = async (api: string, version: number, body) =>
     (await leader.request(api, version, body, { timeoutMs: boundMs })).Topics?.[0];
-  const deleteBefore = async (Offset, TimeoutMillis) => {
+  const deleteBefore = async (Offset: number, TimeoutMillis: number) => {
     const [{ ErrorCode, LowWatermark }] = (await send('DeleteRecords', 2, deletion(topic, Offset, TimeoutMillis)))
       .Partitions;
     return ErrorCode === 0 ? `low watermark ${LowWatermark}` : `error ${ErrorCode}`;
@@ -71,7 +72,7 @@ async function responsesOf(bootstrap, signal) {
   }
 }
 
-async function compareWithPausedFollower(note) {
+async function compareWithPausedFollower(note: Note) {
   const kafka = await startApacheKafka({ nodes: 3 });
   const signalKafka = (signal) => process.kill(kafka.nodes[2].pid, signal);
   const reference = await responsesOf(kafka.address, signalKafka).finally(kafka.stop);
@@ -84,7 +85,7 @@ async function compareWithPausedFollower(note) {
 }
 
 /** Repeats a request about one partition, or about none, until it succeeds. Returns that part of the response. */
-function untilSuccess(broker, api, version, body) {
+function untilSuccess(broker: RecordingKafkaClient, api: string, version: number, body) {
   return until(`${api} to succeed`, boundMs, async () => {
     const response = await broker.request(api, version, body);
     const result = response.Topics?.[0].Partitions[0] ?? response;
@@ -93,7 +94,7 @@ function untilSuccess(broker, api, version, body) {
 }
 
 /** Produces a batch of a transaction that stays open, and deletes its first record. Returns the Produce request. */
-async function produceAndDeleteIntoBatch(broker, name) {
+async function produceAndDeleteIntoBatch(broker: RecordingKafkaClient, name: string) {
   const TransactionalID = 'open';
   await broker.request('FindCoordinator', 4, { CoordinatorType: 1, CoordinatorKeys: [TransactionalID] });
   const init = { ...newProducer, TransactionalID, TransactionTimeoutMillis: timeoutMs };
@@ -111,13 +112,13 @@ async function produceAndDeleteIntoBatch(broker, name) {
 }
 
 /** Returns what a single broker knows of a partly deleted batch after `crash`, which also restarts it. */
-async function stateAfterCrash(address, crash) {
+async function stateAfterCrash(address: string, crash) {
   const broker = new RecordingKafkaClient(address, '');
   try {
     const { topic: name } = await newTopic(broker, topic);
     const produce = await produceAndDeleteIntoBatch(broker, name);
     await crash();
-    const offset = async (timestamp, IsolationLevel) =>
+    const offset = async (timestamp: number, IsolationLevel: number) =>
       (await untilSuccess(broker, 'ListOffsets', 8, offsetOf(name, timestamp, [0], { IsolationLevel }))).Offset;
     const logStartOffset = await offset(-2, 0);
     return {
@@ -133,13 +134,13 @@ async function stateAfterCrash(address, crash) {
 }
 
 /** Both brokers store the log start offset only periodically, and a crash before that undoes the deletion. */
-function untilCheckpointed(logDirectory) {
+function untilCheckpointed(logDirectory: string) {
   const checkpoint = join(logDirectory, 'log-start-offset-checkpoint');
   const entry = new RegExp(`^${topic}\\S* 0 1$`, 'm');
   return until('the checkpoint', boundMs, () => existsSync(checkpoint) && entry.test(readFileSync(checkpoint, 'utf8')));
 }
 
-async function compareAfterCrash(note) {
+async function compareAfterCrash(note: Note) {
   const kafka = await startApacheKafka({ set: { 'log.flush.start.offset.checkpoint.interval.ms': '100' } });
   const [node] = kafka.nodes;
   const reference = await stateAfterCrash(kafka.address, async () => {
@@ -163,7 +164,7 @@ async function compareAfterCrash(note) {
   expectAlike(reference, state, note);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   await compareWithPausedFollower(note);
   await compareAfterCrash(note);
 }

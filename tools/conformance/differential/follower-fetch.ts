@@ -1,4 +1,5 @@
 import { startApacheKafka } from '../harness/apache-kafka.ts';
+import type { Note } from '../harness/case-context.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { recordBatch } from '../harness/differential/kafka-protocol/record-batch.ts';
 import { RecordingKafkaClient } from '../harness/differential/kafka-protocol/recording-kafka-client.ts';
@@ -15,7 +16,7 @@ const topic = 'nearby';
 const boundMs = 90_000;
 /** The replica id of Kafka's replica verification tool. Fetch v15 moved it to another field. */
 const debuggingId = -2;
-const debugging = (version) => ({
+const debugging = (version: number) => ({
   ReplicaID: debuggingId,
   ...(version >= 15 && { ReplicaState: { ID: debuggingId, Epoch: -1 } }),
 });
@@ -61,7 +62,7 @@ function summaryOf({ Topics, failure, ErrorCode: requestError }) {
  * The one intended difference (differences-from-kafka.md): a follower sends a consumer without a rack to the leader, as
  * Kafka's followers do up to Fetch v10. No leader names a follower to such a consumer, so its metadata is stale.
  */
-const referenceNameOf = (name) =>
+const referenceNameOf = (name: string) =>
   name.includes('ReplicaID') ? name : name.replace(/^follower, v1[1-9], rack ''/, "follower, v10, rack ''");
 
 /** Brings brokers 1 (the leader) and 2 into the state that `fetches` describes, and returns the topic id. */
@@ -76,12 +77,12 @@ async function prepare([leader, follower], pauseThird) {
     const { Topics } = await leader.request('CreateTopics', 7, body, { timeoutMs: boundMs });
     return Topics?.[0].ErrorCode === 0 && Topics[0];
   });
-  const expectOffset = (broker, timestamp, offset, more = {}) =>
+  const expectOffset = (broker, timestamp: number, offset: number, more = {}) =>
     until(`ListOffsets ${timestamp} to return ${offset} at ${broker.address}`, boundMs, async () => {
       const { Topics } = await broker.request('ListOffsets', 8, offsetOf(topic, timestamp, [0], more));
       return Topics?.[0].Partitions[0].Offset === offset;
     });
-  const produce = (value) => leader.request('Produce', 9, recordsTo(topic, recordBatch([value]), { acks: 1 }));
+  const produce = (value: string) => leader.request('Produce', 9, recordsTo(topic, recordBatch([value]), { acks: 1 }));
   await expectOffset(leader, -1, 0);
   for (const value of ['a', 'b']) await produce(value);
   await expectOffset(leader, -1, 2);
@@ -101,7 +102,7 @@ async function prepare([leader, follower], pauseThird) {
 }
 
 /** Returns the summaries of the responses of the leader and of a follower, by request name. */
-async function responsesOf(bootstrap, pauseThird) {
+async function responsesOf(bootstrap: string, pauseThird) {
   const brokers = bootstrap
     .split(',')
     .slice(0, 2)
@@ -120,7 +121,7 @@ async function responsesOf(bootstrap, pauseThird) {
   }
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const kafka = await startApacheKafka({ nodes: 3, set });
   const reference = await responsesOf(kafka.address, () => process.kill(kafka.nodes[2].pid, 'SIGSTOP')).finally(
     kafka.stop,

@@ -1,4 +1,5 @@
 import { startApacheKafka } from '../harness/apache-kafka.ts';
+import type { Note } from '../harness/case-context.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect } from '../harness/process.ts';
 import { reservePort, withListener } from '../harness/properties.ts';
@@ -25,7 +26,7 @@ const guardedAt = (address) => (properties) => ({
   'group.initial.rebalance.delay.ms': '0',
 });
 
-export async function run(note) {
+export async function run(note: Note) {
   const guarded = [`127.0.0.1:${await reservePort()}`, `127.0.0.1:${await reservePort()}`];
   const kafka = await startApacheKafka({ set: guardedAt(guarded[0]) });
   let milena;

@@ -1,4 +1,5 @@
 import { startApacheKafka } from '../harness/apache-kafka.ts';
+import type { Note } from '../harness/case-context.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect } from '../harness/process.ts';
 import { comparison } from '../harness/differential/kafka-cli-tools/comparison.ts';
@@ -12,7 +13,7 @@ export const covers = ['libs/server/kafka-apis/src/', 'tools/conformance/harness
 
 const set = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.replication.factor': '1' };
 
-export async function run(note) {
+export async function run(note: Note) {
   const [kafka, milena] = await Promise.allSettled([startApacheKafka({ set }), startCombinedNodes({ count: 1, set })]);
   try {
     if (kafka.status === 'rejected') throw kafka.reason;

@@ -1,4 +1,5 @@
 import { startApacheKafka } from '../harness/apache-kafka.ts';
+import type { Note } from '../harness/case-context.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect } from '../harness/process.ts';
 import { comparison } from '../harness/differential/kafka-protocol/comparison.ts';
@@ -16,7 +17,7 @@ export const covers = [
 
 const set = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.replication.factor': '1' };
 
-export async function run(note) {
+export async function run(note: Note) {
   // Kafka's first retention check, 30 s after its start, would delete the records that have timestamps in the past.
   const withoutRetention = { ...set, 'log.initial.task.delay.ms': '3600000' };
   const [kafka, milena] = await Promise.allSettled([

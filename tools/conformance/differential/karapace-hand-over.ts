@@ -1,4 +1,5 @@
 import { deepStrictEqual, equal, ok } from 'node:assert';
+import type { Note } from '../harness/case-context.ts';
 import { startCluster } from '../harness/cluster.ts';
 import { callRegistry, withoutLayout } from '../harness/differential/karapace/recording-registry-client.ts';
 import { avro, json, protobuf, record } from '../harness/differential/karapace/schemas.ts';
@@ -21,8 +22,8 @@ const callsTo = (url) => async (method, path, body) => {
 };
 
 /** The live schemas that one registry writes, by subject, in an order in which references exist. */
-function schemasOf(owner) {
-  const money = (name, format) => [{ name, subject: `${owner}-money-${format}`, version: 1 }];
+function schemasOf(owner: string) {
+  const money = (name: string, format: string) => [{ name, subject: `${owner}-money-${format}`, version: 1 }];
   return Object.entries({
     'money-avro': avro({ ...record('Money', ['cents', 'long']), namespace: owner, doc: 'in €' }),
     'order-avro': avro(record('Order', ['price', `${owner}.Money`]), money(`${owner}.Money`, 'avro')),
@@ -36,8 +37,8 @@ function schemasOf(owner) {
 }
 
 /** Writes every kind of record. Returns the ids of the live schemas, and the highest id, which is deleted permanently. */
-async function write(call, owner) {
-  const register = async (subject, body) => (await call('POST', `/subjects/${subject}/versions`, body)).id;
+async function write(call, owner: string) {
+  const register = async (subject: string, body) => (await call('POST', `/subjects/${subject}/versions`, body)).id;
   const ids = [];
   for (const { subject, body } of schemasOf(owner)) ids.push(await register(subject, body));
   let highestId = 0;
@@ -51,7 +52,7 @@ async function write(call, owner) {
 }
 
 /** Registering a known schema again must return its id, although the other registry formatted it. */
-async function expectSameIds(call, owner, ids) {
+async function expectSameIds(call, owner: string, ids) {
   for (const [index, { subject, body }] of schemasOf(owner).entries())
     equal((await call('POST', `/subjects/${subject}/versions`, body)).id, ids[index], subject);
 }
@@ -74,7 +75,7 @@ async function contentOf(call) {
   return content;
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   // With one broker, all services would share a process.
   const cluster = await startCluster({ controllers: 1, brokers: 2, registries: 1 });
   const [id] = cluster.ids('registry');

@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { startCluster } from '../harness/cluster.ts';
 import { compareWithKarapace } from '../harness/differential/karapace/comparison.ts';
 import { expect } from '../harness/process.ts';
@@ -15,7 +16,7 @@ export const covers = [
   'tools/conformance/harness/differential/karapace/',
 ];
 
-export async function run(note) {
+export async function run(note: Note) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, registries: 1 });
   try {
     const { complaints } = await compareWithKarapace(undefined, registryUrls(cluster)[0], note);

@@ -1,6 +1,7 @@
 // `REWRITE=1` updates the recording that case `differential/karapace-recorded` uses.
 import { deepStrictEqual } from 'node:assert';
 import { readFileSync, writeFileSync } from 'node:fs';
+import type { Note } from '../harness/case-context.ts';
 import { startCluster } from '../harness/cluster.ts';
 import { compareWithKarapace, RECORDING } from '../harness/differential/karapace/comparison.ts';
 import { startKarapace } from '../harness/karapace.ts';
@@ -13,7 +14,7 @@ export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = ['tools/conformance/harness/differential/karapace/', 'tools/conformance/harness/karapace.ts'];
 
-export async function run(note) {
+export async function run(note: Note) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, registries: 1 });
   let karapace;
   try {

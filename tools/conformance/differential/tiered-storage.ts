@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { startApacheKafka } from '../harness/apache-kafka.ts';
+import type { Note } from '../harness/case-context.ts';
 import { dumpLog } from '../harness/clients/kafka-tools.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { ReadAfterWriteBroker } from '../harness/differential/kafka-protocol/read-after-write-broker.ts';
@@ -35,7 +36,7 @@ const TIERING = {
   'log.retention.check.interval.ms': '500',
 };
 
-function startKafka(directory) {
+function startKafka(directory: string) {
   const set = {
     ...TIERING,
     'log.initial.task.delay.ms': '100',
@@ -50,7 +51,7 @@ function startKafka(directory) {
 }
 
 /** Checks that `kafka-dump-log` reads a `.log` object, once it has the file name of a segment. */
-async function checkDumpLog(store, scratch) {
+async function checkDumpLog(store, scratch: string) {
   const { key } = (await store.objects('topics/')).find((object) => object.key.endsWith('.log')) ?? {};
   expect(key !== undefined, 'the store has no .log object');
   const bytes = readFileSync(fileURLToPath(`${store.url()}/${key}`));
@@ -62,7 +63,7 @@ async function checkDumpLog(store, scratch) {
 }
 
 /** Only Milena gets these requests: Kafka 4.4 deletes the segments that it had uploaded before, without a new upload. */
-async function checkTieringAgain(address) {
+async function checkTieringAgain(address: string) {
   const broker = new ReadAfterWriteBroker(address, Date.now().toString(36));
   try {
     const topic = await disableTiering(broker);
@@ -80,7 +81,7 @@ async function checkTieringAgain(address) {
   }
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const store = startDirectoryStore();
   const kafkaStore = startDirectoryStore();
   const [kafka, milena] = await Promise.allSettled([

@@ -1,4 +1,5 @@
 import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
+import type { Note } from '../harness/case-context.ts';
 import { startCluster } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
 import { comparison } from '../harness/differential/zookeeper-protocol/comparison.ts';
@@ -22,7 +23,7 @@ const javaOptions = [
   '-Dznode.container.checkIntervalMs=1000',
 ];
 
-export async function run(note) {
+export async function run(note: Note) {
   const [zookeeper, milena] = await Promise.allSettled([
     startApacheZookeeper({ javaOptions }),
     startCluster({

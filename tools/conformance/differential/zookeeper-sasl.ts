@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
+import type { Note } from '../harness/case-context.ts';
 import { fourLetters, zookeeperMain } from '../harness/clients/zkcli.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
@@ -21,13 +22,13 @@ const userOptions = Object.entries(users).map(([name, password]) => `user_${name
 const serverModule = `${module} ${userOptions.join(' ')};`;
 
 /** Writes a JAAS file with one section and returns the JVM options that use it. */
-function jaas(directory, section, text) {
+function jaas(directory: string, section: string, text: string) {
   const file = join(directory, `${section}.conf`);
   writeFileSync(file, `${section} { ${text} };`);
   return [`-Djava.security.auth.login.config=${file}`, '-Dzookeeper.fips-mode=false'];
 }
 
-const startReference = (directory, isRequired) =>
+const startReference = (directory: string, isRequired: boolean) =>
   startApacheZookeeper({
     javaOptions: ['-XX:TieredStopAtLevel=1', ...jaas(directory, 'Server', serverModule)],
     set: {
@@ -36,7 +37,7 @@ const startReference = (directory, isRequired) =>
     },
   });
 
-const startMilena = (isRequired, more = {}) =>
+const startMilena = (isRequired: boolean, more = {}) =>
   startCombinedNodes({
     count: 1,
     roles: ['controller', 'zookeeper'],
@@ -49,8 +50,8 @@ const startMilena = (isRequired, more = {}) =>
     },
   });
 
-async function checkZkCli(directory, address, javaOptions = []) {
-  async function outputOf(password, ...command) {
+async function checkZkCli(directory: string, address: string, javaOptions = []) {
+  async function outputOf(password: string, ...command: string[]) {
     const options = jaas(directory, 'Client', `${module} username="ann" password="${password}";`);
     const args = [...options, ...javaOptions, ...zookeeperMain(), '-server', address, ...command];
     const { stdout, stderr } = await runCommand('java', args, { anyExit: true });
@@ -65,7 +66,7 @@ async function checkZkCli(directory, address, javaOptions = []) {
   );
 }
 
-async function compare(directory, isRequired) {
+async function compare(directory: string, isRequired: boolean) {
   const started = [];
   try {
     const reference = await startReference(directory, isRequired);
@@ -76,7 +77,8 @@ async function compare(directory, isRequired) {
     const theirs = await runSaslExchanges(reference.address);
     const ours = await runSaslExchanges(address);
     const differing = Object.keys(theirs).filter((name) => !isDeepStrictEqual(theirs[name], ours[name]));
-    const both = (name) => `${name}:\n  theirs ${JSON.stringify(theirs[name])}\n  ours   ${JSON.stringify(ours[name])}`;
+    const both = (name: string) =>
+      `${name}:\n  theirs ${JSON.stringify(theirs[name])}\n  ours   ${JSON.stringify(ours[name])}`;
     expect(differing.length === 0, differing.map(both).join('\n'));
     for (const each of [reference.address, address]) await checkZkCli(directory, each);
     const dump = await fourLetters(address, 'dump');
@@ -87,7 +89,7 @@ async function compare(directory, isRequired) {
   }
 }
 
-async function checkOverTls(directory) {
+async function checkOverTls(directory: string) {
   const secured = await makeSecurityDirectory();
   const protocols = { 'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,ZOOKEEPER:SASL_SSL' };
   const keys = [
@@ -109,7 +111,7 @@ async function checkOverTls(directory) {
   }
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-jaas-'));
   try {
     note(`offered: ${await compare(directory, false)}`);

@@ -1,7 +1,9 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Page } from 'playwright-core';
 import { serveSite } from '../../docs-site/serve-site.ts';
 import { withBrowser } from '../harness/browser.ts';
+import type { Note } from '../harness/case-context.ts';
 import { root } from '../harness/cluster.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
 
@@ -69,13 +71,12 @@ function brokenLinksIn(pages) {
   );
 }
 
-const attributes = (html, name) =>
+const attributes = (html, name: string) =>
   [...html.matchAll(new RegExp(`\\b${name}="([^"]*)"`, 'g'))].map(([, value]) => value);
 
 /** Opens a tab that adds errors and requests to other hosts to `problems`. */
-async function openTab(browser, url, problems, options) {
-  /** @type {import('playwright-core').Page} */
-  const page = await browser.newPage(options);
+async function openTab(browser, url: string, problems: string[], options) {
+  const page: Page = await browser.newPage(options);
   page.setDefaultTimeout(60_000);
   page.on('pageerror', (error) => problems.push(`${page.url()}: uncaught ${error.stack}`));
   page.on('console', (message) => message.type() === 'error' && problems.push(`${page.url()}: ${message.text()}`));
@@ -83,7 +84,7 @@ async function openTab(browser, url, problems, options) {
     if (!request.url().startsWith(url) && !request.url().startsWith('data:'))
       problems.push(`${page.url()}: request to ${request.url()}`);
   });
-  async function visit(path) {
+  async function visit(path: string) {
     await page.goto(url + path);
     await page.waitForFunction("document.querySelector('#app').__vue_app__ !== undefined");
     if (await page.evaluate('document.documentElement.scrollWidth > innerWidth'))
@@ -93,7 +94,7 @@ async function openTab(browser, url, problems, options) {
 }
 
 /** Returns the links of the first three results. */
-async function search(page, query) {
+async function search(page, query: string) {
   await page.locator('#localsearch-input').fill('');
   await page.locator('.result').first().waitFor({ state: 'detached' });
   await page.locator('#localsearch-input').fill(query);
@@ -113,12 +114,12 @@ const WRONG_COLOURS = `[...document.querySelectorAll('.diagram :is(text, rect)')
   return alpha > 128 && green > 128 !== mustBeLight;
 }).map((part) => part.outerHTML)`;
 
-async function saveScreenshot(page, name) {
+async function saveScreenshot(page, name: string) {
   const directory = process.env.DOCS_SCREENSHOTS;
   if (directory !== undefined) await page.screenshot({ path: join(directory, `${name.replace(/\W+/g, '-')}.png`) });
 }
 
-async function checkThemes(open, withDiagrams, problems) {
+async function checkThemes(open, withDiagrams: string[], problems: string[]) {
   for (const [screen, viewport] of Object.entries(SCREENS))
     for (const colorScheme of ['light', 'dark']) {
       const { page, visit } = await open({ viewport, colorScheme });
@@ -133,7 +134,7 @@ async function checkThemes(open, withDiagrams, problems) {
     }
 }
 
-async function checkSearch({ page, visit }, note, problems) {
+async function checkSearch({ page, visit }, note: Note, problems: string[]) {
   await visit('index.html');
   await page.getByRole('button', { name: 'Search' }).click();
   for (const [query, wanted] of Object.entries(SEARCHES)) {
@@ -150,7 +151,7 @@ async function checkSearch({ page, visit }, note, problems) {
   }`);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const args = ['tools/docs-site/run.ts', '--build', '--base', BASE, '--repository-url', REPOSITORY_URL];
   await runCommand(process.execPath, args, { cwd: root, timeoutMs: 300_000 });
   const paths = globSync('**/*.html', { cwd: SITE }).filter((path) => path !== '404.html');

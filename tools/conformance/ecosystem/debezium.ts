@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startWorker } from '../harness/clients/connect.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { killInTurn, WRITE_MS } from '../harness/kill-in-turn.ts';
@@ -25,7 +26,7 @@ const ROWS_PER_WRITE = 100;
 const WITHIN_MS = 120_000;
 
 /** A table whose rows are inserted, updated and deleted. `changes` has Debezium's operation codes by row id. */
-async function createTable(port) {
+async function createTable(port: number) {
   await psql(port, 'create table orders (id int primary key, paid boolean); insert into orders values (0, true)');
   const changes = new Map([[0, 'r']]);
   const write = () => {
@@ -42,7 +43,7 @@ async function createTable(port) {
 }
 
 /** Returns the operation codes in the topic by row id, in the order of their records. */
-async function readChanges(bootstrap) {
+async function readChanges(bootstrap: string) {
   const changes = new Map();
   for (const [, , value] of await readAll(bootstrap, TOPIC, { timeoutMs: 30_000 }).catch(() => [])) {
     // A tombstone follows each deletion.
@@ -57,7 +58,7 @@ async function readChanges(bootstrap) {
 /** Debezium may repeat changes after a failure. */
 const withoutRepeats = (operations = '') => [...new Set(operations)].join('');
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000'] });
   const { bootstrap, data } = cluster;
   const set = { 'plugin.path': debeziumPlugin(), 'plugin.discovery': 'service_load' };

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { startFlinkCopier } from '../harness/clients/flink-copier.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
@@ -64,7 +65,7 @@ async function copyThrough({ cluster, strategy }) {
   }
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000'] });
   try {
     for (const strategy of ['INCREMENTING', 'POOLING']) note(await copyThrough({ cluster, strategy }));

@@ -1,6 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { milenaJson } from '../harness/cluster.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { startWorker } from '../harness/clients/connect.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { expect, until, withDetails } from '../harness/process.ts';
@@ -20,15 +21,15 @@ export const covers = [
 const topic = 'lines';
 const linesPerRound = 500;
 const copiedWithinMs = 60_000;
-const connector = (kind, more) => ({
+const connector = (kind: string, more) => ({
   'connector.class': `org.apache.kafka.connect.file.FileStream${kind}Connector`,
   'tasks.max': '1',
   ...more,
 });
 
-const linesOf = (file) => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []);
+const linesOf = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []);
 
-async function copyLines(cluster, workers, { input, output }) {
+async function copyLines(cluster: Cluster, workers, { input, output }) {
   const written = [];
   const append = () => {
     const lines = Array.from({ length: linesPerRound }, (_, index) => `line ${written.length + index}`);
@@ -53,7 +54,7 @@ async function copyLines(cluster, workers, { input, output }) {
   return written;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000'] });
   const { bootstrap, data } = cluster;
   const workers = [];

@@ -1,4 +1,5 @@
 import { startApacheKafka } from '../harness/apache-kafka.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { kafka3ClassPath } from '../harness/prerequisites.ts';
 import { expect, until } from '../harness/process.ts';
@@ -13,7 +14,7 @@ export const covers = ['libs/server/zookeeper-server/', 'libs/core/zookeeper/src
 const KEY = 'zookeeper.kafka.chroot';
 const WITHIN_MS = 60_000;
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   let log = '';
   const cluster = await startCluster({ brokers: 1, shims: 1, log: (chunk) => (log += chunk) });
   const [shim] = cluster.ids('zookeeper');
@@ -27,7 +28,7 @@ export async function run(note, { startCluster }) {
   try {
     const failure = await startApacheKafka(options).then(({ stop }) => stop(), String);
     expect(failure?.includes('NoAuth for /brokers/ids'), `Kafka did not exit with NoAuth: ${failure}`);
-    const namesKey = (line) => line.includes(KEY) && line.includes('/brokers/ids');
+    const namesKey = (line: string) => line.includes(KEY) && line.includes('/brokers/ids');
     await until(`the shim to log ${KEY}`, WITHIN_MS, () => log.split('\n').some(namesKey));
 
     await restartShim();

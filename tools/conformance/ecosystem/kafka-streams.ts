@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { milenaJson } from '../harness/cluster.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { startWordCounter } from '../harness/clients/word-counter.ts';
@@ -34,7 +35,7 @@ const settings = [
   ...streamsSettings.map((each) => `group.streams.${each}`),
 ];
 
-async function createTopics(bootstrap, application) {
+async function createTopics(bootstrap: string, application: string) {
   const policies = { lines: 'delete', counts: 'delete', centuries: 'delete', described: 'delete' };
   for (const [topic, policy] of Object.entries({ ...policies, colours: 'compact', shapes: 'compact' })) {
     const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
@@ -48,7 +49,7 @@ async function createTopics(bootstrap, application) {
 }
 
 /** Checks that the topic has the counts 1 to `count` exactly once for each word. */
-function checkCounts(topic, rows, count) {
+function checkCounts(topic: string, rows, count: number) {
   const seen = new Set(rows);
   expect(seen.size === rows.length, `${topic}: ${rows.length - seen.size} of ${rows.length} numbers stand twice`);
   const expected = words.flatMap((word) => Array.from({ length: count }, (_, index) => `${word} ${index + 1}`));
@@ -58,13 +59,14 @@ function checkCounts(topic, rows, count) {
 }
 
 /** Starts, stops and kills two instances and a broker, and counts more lines after each change. */
-async function countThrough(cluster, protocol) {
+async function countThrough(cluster: Cluster, protocol: string) {
   const { bootstrap, data } = cluster;
   const application = `${protocol}-words`;
   await createTopics(bootstrap, application);
-  const start = (name) =>
+  const start = (name: string) =>
     startWordCounter({ bootstrap, protocol, application, directory: join(data, application, name) });
-  const read = async (topic) => (await readAll(bootstrap, `${application}-${topic}`)).map(([, , value]) => value);
+  const read = async (topic: string) =>
+    (await readAll(bootstrap, `${application}-${topic}`)).map(([, , value]) => value);
   let count = 0;
   const write = async () => {
     count += linesPerRound;
@@ -124,7 +126,7 @@ async function describeAndDelete({ bootstrap }) {
   expect(!left.includes('streams-words'), `kafka-streams-groups still lists ${left}`);
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, set: settings });
   try {
     for (const protocol of ['classic', 'streams']) note(await countThrough(cluster, protocol));

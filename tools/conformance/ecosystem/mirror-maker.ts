@@ -2,10 +2,11 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { startApacheKafka } from '../harness/apache-kafka.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startMirrorMaker } from '../harness/clients/mirror-maker.ts';
 import { killInTurn, WRITE_MS } from '../harness/kill-in-turn.ts';
 import { pageLines } from '../harness/page-commands.ts';
-import { expect, run as runCommand, withDetails } from '../harness/process.ts';
+import { expect, run as runCommand, withDetails, type RunOptions } from '../harness/process.ts';
 import { parseProperties, readProperties } from '../harness/properties.ts';
 import { javaSecurityFile, kafkajsSecurity } from '../harness/secured/client-security.ts';
 
@@ -31,12 +32,11 @@ const RECORDS_PER_CHUNK = 50;
 const WITHIN_MS = 120_000;
 
 /** The clients of one cluster. `name` is its alias in MirrorMaker. The environment has only Milena's credentials. */
-function clientsOf(name, bootstrap) {
+function clientsOf(name: string, bootstrap: string) {
   const env = name === 'milena' ? {} : { KCAT_CONFIG: undefined };
   const security = name === 'milena' ? kafkajsSecurity() : {};
   const kafka = new kafkajs.Kafka({ ...security, brokers: bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING });
-  /** @type {(args: string[], input?: import('../harness/process.ts').RunOptions['input']) => Promise<string[]>} */
-  const kcat = async (args, input) =>
+  const kcat: (args: string[], input?: RunOptions['input']) => Promise<string[]> = async (args, input) =>
     (await runCommand('kcat', ['-b', bootstrap, '-q', ...args], { env, input, timeoutMs: WITHIN_MS })).stdout
       .split('\n')
       .filter((line) => line !== '');
@@ -64,12 +64,12 @@ function clientsOf(name, bootstrap) {
       return chunks.flat();
     },
     /** Returns `partition value` of every record, by partition and then in the order of their first occurrence. */
-    read: async (topic) =>
+    read: async (topic: string) =>
       [...new Set(await kcat(['-C', '-t', topic, '-e', '-f', '%p %s\n']))].sort(
         (left, right) => Number.parseInt(left) - Number.parseInt(right),
       ),
     /** Reads to the end as a member of a group, commits, and returns the values. */
-    consume: (group, topic) => kcat(['-G', group, '-X', 'auto.offset.reset=earliest', '-e', topic]),
+    consume: (group, topic: string) => kcat(['-G', group, '-X', 'auto.offset.reset=earliest', '-e', topic]),
   };
 }
 
@@ -136,7 +136,7 @@ function propertiesOf(addresses) {
   };
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({
     set: ['broker.session.timeout.ms=3000', 'default.replication.factor=3', `num.partitions=${PARTITIONS}`],
   });

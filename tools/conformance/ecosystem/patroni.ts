@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parse } from 'yaml';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startPatroni } from '../harness/clients/patroni.ts';
-import { milena } from '../harness/cluster.ts';
+import { milena, type Cluster } from '../harness/cluster.ts';
 import { codeBlocks } from '../harness/page-commands.ts';
 import { psql } from '../harness/postgres.ts';
 import { expect, run as runCommand, withDetails } from '../harness/process.ts';
@@ -24,7 +25,7 @@ const PAGE = 'get-started/applications.md';
 const WITHIN_MS = 120_000;
 
 /** The configuration that the page shows, with the TLS settings and their certificate on a secured cluster. */
-async function configOf(cluster) {
+async function configOf(cluster: Cluster) {
   const security = join(cluster.data, 'security');
   const [config, tls] = codeBlocks(PAGE, 'yaml').map((block) => parse(block.replaceAll('/etc/patroni', security)));
   config.zookeeper.hosts = cluster.ids('zookeeper').map((id) => cluster.listener('zookeeper', id, 'ZOOKEEPER'));
@@ -53,7 +54,7 @@ function createWriter() {
 }
 
 /** Kills the active controller and then each shim, so that every member loses its connection. */
-async function killWithoutFailover(cluster, [primary, standby], writer) {
+async function killWithoutFailover(cluster: Cluster, [primary, standby], writer) {
   const identity = async () => `${await psql(primary.port, 'select pg_postmaster_start_time()')}`;
   const before = await identity();
   const shims = cluster.ids('zookeeper').map((id) => ({ role: 'zookeeper', id }));
@@ -75,7 +76,7 @@ async function killWithoutFailover(cluster, [primary, standby], writer) {
 }
 
 /** Kills the primary, and then the active controller, whose successor must expire the session that holds the lock. */
-async function failOver(cluster, [primary, standby], writer) {
+async function failOver(cluster: Cluster, [primary, standby], writer) {
   await standby.until('a synchronous standby', WITHIN_MS, async () => (await standby.status()).sync_standby);
   expect((await writer.write([primary, standby])) === primary, 'the primary changed');
   await primary.kill();
@@ -85,7 +86,7 @@ async function failOver(cluster, [primary, standby], writer) {
   return performance.now() - killedAtMs;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ brokers: 1, shims: 2 });
   const members = [];
   try {

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { version } from '../../release/archives.ts';
 import { JAVA_WARNINGS_ONLY } from '../harness/background-program.ts';
+import type { Note } from '../harness/case-context.ts';
 import { startDocker } from '../harness/docker.ts';
 import { testcontainers } from '../harness/prerequisites.ts';
 import { expect } from '../harness/process.ts';
@@ -28,7 +29,7 @@ const env = {
 /** By module and mode, the command that produces its next argument and prints what it consumes. */
 function roundTrips() {
   const { javaClassPath, nodeDirectory, goProgram, python } = testcontainers();
-  const client = (file) => join(import.meta.dirname, '..', 'harness', 'clients', file);
+  const client = (file: string) => join(import.meta.dirname, '..', 'harness', 'clients', file);
   const jvm = ['java', '-XX:TieredStopAtLevel=1', JAVA_WARNINGS_ONLY, '-cp', javaClassPath];
   const inJava = [...jvm, client('TestcontainersRoundTrip.java')];
   const inNode = [process.execPath, client('testcontainers-round-trip.ts'), nodeDirectory];
@@ -44,7 +45,7 @@ function roundTrips() {
   };
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const engine = await startDocker({ lifetimeMs: timeoutMs });
   try {
     await engine.buildImages(['dev']);

@@ -1,4 +1,5 @@
-import { milenaJson } from '../harness/cluster.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { watchCommitted } from '../harness/clients/committed-offsets.ts';
 import { memberClients, shared, startMember } from '../harness/clients/group-member.ts';
@@ -29,7 +30,7 @@ const clients = Object.keys(memberClients);
 const settleMs = 120_000;
 
 /** One client's group with its topic, load, members and watcher. */
-async function startGroup(cluster, client) {
+async function startGroup(cluster: Cluster, client: string) {
   const { bootstrap, data } = cluster;
   const topic = `topic-${client}`;
   const group = `group-${client}`;
@@ -47,7 +48,7 @@ async function startGroup(cluster, client) {
 }
 
 /** Waits until the committed offset of every partition has advanced. */
-async function movesOn({ client, load, watched, members }, timeoutMs) {
+async function movesOn({ client, load, watched, members }, timeoutMs: number) {
   const before = await watched.fresh();
   const started = performance.now();
   const behind = () =>
@@ -80,7 +81,7 @@ async function shareAndRebalance(each) {
 }
 
 /** Kills the coordinator of every group, one broker after the other. */
-async function killCoordinators(cluster, groups, note) {
+async function killCoordinators(cluster: Cluster, groups, note: Note) {
   const took = new Map(groups.map((each) => [each, []]));
   const orphaned = new Set();
   for (const each of groups) {
@@ -101,7 +102,7 @@ async function killCoordinators(cluster, groups, note) {
 }
 
 /** After all members leave and every process restarts, new members resume exactly at the committed offsets. */
-async function restartAndResume(cluster, groups, note) {
+async function restartAndResume(cluster: Cluster, groups, note: Note) {
   await Promise.all(groups.flatMap(({ members }) => members.map((member) => member.stop())));
   const left = new Map();
   for (const each of groups) left.set(each, await each.watched.fresh());
@@ -124,7 +125,7 @@ async function restartAndResume(cluster, groups, note) {
 }
 
 /** End offset of each partition, queried with kcat. */
-async function endOffsets(bootstrap, topic) {
+async function endOffsets(bootstrap: string, topic: string) {
   const queries = Array.from({ length: partitions }, (_, partition) => ['-t', `${topic}:${partition}:-1`]).flat();
   const { stdout } = await runCommand('kcat', ['-b', bootstrap, '-Q', ...queries]);
   return new Map([...stdout.matchAll(/\[(\d+)\] offset (\d+)/g)].map(([, partition, end]) => [+partition, +end]));
@@ -154,7 +155,7 @@ function around({ allMembers }, { partition, offset, value }) {
  * Checks that a committed offset moved backwards only because a member committed it again. @platformatic/kafka retries
  * a failed commit after rejoining, even if another member has advanced the offset meanwhile.
  */
-async function backwardsOnlyByCommits(cluster, { client, group, topic, watched }) {
+async function backwardsOnlyByCommits(cluster: Cluster, { client, group, topic, watched }) {
   const { backwards } = watched;
   if (backwards.length === 0) return;
   const output = `committed offsets of ${group} went backwards: ${JSON.stringify(backwards)}`;
@@ -168,7 +169,7 @@ async function backwardsOnlyByCommits(cluster, { client, group, topic, watched }
 }
 
 /** The load ends, the group commits everything, and every acknowledged record has reached a member. */
-async function drain(cluster, each, note) {
+async function drain(cluster: Cluster, each, note: Note) {
   const rows = (await each.load.stop()).filter(({ error }) => error === undefined);
   const ends = await endOffsets(cluster.bootstrap, each.topic);
   await until(`${each.client}: everything to be committed`, settleMs, () =>
@@ -187,7 +188,7 @@ async function drain(cluster, each, note) {
 /** Checks the output of kafka-consumer-groups for all groups. */
 async function toolsOfGroups({ bootstrap }, groups, ends) {
   const all = groups.flatMap(({ group }) => ['--group', group]);
-  const tool = (...args) => kafkaTool('kafka-consumer-groups', bootstrap, '--describe', ...all, ...args);
+  const tool = (...args: string[]) => kafkaTool('kafka-consumer-groups', bootstrap, '--describe', ...all, ...args);
   const offsets = table(await tool(), 'CURRENT-OFFSET');
   const states = await tool('--state');
   for (const each of groups) {
@@ -208,14 +209,14 @@ async function toolsOfGroups({ bootstrap }, groups, ends) {
   }
 }
 
-async function toolsOfTopicsAndConfigs(cluster, topic) {
-  const tool = (name, ...args) => kafkaTool(name, cluster.bootstrap, ...args);
+async function toolsOfTopicsAndConfigs(cluster: Cluster, topic: string) {
+  const tool = (name: string, ...args: string[]) => kafkaTool(name, cluster.bootstrap, ...args);
   const described = await tool('kafka-topics', '--describe', '--topic', topic);
   const { topics } = await metadataOf(cluster.bootstrap, topic);
   for (const { partition, leader, replicas, isrs } of topics[0].partitions) {
     const line = described.split('\n').find((each) => new RegExp(`Partition: ${partition}\\s`).test(each)) ?? '';
-    const shown = (name) => new RegExp(`${name}: ([\\d,]+)`).exec(line)?.[1];
-    const sorted = (ids) => [...ids].sort((left, right) => left - right).join();
+    const shown = (name: string) => new RegExp(`${name}: ([\\d,]+)`).exec(line)?.[1];
+    const sorted = (ids: string[]) => [...ids].sort((left, right) => left - right).join();
     expect(
       shown('Leader') === `${leader}` &&
         shown('Replicas') === replicas.map(({ id }) => id).join() &&
@@ -246,7 +247,7 @@ async function toolsOfTopicsAndConfigs(cluster, topic) {
   expect(/InvalidConfigurationException|retention\.ms/.test(rejected), `an invalid value returned: ${rejected}`);
 }
 
-async function tools(cluster, groups, ends, note) {
+async function tools(cluster: Cluster, groups, ends, note: Note) {
   const listed = await kafkaTool('kafka-consumer-groups', cluster.bootstrap, '--list');
   for (const { group } of groups) expect(listed.split('\n').includes(group), `${group} is not listed:\n${listed}`);
   await toolsOfGroups(cluster, groups, ends);
@@ -258,7 +259,7 @@ async function tools(cluster, groups, ends, note) {
   note('kafka-consumer-groups, kafka-topics and kafka-configs agree');
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000'] });
   const groups = [];
   try {

@@ -1,4 +1,5 @@
-import { milenaJson } from '../harness/cluster.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { watchCommitted } from '../harness/clients/committed-offsets.ts';
 import { startMember } from '../harness/clients/group-member.ts';
 import { kafkaTool, table } from '../harness/clients/kafka-tools.ts';
@@ -34,7 +35,7 @@ async function membersOf({ bootstrap }) {
 }
 
 /** Waits until the group has `count` members and the partitions are evenly assigned. */
-async function sharedBy(cluster, count) {
+async function sharedBy(cluster: Cluster, count: number) {
   let counts = [];
   await until(`${count} members to share ${partitions} partitions`, settleMs, async () => {
     counts = await membersOf(cluster).catch((error) => [error.message]);
@@ -63,7 +64,7 @@ async function state({ bootstrap }) {
 }
 
 /** Members of both clients join, leave and are killed; the group must rebalance each time. */
-async function comeAndGo(cluster, join, watched) {
+async function comeAndGo(cluster: Cluster, join, watched) {
   const first = join('librdkafka');
   const java = join('java');
   await sharedBy(cluster, 2);
@@ -80,7 +81,7 @@ async function comeAndGo(cluster, join, watched) {
   return third;
 }
 
-async function killCoordinator(cluster, watched) {
+async function killCoordinator(cluster: Cluster, watched) {
   const broker = await coordinatorOf(cluster, group);
   await cluster.kill9('broker', broker);
   const tookMs = await movesOn(watched);
@@ -90,7 +91,7 @@ async function killCoordinator(cluster, watched) {
 }
 
 /** A classic member joins and the others leave: the group is downgraded to classic and continues to consume. */
-async function upgradeAndBack(cluster, { join, allMembers, watched }) {
+async function upgradeAndBack(cluster: Cluster, { join, allMembers, watched }) {
   const classic = join('kafkajs');
   await sharedBy(cluster, 3);
   await movesOn(watched);
@@ -107,7 +108,7 @@ async function upgradeAndBack(cluster, { join, allMembers, watched }) {
  * Checks that a committed offset moved backwards only because a member committed it again, according to kafka-dump-log.
  * librdkafka retries a commit whose response was lost, even if it has committed a higher offset meanwhile.
  */
-async function backwardsOnlyByCommits(cluster, { backwards }) {
+async function backwardsOnlyByCommits(cluster: Cluster, { backwards }) {
   const commits = await commitsInLog(cluster, { group, topic });
   expect(commits.length > 0, 'kafka-dump-log finds no commits');
   for (const { partition, from, to } of backwards) {
@@ -118,7 +119,7 @@ async function backwardsOnlyByCommits(cluster, { backwards }) {
 }
 
 /** Checks that every acknowledged record has reached a member, and that Kafka's tool can read the group's log. */
-async function drain(cluster, { load, watched, allMembers }) {
+async function drain(cluster: Cluster, { load, watched, allMembers }) {
   const rows = (await load.stop()).filter(({ error }) => error === undefined);
   const delivered = () => new Set(allMembers.flatMap(({ records }) => records.map(({ value }) => value)));
   await until('every record to reach a member', settleMs, () => {
@@ -129,7 +130,7 @@ async function drain(cluster, { load, watched, allMembers }) {
   return `${rows.length} records acknowledged and delivered`;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000', ...settings] });
   const { bootstrap, data } = cluster;
   const allMembers = [];

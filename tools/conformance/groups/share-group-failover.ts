@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { kafkaTool, table } from '../harness/clients/kafka-tools.ts';
 import { startLoad } from '../harness/clients/load.ts';
@@ -48,7 +49,7 @@ function checkDeliveries(members) {
   return `${accepted.size} records accepted, each once; ${again} were given a second time before`;
 }
 
-async function leaderOf({ bootstrap }, partition) {
+async function leaderOf({ bootstrap }, partition: number) {
   const described = await kafkaTool('kafka-topics', bootstrap, '--describe', '--topic', topic);
   return Number(capture(new RegExp(`Partition: ${partition}\\s+Leader: (\\d+)`), described));
 }
@@ -82,7 +83,7 @@ async function nothingLeft({ bootstrap }) {
   });
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000', ...settings] });
   const { bootstrap, data } = cluster;
   const members = [];

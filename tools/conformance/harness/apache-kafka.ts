@@ -21,10 +21,20 @@ const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg';
  * Starts the nodes and resolves when they accept connections. `set` adds to their configuration, `javaOptions` are for
  * benchmarks. `saslPort` adds a SASL_PLAINTEXT listener to a single node. With the address `zookeeper`, the nodes are
  * brokers in ZooKeeper mode, which needs the `classPath` of an older version. `stop` also deletes their data.
- * @param {{ set?: Record<string, string> | ((properties: Record<string, string>) => Record<string, string>),
- *   nodes?: number, javaOptions?: string[], saslPort?: number, zookeeper?: string, classPath?: string }} [options]
  */
-export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions = briefly, ...more } = {}) {
+export async function startApacheKafka({
+  set = {},
+  nodes: count = 1,
+  javaOptions = briefly,
+  ...more
+}: {
+  set?: Record<string, string> | ((properties: Record<string, string>) => Record<string, string>);
+  nodes?: number;
+  javaOptions?: string[];
+  saslPort?: number;
+  zookeeper?: string;
+  classPath?: string;
+} = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'apache-kafka-'));
   const nodes = [];
   for (let id = 1; id <= count; id += 1)
@@ -97,8 +107,7 @@ function configureNode({ id, port, controllerPort }, options) {
       for (const output of [server.stdout, server.stderr])
         output.on('data', (chunk) => (log = `${log}${chunk}`.slice(-logChars)));
     },
-    /** @param {NodeJS.Signals} [signal] */
-    kill(signal = 'SIGKILL') {
+    kill(signal: NodeJS.Signals = 'SIGKILL') {
       server?.kill(signal);
       return until('Apache Kafka to end', readyWithinMs, hasEnded);
     },
@@ -112,7 +121,7 @@ function configureNode({ id, port, controllerPort }, options) {
   };
 }
 
-export function isOpen(port) {
+export function isOpen(port: number) {
   return new Promise((resolve) => {
     const socket = connect(port, host, () => (socket.destroy(), resolve(true)));
     socket.on('error', () => resolve(false));

@@ -1,6 +1,7 @@
 // A cluster whose nodes run from unpacked release archives, with their sample configurations and without Node on the PATH.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ProcessRole } from '@milena/model';
 import { SERVICE_OF } from '../../build/services.ts';
 import { Cluster } from './cluster.ts';
 import { expect, run } from './process.ts';
@@ -21,7 +22,7 @@ const READY_WITHIN_MS = 120_000;
 export const WITHOUT_NODE = { PATH: '/nonexistent', NODE_PATH: '', NODE_OPTIONS: '' };
 
 /** Describes `counts[role]` nodes of each role, on free ports. */
-async function planNodes(counts, directory) {
+async function planNodes(counts, directory: string) {
   const nodes = [];
   for (const [role, count] of Object.entries(counts)) {
     for (let id = FIRST_ID[role]; id < FIRST_ID[role] + count; id += 1) {
@@ -43,7 +44,7 @@ function writeConfig({ role, id, listeners, config }, { release, directory, set 
     ...(/^node\.id=/m.test(text) ? [`node.id=${id}`, `log.dirs=${join(directory, `${id}`)}`] : []),
     ...set,
   ];
-  const keyOf = (line) => line.split('=')[0];
+  const keyOf = (line: string) => line.split('=')[0];
   const retained = text.split('\n').filter((line) => !overrides.map(keyOf).includes(keyOf(line)));
   writeFileSync(config, `${[...retained, ...overrides].join('\n')}\n`);
 }
@@ -51,12 +52,21 @@ function writeConfig({ role, id, listeners, config }, { release, directory, set 
 /**
  * Formats and starts a cluster. A `release` is a result of `unpackArchives`. Returns the `cluster`, and
  * `switchTo(release, role, id)`, which stops a node cleanly and waits until it is ready again from another release.
- * @param {{ release: any, counts: Record<string, number>, directory: string, env?: Record<string, string> }} options
- *   `counts` is by role. `cluster.stop()` deletes `directory`.
+ * @param options `counts` is by role. `cluster.stop()` deletes `directory`.
  */
-export async function startArchiveCluster({ release, counts, directory, env = {} }) {
+export async function startArchiveCluster({
+  release,
+  counts,
+  directory,
+  env = {},
+}: {
+  release: any;
+  counts: Record<string, number>;
+  directory: string;
+  env?: Record<string, string>;
+}) {
   const nodes = await planNodes(counts, directory);
-  const withRole = (role) => nodes.filter((node) => node.role === role);
+  const withRole = (role: ProcessRole) => nodes.filter((node) => node.role === role);
   const controllers = withRole('controller');
   const set = [`controller.quorum.bootstrap.servers=${controllers.map(({ listeners }) => listeners.CONTROLLER)}`];
   for (const node of nodes) writeConfig(node, { release, directory, set });
@@ -78,7 +88,7 @@ export async function startArchiveCluster({ release, counts, directory, env = {}
     errors: [],
     environment: { ...WITHOUT_NODE, ...env },
   });
-  const switchTo = async (next, role, id) => {
+  const switchTo = async (next, role: ProcessRole, id: number) => {
     cluster.signal(role, id, 'SIGTERM');
     const code = await cluster.exited(role, id, 30_000);
     expect(code === 0, `${role} ${id} exited with code ${code}`);

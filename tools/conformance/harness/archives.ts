@@ -9,11 +9,12 @@ const RELEASE = 'tools/release/release.ts';
 
 /**
  * Builds the archives of this checkout in the directory `out`.
- * @param {string} out
- * @param {{ level?: number, services?: string[] }} [options] The gzip level (default: none, the fastest), and the
- *   services (default: all).
+ * @param options The gzip level (default: none, the fastest), and the services (default: all).
  */
-export async function buildArchives(out, { level = 0, services = [] } = {}) {
+export async function buildArchives(
+  out: string,
+  { level = 0, services = [] }: { level?: number; services?: string[] } = {},
+) {
   const args = [RELEASE, '--out', out, '--level', `${level}`, ...services];
   await run(process.execPath, args, { cwd: root, timeoutMs: BUILD_WITHIN_MS });
 }
@@ -22,7 +23,7 @@ export async function buildArchives(out, { level = 0, services = [] } = {}) {
  * Builds the archives of a git revision in `out`, with that revision's own tools, and returns its commit hash. Throws
  * if the revision is unknown or cannot build archives.
  */
-export async function buildArchivesOf(revision, out) {
+export async function buildArchivesOf(revision: string, out: string) {
   const commit = await resolveRevision(revision);
   const hasTool =
     (await run('git', ['cat-file', '-e', `${commit}:${RELEASE}`], { cwd: root, anyExit: true })).code === 0;
@@ -38,10 +39,12 @@ export async function buildArchivesOf(revision, out) {
 
 /**
  * Unpacks each archive of `directory` into an empty directory of its own below `into`.
- * @returns {Promise<Record<string, { home: string, command: string, archiveBytes: number }>>} By service: the unpacked
- *   directory, the path of the launcher, and the size of the archive.
+ * @returns By service: the unpacked directory, the path of the launcher, and the size of the archive.
  */
-export async function unpackArchives(directory, into) {
+export async function unpackArchives(
+  directory: string,
+  into: string,
+): Promise<Record<string, { home: string; command: string; archiveBytes: number }>> {
   const unpacked = [];
   for (const file of readdirSync(directory)) {
     const [, name, service] = /^(milena-([a-z-]+)-\d.*)\.tar\.gz$/.exec(file) ?? [];

@@ -1,5 +1,5 @@
 // Generates pairs of similar Avro schemas. A schema is a graph, in which a named type is one object for all its uses.
-import { seededRandom } from './seeded-random.ts';
+import { seededRandom, type SeededRandom } from './seeded-random.ts';
 
 const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'];
 const LOGICAL_TYPES = {
@@ -10,16 +10,16 @@ const NAMESPACES = ['a', 'a', 'a.b', 'c'];
 const FIELDS = ['id', 'next', 'value', 'größe', 'constructor', '__proto__', 'f', 'g'];
 const SYMBOLS = ['A', 'B', 'C', 'toString', 'É'];
 /** The JSON of properties and defaults, written as no serializer would. */
-const raw = (text) => ({ raw: text });
+const raw = (text: string) => ({ raw: text });
 const DOUBLES = ['1.50', '1e10', '-0.0', '0.0001', '12345678.5', '3'];
 const PROPERTIES = [...DOUBLES, '9007199254740993', '"\\u001f\\/é\\n"', '{"2":null, "1":[true]}'];
 
-const some = (random, items) => items.filter(() => random.chance(0.5));
+const some = (random: SeededRandom, items) => items.filter(() => random.chance(0.5));
 const fullName = (type) => (type.namespace === '' ? type.name : `${type.namespace}.${type.name}`);
 const branchName = (type) => (type.name === undefined ? type.type : fullName(type));
 const distinct = (types) => [...new Map(types.map((type) => [branchName(type), type])).values()];
 
-function annotations(random) {
+function annotations(random: SeededRandom) {
   return {
     doc: random.chance(0.1) ? 'A "doc".' : undefined,
     z: random.chance(0.1) ? raw(random.pick(PROPERTIES)) : undefined,
@@ -27,12 +27,12 @@ function annotations(random) {
   };
 }
 
-function newField(random, named, depth, name) {
+function newField(random: SeededRandom, named, depth: number, name: string) {
   const order = random.chance(0.1) ? random.pick(['ascending', 'ignore']) : undefined;
   return { name, type: newType(random, named, depth), hasDefault: random.chance(0.4), order, ...annotations(random) };
 }
 
-function newNamedType(random, named, depth, kind) {
+function newNamedType(random, named, depth: number, kind: string) {
   // Java cannot resolve a recursive record of the null namespace from inside another namespace.
   const hasNamespace = named.length === 0 ? random.chance(0.8) : named[0].namespace !== '';
   const namespace = hasNamespace && (kind === 'record' || random.chance(0.9)) ? random.pick(NAMESPACES) : '';
@@ -48,7 +48,7 @@ function newNamedType(random, named, depth, kind) {
   return Object.assign(type, { fields: names.map((each) => newField(random, named, depth - 1, each)) });
 }
 
-function newType(random, named, depth) {
+function newType(random, named, depth: number) {
   const kinds = ['record', 'record', 'union', 'union', 'enum', 'fixed', 'array', 'map', 'known', 'known', 'primitive'];
   const kind = random.pick(depth > 0 ? kinds : ['primitive', 'primitive', 'known']);
   if (kind === 'known' && named.length > 0) return random.pick(named);
@@ -65,7 +65,7 @@ function newType(random, named, depth) {
 }
 
 /** Every place of the graph that holds a type, as `[holder, key]`. */
-function slotsOf(holder, key, seen = new Set()) {
+function slotsOf(holder, key: string, seen = new Set()) {
   const type = holder[key];
   if (seen.has(type)) return [[holder, key]];
   seen.add(type);
@@ -77,7 +77,7 @@ function slotsOf(holder, key, seen = new Set()) {
   ];
 }
 
-function changeFields(random, named, { fields }) {
+function changeFields(random: SeededRandom, named, { fields }) {
   const field = random.pick(fields);
   const unused = random.pick(FIELDS.filter((name) => fields.every((each) => each.name !== name))) ?? 'extra';
   const change = field === undefined ? 'add' : random.pick(['add', 'remove', 'rename', 'alias', 'reverse']);
@@ -105,7 +105,7 @@ function mutate(random, schema) {
 }
 
 /** A default value for the type, which is sometimes invalid; undefined if there is no simple one. */
-function defaultOf(random, type) {
+function defaultOf(random: SeededRandom, type) {
   if (random.chance(0.005)) return raw(random.pick(['null', '"A"', '2147483648', '1.0', '[1]']));
   // Java fails to check an object against a union that has a recursive record.
   const branch = type.branches && random.pick(type.branches.filter((each) => !['map', 'record'].includes(each.type)));
@@ -116,7 +116,7 @@ function defaultOf(random, type) {
   return type.type in values ? values[type.type] : 'Z';
 }
 
-function toJson(random, type, namespace, defined) {
+function toJson(random: SeededRandom, type, namespace: string, defined) {
   const nested = (each, inner = namespace) => each && toJson(random, each, inner, defined);
   if (type.type === 'union') return type.branches.map((each) => nested(each));
   if (type.name === undefined) {
@@ -142,7 +142,7 @@ function toText(random, { root }) {
 }
 
 /** Returns the texts of a random schema and of a changed copy, in either role. A few of them are invalid. */
-export function avroPair(seed) {
+export function avroPair(seed: number) {
   const random = seededRandom(seed);
   const named = [];
   const original = {

@@ -10,28 +10,25 @@ export const JAVA_WARNINGS_ONLY = '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn
 
 /**
  * Starts a program. `name` is for messages.
- * @param {string} name
- * @param {string[]} argv
- * @param {NodeJS.ProcessEnv} [env] Added to the environment of this process.
+ * @param env Added to the environment of this process.
  */
-export function startProgram(name, [command, ...args], env = {}) {
+export function startProgram(name: string, [command, ...args]: string[], env: NodeJS.ProcessEnv = {}) {
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, ...env } });
   let output = '';
   for (const stream of [child.stdout, child.stderr])
     stream.on('data', (chunk) => (output = `${output}${chunk}`.slice(-OUTPUT_CHARS)));
   const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
   return {
-    pid: /** @type {number} */ (child.pid),
+    pid: child.pid as number,
     /** The end of what the program has printed. */
     output: () => `--- ${name}\n${output}`,
     /** Like `until`, but fails at once if the program has ended. */
-    until: (what, timeoutMs, condition) =>
+    until: (what: string, timeoutMs: number, condition) =>
       until(what, timeoutMs, () => {
         expect(!hasEnded(), `${name} has ended with ${child.exitCode ?? child.signalCode}`);
         return condition();
       }),
-    /** @param {NodeJS.Signals} [signal] */
-    async kill(signal = 'SIGKILL') {
+    async kill(signal: NodeJS.Signals = 'SIGKILL') {
       child.kill(signal);
       await until(`${name} to end`, 60_000, hasEnded);
     },

@@ -1,4 +1,5 @@
 // The system's Chromium, headless, driven by Playwright.
+import type { Browser } from 'playwright-core';
 import { run } from './process.ts';
 
 /** The path of Chromium. The variable CHROMIUM names another executable. */
@@ -8,9 +9,8 @@ export const chromiumPath = async () =>
 /**
  * Starts a browser, and closes it when `work` has ended.
  * @template T
- * @param {(browser: import('playwright-core').Browser) => Promise<T>} work
  */
-export async function withBrowser(work) {
+export async function withBrowser(work: (browser: Browser) => Promise<T>) {
   // Playwright takes a second to load, and the runner imports every case.
   const { chromium } = await import('playwright-core');
   const args = ['--disable-gpu', '--disable-lcd-text'];

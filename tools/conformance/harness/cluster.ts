@@ -1,11 +1,14 @@
 // A cluster of real processes, started with `milena dev --json`, with helpers to kill and restart them.
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess, type ChildProcessByStdio } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
+import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { createInterface } from 'node:readline';
+import type { ProcessRole } from '@milena/model';
+import type { ReadyProcess, ReadyLine } from '../../../apps/milena/src/dev/ready-line.ts';
 import { metadataOf } from './clients/kcat.ts';
 import { expect, run, until } from './process.ts';
 import { fetchFrom } from './secured/client-security.ts';
@@ -18,7 +21,7 @@ export const milena = process.env.CLUSTER_BUNDLE ?? join(root, 'dist', 'apps', '
 const asServices = ['group.initial.rebalance.delay.ms=3000', 'group.disconnected.member.timeout.ms=-1'];
 
 /** Runs the `milena` command line and gives its standard output parsed as JSON. */
-export async function milenaJson(...args) {
+export async function milenaJson(...args: string[]) {
   // The controllers of a secured cluster accept only certificates with a role, not the clients' password.
   const operatorConfig = args.includes('--bootstrap-controller') && process.env.CONFORMANCE_OPERATOR_CONFIG;
   const env = operatorConfig ? { MILENA_COMMAND_CONFIG: operatorConfig } : {};
@@ -26,26 +29,29 @@ export async function milenaJson(...args) {
   return JSON.parse(stdout);
 }
 
-/**
- * @typedef {object} ClusterOptions
- * @property {number} [controllers]
- * @property {number} [brokers]
- * @property {number} [gateways]
- * @property {number} [shims]
- * @property {number} [registries] Schema registries (role `registry`, ids from 401); see schema-registry.ts.
- * @property {boolean} [demo] Whether to create the example topics and traffic of `milena dev --demo`.
- * @property {boolean} [secure] Whether to pass `--secure`. Cases use the cluster kind `secured` instead.
- * @property {string} [data] The data directory, which `stop` deletes. Default: a new temporary one.
- * @property {string[]} [set] Configuration overrides, as `key=value`.
- * @property {NodeJS.ProcessEnv} [env]
- * @property {(chunk: Buffer) => void} [log]
- * @property {number} [readyWithinMs]
- */
+export interface ClusterOptions {
+  controllers?: number;
+  brokers?: number;
+  gateways?: number;
+  shims?: number;
+  /** Schema registries (role `registry`, ids from 401); see schema-registry.ts. */
+  registries?: number;
+  /** Whether to create the example topics and traffic of `milena dev --demo`. */
+  demo?: boolean;
+  /** Whether to pass `--secure`. Cases use the cluster kind `secured` instead. */
+  secure?: boolean;
+  /** The data directory, which `stop` deletes. Default: a new temporary one. */
+  data?: string;
+  /** Configuration overrides, as `key=value`. */
+  set?: string[];
+  env?: NodeJS.ProcessEnv;
+  log?: ((chunk: Buffer) => void) | undefined;
+  readyWithinMs?: number;
+}
 
 /**
  * Starts the given number of processes of each kind on free ports, and resolves on the ready line. `env` is added to
  * the environment of every process; `log` receives their stderr.
- * @param {ClusterOptions} [options]
  */
 export async function startCluster({
   controllers = 3,
@@ -60,7 +66,7 @@ export async function startCluster({
   env = {},
   log,
   readyWithinMs = 60_000,
-} = {}) {
+}: ClusterOptions = {}) {
   const counts = Object.entries({ controllers, brokers, gateways, shims, registries });
   const args = [milena, 'dev', '--json', '--any-port', '--data', data, ...(demo ? ['--demo'] : [])];
   if (secure) args.push('--secure');
@@ -69,7 +75,7 @@ export async function startCluster({
   const started = performance.now();
   const environment = { ...process.env, ...env };
   const dev = spawn(process.execPath, args, { cwd: root, env: environment, stdio: ['ignore', 'pipe', 'pipe'] });
-  const errors = [];
+  const errors: Buffer[] = [];
   dev.stderr.on('data', (chunk) => {
     keep(errors, chunk);
     log?.(chunk);
@@ -92,13 +98,13 @@ export async function startCluster({
 /** How many repeats of one log message a report shows, so that they do not push out rare messages. */
 const REPEATS_SHOWN = 6;
 
-function keep(errors, chunk) {
+function keep(errors: Buffer[], chunk: Buffer) {
   errors.push(chunk);
   if (errors.length > 2000) errors.shift();
 }
 
-function firstLine(child, timeoutMs) {
-  return new Promise((resolve, reject) => {
+function firstLine(child: ChildProcessByStdio<null, Readable, Readable>, timeoutMs: number) {
+  return new Promise<string>((resolve, reject) => {
     const timer = setTimeout(() => reject(new Error(`no ready line within ${timeoutMs} ms`)), timeoutMs);
     createInterface({ input: child.stdout }).once('line', (line) => (clearTimeout(timer), resolve(line)));
     child.once(
@@ -109,10 +115,10 @@ function firstLine(child, timeoutMs) {
 }
 
 /** Identifies a process. The roles of a combined node share one, and so do all nodes of the smallest dev cluster. */
-const commandOf = ({ argv, cwd }) => JSON.stringify([cwd, argv]);
+const commandOf = ({ argv, cwd }: Pick<ReadyProcess, 'argv' | 'cwd'>) => JSON.stringify([cwd, argv]);
 
 /** The clusters that this process created last, so that the runner can show their logs when a case fails. */
-const latestClusters = [];
+const latestClusters: Cluster[] = [];
 const LATEST_CLUSTERS_MAX = 2;
 
 /** The recent log of each of the latest clusters. A cluster's shutdown is left out, because it would fill the log. */
@@ -123,21 +129,34 @@ export const logsOfLatestClusters = () => latestClusters.map((each) => each.logB
  * `milena dev` passes the same shape and omits `dev`.
  */
 export class Cluster {
-  #restarted = new Map();
-  /** @type {string | undefined} */
-  logBeforeStop;
+  readonly dev: ChildProcess | undefined;
+  readonly ready: ReadyLine;
+  readonly data: string;
+  readonly readyAfterMs: number | undefined;
+  readonly errors: Buffer[];
+  readonly environment: NodeJS.ProcessEnv;
+  readonly log: ((chunk: Buffer) => void) | undefined;
+  readonly bootstrap: string;
+  readonly #restarted = new Map<number, ChildProcess>();
+  logBeforeStop: string | undefined;
 
-  /**
-   * @param {object} options
-   * @param {import('node:child_process').ChildProcess} [options.dev]
-   * @param {{ bootstrap: string, processes: any[] }} options.ready
-   * @param {string} options.data
-   * @param {number} [options.readyAfterMs]
-   * @param {Buffer[]} options.errors
-   * @param {NodeJS.ProcessEnv} [options.environment]
-   * @param {(chunk: Buffer) => void} [options.log]
-   */
-  constructor({ dev, ready, data, readyAfterMs, errors, environment = process.env, log }) {
+  constructor({
+    dev,
+    ready,
+    data,
+    readyAfterMs,
+    errors,
+    environment = process.env,
+    log,
+  }: {
+    dev?: ChildProcess;
+    ready: ReadyLine;
+    data: string;
+    readyAfterMs?: number;
+    errors: Buffer[];
+    environment?: NodeJS.ProcessEnv;
+    log?: ((chunk: Buffer) => void) | undefined;
+  }) {
     this.dev = dev;
     this.ready = ready;
     this.data = data;
@@ -156,30 +175,30 @@ export class Cluster {
     return true;
   }
 
-  process(role, id) {
+  process(role: ProcessRole, id: number) {
     const found = this.ready.processes.find((each) => each.role === role && each.id === id);
     if (found === undefined) throw new Error(`no ${role} ${id}`);
     return found;
   }
 
-  ids(role) {
+  ids(role: ProcessRole) {
     return this.ready.processes.filter((each) => each.role === role).map((each) => each.id);
   }
 
   /** Address of a process's listener, `host:port`. */
-  listener(role, id, name) {
-    return this.process(role, id).listeners[name];
+  listener(role: ProcessRole, id: number, name: string) {
+    return this.process(role, id).listeners[name]!;
   }
 
-  pid(role, id) {
+  pid(role: ProcessRole, id: number) {
     return this.#restarted.get(id)?.pid ?? this.process(role, id).pid;
   }
 
-  signal(role, id, signal) {
+  signal(role: ProcessRole, id: number, signal: NodeJS.Signals) {
     process.kill(this.pid(role, id), signal);
   }
 
-  isAlive(role, id) {
+  isAlive(role: ProcessRole, id: number) {
     try {
       process.kill(this.pid(role, id), 0);
       return true;
@@ -189,7 +208,7 @@ export class Cluster {
   }
 
   /** Waits for the process to end; its exit code when this object started it. */
-  async exited(role, id, timeoutMs) {
+  async exited(role: ProcessRole, id: number, timeoutMs: number) {
     const child = this.#restarted.get(id);
     await until(`${role} ${id} to exit`, timeoutMs, () =>
       child ? child.exitCode !== null || child.signalCode !== null : !this.isAlive(role, id),
@@ -197,15 +216,15 @@ export class Cluster {
     return child?.exitCode;
   }
 
-  async kill9(role, id) {
+  async kill9(role: ProcessRole, id: number) {
     this.signal(role, id, 'SIGKILL');
     await this.exited(role, id, 5_000);
   }
 
   /** Starts the process again with the argv the ready line gave. */
-  restart(role, id, extra = []) {
+  restart(role: ProcessRole, id: number, extra: readonly string[] = []) {
     const { argv, cwd } = this.process(role, id);
-    const child = spawn(argv[0], [...argv.slice(1), ...extra], {
+    const child = spawn(argv[0]!, [...argv.slice(1), ...extra], {
       cwd,
       stdio: ['ignore', 'ignore', 'pipe'],
       env: this.environment,
@@ -220,7 +239,7 @@ export class Cluster {
   }
 
   /** Stops every process with `signal`, stateless services first and controllers last, then restarts them. */
-  async restartAll(signal) {
+  async restartAll(signal: NodeJS.Signals) {
     const { processes } = this.ready;
     for (const roles of [['gateway', 'zookeeper', 'registry'], ['broker'], ['controller']]) {
       const ofRoles = processes.filter(({ role }) => roles.includes(role));
@@ -233,7 +252,7 @@ export class Cluster {
   }
 
   /** Waits until Metadata responses list `count` brokers. */
-  seesBrokers(count, timeoutMs) {
+  seesBrokers(count: number, timeoutMs: number) {
     return until(`${count} brokers in metadata`, timeoutMs, async () => {
       const metadata = await metadataOf(this.bootstrap).catch(() => undefined);
       return metadata?.brokers.length === count && metadata.controllerid !== -1;
@@ -241,19 +260,19 @@ export class Cluster {
   }
 
   /** Address of a process's `/metrics`, `/healthz` and `/readyz`. */
-  monitor(role, id) {
+  monitor(role: ProcessRole, id: number) {
     return this.listener(role, id, 'monitor');
   }
 
   /** Waits until a process's /readyz succeeds. */
-  isReady(role, id, timeoutMs) {
+  isReady(role: ProcessRole, id: number, timeoutMs: number) {
     return until(`${role} ${id} to be ready`, timeoutMs, async () => {
       return (await fetchFrom(this.monitor(role, id), '/readyz').catch(() => undefined))?.ok === true;
     });
   }
 
   /** ID of the active controller. Polls the live controllers until there is one. */
-  async activeController(timeoutMs = 15_000) {
+  async activeController(timeoutMs = 15_000): Promise<number> {
     return until('an active controller', timeoutMs, async () => {
       for (const id of this.ids('controller').filter((each) => this.isAlive('controller', each))) {
         try {
@@ -273,7 +292,7 @@ export class Cluster {
   }
 
   /** Waits until `brokerId` is in the ISR of every partition of `topic` that it replicates. */
-  async inEveryIsr(topic, brokerId, timeoutMs) {
+  async inEveryIsr(topic: string, brokerId: number, timeoutMs: number) {
     const started = performance.now();
     // A killed broker is listed in its ISRs until it is fenced, which its next process waits for.
     if (this.monitor('broker', brokerId) !== undefined) await this.isReady('broker', brokerId, timeoutMs);

@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { ProcessRole } from '@milena/model';
 import { Cluster, milena, root } from './cluster.ts';
 import { run, withDetails } from './process.ts';
 import { amended, reservePort, writeProperties } from './properties.ts';
@@ -14,15 +15,15 @@ const listenersOf = {
 };
 
 /** A broker's listener settings other than `listeners`. */
-const brokerKeys = (advertised) => ({
+const brokerKeys = (advertised: string) => ({
   'advertised.listeners': advertised,
   'inter.broker.listener.name': 'INTERNAL',
   'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT',
 });
 
 /** The configuration of a node, without overrides. */
-function propertiesOf({ id, roles, listeners, config }, voters) {
-  const text = (names) => names.map((name) => `${name}://${listeners[name]}`).join(',');
+function propertiesOf({ id, roles, listeners, config }, voters: string) {
+  const text = (names: string[]) => names.map((name) => `${name}://${listeners[name]}`).join(',');
   return {
     'process.roles': roles.join(','),
     'node.id': `${id}`,
@@ -45,7 +46,7 @@ export async function startCombinedNodes({
   count = 3,
   roles = ['broker', 'controller'],
   set = {},
-  startedBy = /** @type {string[]} */ ([]),
+  startedBy = [] as string[],
   command = [process.execPath, milena],
 } = {}) {
   const isBroker = roles.includes('broker');
@@ -59,9 +60,9 @@ export async function startCombinedNodes({
       listeners[name] = `${host}:${await reservePort()}`;
     nodes.push({ id, roles: itsRoles, listeners, config: join(data, `node-${id}`, 'server.properties') });
   }
-  const withRole = (role) => nodes.filter((node) => node.roles.includes(role));
+  const withRole = (role: ProcessRole) => nodes.filter((node) => node.roles.includes(role));
   const voters = withRole('controller').map(({ id, listeners }) => `${id}@${listeners.CONTROLLER}`);
-  const storage = (...args) => run(command[0], [...command.slice(1), 'storage', ...args]);
+  const storage = (...args: string[]) => run(command[0], [...command.slice(1), 'storage', ...args]);
   const { stdout: clusterId } = await storage('random-uuid');
   for (const node of nodes) {
     mkdirSync(join(node.config, '..'));
@@ -84,6 +85,6 @@ export async function startCombinedNodes({
   return cluster;
 }
 
-async function untilReady(cluster, role) {
+async function untilReady(cluster: Cluster, role) {
   for (const id of cluster.ids(role)) await cluster.isReady(role, id, 60_000);
 }

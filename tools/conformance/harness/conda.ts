@@ -8,7 +8,7 @@ async function findConda() {
 }
 
 /** Installs `packages` (`NAME=VERSION`) into the new directory `prefix`. Their programs are then in `prefix/bin`. */
-export async function installCondaPackages(prefix, packages) {
+export async function installCondaPackages(prefix: string, packages: string[]) {
   const create = ['create', '-y', '-q', '-p', prefix, '--override-channels', '-c', 'conda-forge', ...packages];
   await run(await findConda(), create, { timeoutMs: 900_000 });
 }

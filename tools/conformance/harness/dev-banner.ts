@@ -5,11 +5,12 @@ import { capture, expect, until } from './process.ts';
 
 /**
  * Runs `milena dev`, and calls `use` with the commands that its banner suggests under `heading`, and with the banner.
- * @param {string} heading
- * @param {string[]} options
- * @param {(commands: string[], banner: string) => Promise<void>} use
  */
-export async function withDevBanner(heading, options, use) {
+export async function withDevBanner(
+  heading: string,
+  options: string[],
+  use: (commands: string[], banner: string) => Promise<void>,
+) {
   const args = [milena, 'dev', '--any-port', ...options];
   const dev = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] });
   const exited = once(dev, 'exit');

@@ -52,9 +52,9 @@ function redirect(commands, { bootstrap, http }) {
 /**
  * Starts a cluster with the first `sh` block of `pages`, and runs all other blocks in one shell. Fails if a command fails, or
  * prints something else than its page shows. Returns all output.
- * @param {string[]} pages Paths relative to `docs`.
+ * @param pages Paths relative to `docs`.
  */
-export async function runOnDevCluster(pages) {
+export async function runOnDevCluster(pages: string[]) {
   const [start, ...steps] = pages.flatMap(readSteps);
   const env = { PATH, MILENA_COMMAND_CONFIG: undefined, npm_config_update_notifier: 'false', no_proxy: '127.0.0.1' };
   const timeoutMs = pages.length * PAGE_TIMEOUT_MS;

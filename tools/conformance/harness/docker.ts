@@ -9,7 +9,7 @@ import { root } from './cluster.ts';
 import { machineHasEngine } from './docker/install.ts';
 import { startInNamespaces } from './namespaces/namespaces.ts';
 import { baseImage, dockerCompose, dockerEngineDirectory } from './prerequisites.ts';
-import { expect, run } from './process.ts';
+import { expect, run, type RunOptions } from './process.ts';
 
 const SLOW = { timeoutMs: 600_000 };
 
@@ -21,27 +21,23 @@ function dockerfileForPrebuiltArchives() {
   return dockerfile.replace(copy, 'COPY archives/ /');
 }
 
-/** @param {{ launcher: string[], env: NodeJS.ProcessEnv }} engine */
-function clientsOf({ launcher, env }) {
-  /** @type {typeof run} */
-  const inside = (command, args, options) => {
+function clientsOf({ launcher, env }: { launcher: string[]; env: NodeJS.ProcessEnv }) {
+  const inside: typeof run = (command, args, options) => {
     const [program = command, ...rest] = [...launcher, command, ...args];
     return run(program, rest, { ...options, env: { ...env, ...options?.env } });
   };
-  /** @type {(args: string[], options?: import('./process.ts').RunOptions) => ReturnType<typeof run>} */
-  const docker = (args, options) => inside('docker', args, options);
+  const docker: (args: string[], options?: RunOptions) => ReturnType<typeof run> = (args, options) =>
+    inside('docker', args, options);
 
-  /** @param {Parameters<typeof baseImage>[0]} [variant] */
-  async function loadBaseImage(variant = 'minimal') {
+  async function loadBaseImage(variant: Parameters<typeof baseImage>[0] = 'minimal') {
     const image = `milena-conformance-base:${variant}`;
     await docker(['import', baseImage(variant), image], SLOW);
     return image;
   }
 
-  /** @param {string[]} names */
-  async function buildImages(names) {
+  async function buildImages(names: string[]) {
     const context = mkdtempSync(join(tmpdir(), 'milena-context-'));
-    const serviceOf = (name) => (name === 'dev' ? 'cli' : name);
+    const serviceOf = (name: string) => (name === 'dev' ? 'cli' : name);
     try {
       const base = await loadBaseImage();
       cpSync(join(root, 'docker'), join(context, 'docker'), { recursive: true });
@@ -66,7 +62,7 @@ function clientsOf({ launcher, env }) {
     run: inside,
     docker,
     /** @type {typeof docker} */
-    compose: (args, options) => inside(dockerCompose(), args, options),
+    compose: (args: string[], options) => inside(dockerCompose(), args, options),
     /** Loads a Debian 12 and returns the name of the image. The variant `systemd` needs 'systemdImage'. */
     loadBaseImage,
     /** Builds `milena-<name>` from docker/Dockerfile and this checkout, for each name: a service, `cli` or `dev`. */
@@ -78,10 +74,12 @@ function clientsOf({ launcher, env }) {
  * Returns the clients of an engine. An engine that this function starts ends, and its files are removed, on `stop()`,
  * when this process ends, or after `lifetimeMs`. The machine's engine retains everything, so a case removes the
  * containers, networks and volumes that it has created.
- * @param {{ lifetimeMs: number }} options
- * @returns {Promise<ReturnType<typeof clientsOf> & { stop: () => Promise<void> }>}
  */
-export async function startDocker({ lifetimeMs }) {
+export async function startDocker({
+  lifetimeMs,
+}: {
+  lifetimeMs: number;
+}): Promise<ReturnType<typeof clientsOf> & { stop: () => Promise<void> }> {
   if (machineHasEngine()) return { ...clientsOf({ launcher: [], env: {} }), stop: async () => {} };
   const path = ['bin', 'sbin'].map((name) => join(dockerEngineDirectory(), 'usr', name));
   const script = join(import.meta.dirname, 'docker', 'engine.sh');

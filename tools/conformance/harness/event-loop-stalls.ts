@@ -5,6 +5,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import type { Cluster } from './cluster.ts';
 import { median } from './process.ts';
 
 /** The most CPU time for which one request may hold an event loop. */
@@ -34,7 +35,7 @@ export function createStallMeter() {
   probe.searchParams.set('directory', directory);
 
   /** Returns the longest stall of any process of the cluster since the previous call. */
-  async function takeLongest(cluster) {
+  async function takeLongest(cluster: Cluster) {
     const byPid = new Map(cluster.ready.processes.map(({ role, id }) => [cluster.pid(role, id), role]));
     const stalls = await Promise.all(
       [...byPid].map(async ([pid, role]) => ({
@@ -54,11 +55,21 @@ export function createStallMeter() {
      * Returns the longest stall that `send` causes in any process, and the role of that process. Garbage collection and
      * JIT compilation only add time, so a stall above `limitMs` is measured again, and the best of `tries` counts.
      * `prepare` runs before each try and is not measured; `send` receives its result and the number of the try.
-     * @param {import('./cluster.ts').Cluster} cluster
-     * @param {{ send: (prepared: any, attempt: number) => unknown, prepare?: (attempt: number) => unknown, tries?: number, limitMs?: number }} request
-     * @returns {Promise<{ stallMs: number, role: string }>}
      */
-    async measure(cluster, { send, prepare, tries = 4, limitMs = stallLimitMs }) {
+    async measure(
+      cluster: Cluster,
+      {
+        send,
+        prepare,
+        tries = 4,
+        limitMs = stallLimitMs,
+      }: {
+        send: (prepared: any, attempt: number) => unknown;
+        prepare?: (attempt: number) => unknown;
+        tries?: number;
+        limitMs?: number;
+      },
+    ): Promise<{ stallMs: number; role: string }> {
       let best = { stallMs: Infinity, role: '' };
       for (let attempt = 0; attempt < tries && best.stallMs > limitMs; attempt++) {
         const prepared = await prepare?.(attempt);
@@ -74,11 +85,8 @@ export function createStallMeter() {
   };
 }
 
-/**
- * Formats measurements as the Markdown table of docs/reference/request-costs.md.
- * @param {{ api: string, request: string, stallMs: number, role: string }[]} rows
- */
-export function stallTable(rows) {
+/** Formats measurements as the Markdown table of docs/reference/request-costs.md. */
+export function stallTable(rows: { api: string; request: string; stallMs: number; role: string }[]) {
   return [
     '| API | Most expensive request | Longest stall |',
     '| --- | --- | --- |',

@@ -1,6 +1,6 @@
 // Kills or pauses a partition leader under load, and measures the failover.
 import { metadataOf } from './clients/kcat.ts';
-import { milenaJson } from './cluster.ts';
+import { milenaJson, type Cluster } from './cluster.ts';
 import { untilFullIsr } from './hung-brokers.ts';
 import { until } from './process.ts';
 
@@ -12,7 +12,7 @@ const SIGNAL_DELIVERY_MS = 5;
 const monotonicMs = () => Number(process.hrtime.bigint()) / 1e6;
 
 /** Moves every leadership back to its preferred replica, so that each broker leads a partition again. */
-export const electPreferredLeaders = (bootstrap) =>
+export const electPreferredLeaders = (bootstrap: string) =>
   milenaJson('topic', 'elect-leader', '--bootstrap-server', bootstrap);
 
 /**
@@ -20,7 +20,7 @@ export const electPreferredLeaders = (bootstrap) =>
  * afterwards. Returns the milliseconds until another broker reports a new leader for that partition, and until `load`
  * has the acknowledgement of a record that it sent to the partition after the signal.
  */
-export async function failLeader(cluster, { load, topic, id, signal }) {
+export async function failLeader(cluster: Cluster, { load, topic, id, signal }) {
   const other = cluster.ids('broker').find((each) => each !== id);
   const address = cluster.listener('broker', other, 'PLAINTEXT');
   const partitions = async () => (await metadataOf(address, topic)).topics[0].partitions;

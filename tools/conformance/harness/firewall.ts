@@ -1,6 +1,7 @@
 // A firewall between the nodes of a cluster. It exists only in a network namespace of its own, which disappears with its
 // last process. Needs root, iptables and iproute2.
 import { readlinkSync } from 'node:fs';
+import type { Cluster } from './cluster.ts';
 import { run } from './process.ts';
 
 /** A node runs with this group id plus its node id, by which iptables recognizes the connections that it opens. */
@@ -18,7 +19,7 @@ export async function checkFirewall() {
 }
 
 /** Returns the command and the environment variables with which `command` runs in new network and mount namespaces. */
-export function inOwnNetwork(command) {
+export function inOwnNetwork(command: string[]) {
   return { command: ['unshare', ...NEW_NETWORK, ...command], env: { [OUTER_NETWORK]: currentNetwork() } };
 }
 
@@ -29,9 +30,9 @@ function expectOwnNetwork() {
 }
 
 /** Restarts the cluster behind a firewall that allows everything. Only for a case that needs `firewall`. */
-export async function installFirewall(cluster) {
+export async function installFirewall(cluster: Cluster) {
   expectOwnNetwork();
-  const iptables = (...args) => run('iptables', args);
+  const iptables = (...args: string[]) => run('iptables', args);
   await iptables('-N', 'RULES');
   // The resets that REJECT sends belong to the rejected connection.
   await iptables('-A', 'OUTPUT', '-p', 'tcp', '--tcp-flags', 'RST', 'RST', '-j', 'ACCEPT');
@@ -45,7 +46,7 @@ export async function installFirewall(cluster) {
   await cluster.restartAll('SIGTERM');
   return {
     /** Responds to every packet of the connections from the nodes `fromIds` to the `addresses` with a TCP reset. */
-    async reject(fromIds, addresses) {
+    async reject(fromIds: number[], addresses: string[]) {
       const ports = ['-m', 'multiport', '--ports', addresses.map((address) => address.split(':')[1]).join(',')];
       for (const id of fromIds)
         await iptables('-A', 'RULES', '-p', 'tcp', '-m', 'connmark', '--mark', `${id}`, ...ports, ...REJECT);

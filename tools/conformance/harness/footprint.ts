@@ -20,7 +20,7 @@ export function shareOfMemory(pid) {
 }
 
 /** The target of a file descriptor; empty if it was just closed. */
-function target(link) {
+function target(link: string) {
   try {
     return readlinkSync(link);
   } catch {

@@ -6,7 +6,7 @@ import { run, until } from './process.ts';
 /** The bytes of a record batch up to the end of its length field. */
 const lengthEnd = 12;
 
-const produce = (cluster, value, ...settings) =>
+const produce = (cluster, value: string, ...settings: string[]) =>
   run('kcat', ['-b', cluster.bootstrap, '-P', '-t', 'ledger', ...settings], { input: `${value}\n` });
 
 /** Leaves a transaction of `checkout-1` hanging at offset 0, and the record `blocked` behind it. Restarts the last broker. */

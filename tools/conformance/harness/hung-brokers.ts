@@ -3,15 +3,16 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { metadataOf } from './clients/kcat.ts';
 import { monitorPage, valueOf } from './clients/metrics-page.ts';
+import type { Cluster } from './cluster.ts';
 import { expect, run, until } from './process.ts';
 
 const withinMs = 60_000;
 const HEARTBEAT_INTERVAL_MS = 500;
 
-const partitionsOf = async (address, topic) => (await metadataOf(address, topic)).topics[0].partitions;
+const partitionsOf = async (address: string, topic: string) => (await metadataOf(address, topic)).topics[0].partitions;
 
 /** Waits until every partition of `topic` has all its replicas in the ISR. */
-export const untilFullIsr = (address, topic) =>
+export const untilFullIsr = (address: string, topic: string) =>
   until(`a full ISR in ${topic}`, withinMs, async () => {
     const partitions = await partitionsOf(address, topic);
     return partitions.length > 0 && partitions.every(({ isrs, replicas }) => isrs.length === replicas.length);
@@ -45,7 +46,7 @@ export async function hangBroker({ bootstrap, topic, id, pid }) {
 }
 
 /** Waits until the controller may fence each of the cluster's brokers early, so that a lack of fencings is a result. */
-export async function untilFastFencingAllowed(cluster) {
+export async function untilFastFencingAllowed(cluster: Cluster) {
   await until('every broker to allow fast fencing', withinMs, async () => {
     const pages = await Promise.all(
       cluster.ids('broker').map((id) => monitorPage(cluster.monitor('broker', id), '/metrics')),
@@ -57,11 +58,11 @@ export async function untilFastFencingAllowed(cluster) {
 }
 
 /** Returns what all controllers have counted: fencings, the quorum's epoch, and the longest gap between heartbeats. */
-export async function fencingMetrics(cluster) {
+export async function fencingMetrics(cluster: Cluster) {
   const pages = await Promise.all(
     cluster.ids('controller').map((id) => monitorPage(cluster.monitor('controller', id), '/metrics')),
   );
-  const values = (name, labels) =>
+  const values = (name: string, labels) =>
     pages.map(({ text }) => {
       const value = valueOf(text, name, labels);
       expect(value !== undefined, `a controller lacks the metric ${name}`);

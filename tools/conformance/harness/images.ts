@@ -9,7 +9,7 @@ import { baseImage } from './prerequisites.ts';
 import { run } from './process.ts';
 
 /** Returns a function that runs buildah in the root of the checkout and returns its output. */
-export function buildahIn(work) {
+export function buildahIn(work: string) {
   mkdirSync(work, { recursive: true });
   // A private store, so that concurrent builds do not meet. vfs works on any file system.
   const store = ['--root', join(work, 'store'), '--runroot', join(work, 'run'), '--storage-driver', 'vfs'];
@@ -21,15 +21,13 @@ export function buildahIn(work) {
 /**
  * Builds images from the archives of this checkout, and writes each to a docker-archive file in `directory`, which
  * `ctr images import` and `docker load` read.
- * @param {string} directory
- * @param {{ services?: string[], tag?: string }} [options] Default: all five services, tagged with the version.
- * @returns {Promise<Record<string, { image: string, file: string }>>} By service: the name of the image
- *   (`localhost/milena-<service>:<tag>`) and the path of its file.
+ * @param options Default: all five services, tagged with the version.
+ * @returns By service: the name of the image (`localhost/milena-<service>:<tag>`) and the path of its file.
  */
 export async function buildImages(
-  directory,
-  { services = ARCHIVES.map(({ service }) => service), tag = version } = {},
-) {
+  directory: string,
+  { services = ARCHIVES.map(({ service }) => service), tag = version }: { services?: string[]; tag?: string } = {},
+): Promise<Record<string, { image: string; file: string }>> {
   const work = join(directory, 'work');
   const buildah = buildahIn(work);
   try {

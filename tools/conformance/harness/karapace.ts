@@ -7,9 +7,8 @@ import { reservePort } from './properties.ts';
 /**
  * Starts the command in `CONFORMANCE_KARAPACE` on a topic of a plaintext cluster. It logs only warnings, because its
  * default is a line for each request and each record.
- * @param {{ bootstrap: string, topic: string }} options
  */
-export async function startKarapace({ bootstrap, topic }) {
+export async function startKarapace({ bootstrap, topic }: { bootstrap: string; topic: string }) {
   const [command, ...args] = (process.env.CONFORMANCE_KARAPACE ?? '').trim().split(/\s+/);
   const port = await reservePort();
   const env = {
@@ -36,7 +35,7 @@ export async function startKarapace({ bootstrap, topic }) {
     await exited;
   };
   /** Polls a path until its JSON body satisfies `isDone`. Stops Karapace if that fails. */
-  const waitFor = (path, isDone) =>
+  const waitFor = (path: string, isDone) =>
     until(`Karapace's ${path}`, 180_000, async () => {
       expect(child.exitCode === null, `Karapace exited with code ${child.exitCode}`);
       const response = await fetch(`${url}${path}`).catch(() => undefined);

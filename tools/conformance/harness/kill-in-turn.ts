@@ -1,5 +1,6 @@
 // Kills the nodes of a cluster while an application works.
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Cluster } from './cluster.ts';
 
 /** How long each write lasts. The kill comes in the middle of it, so that requests are in flight. */
 export const WRITE_MS = 2_000;
@@ -8,10 +9,11 @@ const REJOINED_WITHIN_MS = 120_000;
 /**
  * Kills every broker in turn, so that each partition leader and each coordinator fails, and with the first broker the
  * active controller. A node is restarted only after the application has caught up without it.
- * @param {import('./cluster.ts').Cluster} cluster
- * @param {{ topic: string, write: () => Promise<unknown>, isCaughtUp: () => Promise<unknown> }} application
  */
-export async function killInTurn(cluster, { topic, write, isCaughtUp }) {
+export async function killInTurn(
+  cluster: Cluster,
+  { topic, write, isCaughtUp }: { topic: string; write: () => Promise<unknown>; isCaughtUp: () => Promise<unknown> },
+) {
   for (const [index, broker] of cluster.ids('broker').entries()) {
     const victims = [{ role: 'broker', id: broker }];
     if (index === 0) victims.push({ role: 'controller', id: await cluster.activeController(60_000) });

@@ -1,6 +1,7 @@
 // Rounds of kill -9 under continuous idempotent load, followed by a check of the log. Used for separate services and
 // for combined nodes.
-import { milenaJson } from './cluster.ts';
+import type { Note } from './case-context.ts';
+import { milenaJson, type Cluster } from './cluster.ts';
 import { metadataOf, readAll } from './clients/kcat.ts';
 import { verifyLoad, startLoad } from './clients/load.ts';
 import { spread } from './process.ts';
@@ -10,7 +11,7 @@ const partitions = 6;
 const rejoinWithinMs = 30_000;
 
 /** Broker that leads most partitions of the topic. */
-async function busiestBroker(cluster) {
+async function busiestBroker(cluster: Cluster) {
   const metadata = await metadataOf(cluster.bootstrap, topic);
   const led = new Map();
   for (const { leader } of metadata.topics[0].partitions) led.set(leader, (led.get(leader) ?? 0) + 1);
@@ -18,7 +19,7 @@ async function busiestBroker(cluster) {
 }
 
 /** Kills the busiest broker and then the active controller, `rounds` times; nothing may be lost, repeated or reordered. */
-export async function killsUnderLoad(cluster, rounds, note) {
+export async function killsUnderLoad(cluster: Cluster, rounds: number, note: Note) {
   const address = ['--bootstrap-server', cluster.bootstrap];
   await milenaJson('topic', 'create', topic, '--partitions', `${partitions}`, '--replication-factor', '3', ...address);
   const load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, directory: cluster.data });

@@ -1,6 +1,6 @@
 // Bundles the simulation's linearizability checker, for use on histories of real processes.
 import { join } from 'node:path';
-import { build } from 'esbuild';
+import { build, type StdinOptions } from 'esbuild';
 import { root } from './cluster.ts';
 
 const directory = 'libs/harness/simulation/src/linearizability';
@@ -10,8 +10,7 @@ export async function loadChecker() {
   const contents = ['check-linearizable', 'topic-model', 'register-model']
     .map((file) => `export * from './${directory}/${file}';`)
     .join('\n');
-  /** @type {import('esbuild').StdinOptions} */
-  const stdin = { contents, resolveDir: root, loader: 'ts' };
+  const stdin: StdinOptions = { contents, resolveDir: root, loader: 'ts' };
   const { outputFiles } = await build({ stdin, bundle: true, write: false, format: 'esm', absWorkingDir: join(root) });
   return import(`data:text/javascript;base64,${Buffer.from(outputFiles[0].contents).toString('base64')}`);
 }

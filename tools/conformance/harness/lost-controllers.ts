@@ -1,8 +1,9 @@
 // Helpers for cases in which all controllers lose their disks while the brokers keep running.
 import { renameSync, rmSync } from 'node:fs';
+import type { ProcessRole } from '@milena/model';
 import { configOf } from './clients/controllers.ts';
 import { readAll } from './clients/kcat.ts';
-import { milenaJson } from './cluster.ts';
+import { milenaJson, type Cluster } from './cluster.ts';
 import { expect, run, until } from './process.ts';
 import { readProperties } from './properties.ts';
 import { fetchFrom } from './secured/client-security.ts';
@@ -10,10 +11,10 @@ import { fetchFrom } from './secured/client-security.ts';
 /** Generous, because several processes start at once. */
 export const WAIT_MS = 60_000;
 
-const directoryOf = (cluster, id) => readProperties(configOf(cluster, id))['log.dirs'];
+const directoryOf = (cluster: Cluster, id: number) => readProperties(configOf(cluster, id))['log.dirs'];
 
 /** Kills the controllers, and deletes their log directories. */
-export async function eraseControllers(cluster) {
+export async function eraseControllers(cluster: Cluster) {
   for (const id of cluster.ids('controller')) {
     if (cluster.isAlive('controller', id)) await cluster.kill9('controller', id);
     rmSync(directoryOf(cluster, id), { recursive: true, force: true });
@@ -21,7 +22,7 @@ export async function eraseControllers(cluster) {
 }
 
 /** Kills the controllers and moves their log directories away. Returns a function that starts them on those again. */
-export async function unmountControllers(cluster) {
+export async function unmountControllers(cluster: Cluster) {
   const ids = cluster.ids('controller');
   for (const id of ids) await cluster.kill9('controller', id);
   for (const id of ids) renameSync(directoryOf(cluster, id), `${directoryOf(cluster, id)}.lost`);
@@ -33,7 +34,7 @@ export async function unmountControllers(cluster) {
 }
 
 /** Waits until a node's /readyz page matches `pattern`. */
-export async function untilNotReady(cluster, role, id, pattern) {
+export async function untilNotReady(cluster: Cluster, role: ProcessRole, id: number, pattern: RegExp) {
   let page = '';
   await until(`/readyz of ${role} ${id} to match ${pattern}`, WAIT_MS, async () => {
     expect(cluster.isAlive(role, id), `${role} ${id} has exited`);
@@ -46,11 +47,11 @@ export async function untilNotReady(cluster, role, id, pattern) {
 }
 
 /** Creates a topic on all brokers. Returns a check that writes one more record, and reads all records back. */
-export async function startServingCheck(cluster) {
+export async function startServingCheck(cluster: Cluster) {
   const replicas = `${cluster.ids('broker').length}`;
   await milenaJson('topic', 'create', 'orders', '--replication-factor', replicas, '-b', cluster.bootstrap);
   let written = 0;
-  const check = async (when) => {
+  const check = async (when: string) => {
     // Without idempotence, because a broker needs a controller for its first block of producer ids.
     await run('kcat', ['-b', cluster.bootstrap, '-P', '-t', 'orders', '-X', 'acks=all'], { input: `${written++}\n` });
     const { length } = await readAll(cluster.bootstrap, 'orders', { timeoutMs: WAIT_MS });

@@ -1,9 +1,11 @@
 // A cluster whose only surviving controller has missed metadata changes, and the steps of the manual's quorum recovery.
 import { mkdirSync, mkdtempSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ProcessRole } from '@milena/model';
+import type { StartCluster } from './case-context.ts';
 import { configOf } from './clients/controllers.ts';
 import { produceLines, readAll } from './clients/kcat.ts';
-import { milena, milenaJson } from './cluster.ts';
+import { milena, milenaJson, type Cluster } from './cluster.ts';
 import { expect, run, until } from './process.ts';
 import { readProperties } from './properties.ts';
 import { fetchFrom } from './secured/client-security.ts';
@@ -14,38 +16,38 @@ const LEADER_CHANGES = 5;
 const BOUND_MS = 90_000;
 
 /** The log directory of a node that holds its metadata log. */
-export function logDirOf(cluster, role, id) {
+export function logDirOf(cluster: Cluster, role: ProcessRole, id) {
   const { argv } = cluster.process(role, id);
   const properties = readProperties(argv[argv.indexOf('--config') + 1]);
   return properties['metadata.log.dir'] ?? properties['log.dirs'];
 }
 
 /** Stops a node cleanly. */
-export async function stopNode(cluster, role, id) {
+export async function stopNode(cluster: Cluster, role: ProcessRole, id) {
   if (cluster.isAlive(role, id)) cluster.signal(role, id, 'SIGTERM');
   await cluster.exited(role, id, BOUND_MS);
 }
 
 /** Writes one batch from a new idempotent producer. A reissued producer id makes it a duplicate of an earlier one. */
-export function produceBatch(cluster, topic) {
+export function produceBatch(cluster: Cluster, topic: string) {
   const lines = Array.from({ length: RECORDS }, (_, index) => `${index}\n`).join('');
   return produceLines(cluster.bootstrap, topic, (stdin) => stdin.end(lines), { timeoutMs: BOUND_MS });
 }
 
 /** The number of batches of `produceBatch` that a topic holds. */
-export async function batchesIn(cluster, topic) {
+export async function batchesIn(cluster: Cluster, topic: string) {
   return (await readAll(cluster.bootstrap, topic, { timeoutMs: BOUND_MS })).length / RECORDS;
 }
 
-const topicCommand = (cluster, ...args) => milenaJson('topic', ...args, '-b', cluster.bootstrap);
+const topicCommand = (cluster: Cluster, ...args: string[]) => milenaJson('topic', ...args, '-b', cluster.bootstrap);
 
 /** Partition 0 of a topic, as `milena topic describe` shows it. */
-export async function partitionOf(cluster, topic) {
+export async function partitionOf(cluster: Cluster, topic: string) {
   return (await topicCommand(cluster, 'describe', topic))[0].partitions[0];
 }
 
 /** Makes the second replica of `orders` its leader, and returns the new state of the partition. */
-async function changeLeader(cluster, { replicas }) {
+async function changeLeader(cluster: Cluster, { replicas }) {
   await topicCommand(cluster, 'reassign', 'orders', `0=${replicas.toReversed()}`);
   return until('a new leader of orders', BOUND_MS, async () => {
     await topicCommand(cluster, 'elect-leader');
@@ -58,7 +60,7 @@ async function changeLeader(cluster, { replicas }) {
  * Starts a cluster and stops one controller, the survivor. Then the first producer ids are issued, `orders` gets new
  * leaders, and `moved` is reassigned from one broker to the other. Then the other two controllers are killed.
  */
-export async function loseQuorum(startCluster, options = {}) {
+export async function loseQuorum(startCluster: StartCluster, options = {}) {
   const cluster = await startCluster({ controllers: 3, brokers: 2, readyWithinMs: BOUND_MS, ...options });
   try {
     const [survivor, ...lost] = cluster.ids('controller');
@@ -83,7 +85,7 @@ export async function loseQuorum(startCluster, options = {}) {
 }
 
 /** Copies the metadata logs of the nodes with these roles as the manual does, and returns the directories. */
-export async function collectLogs(cluster, roles) {
+export async function collectLogs(cluster: Cluster, roles: string[]) {
   const logs = mkdtempSync(join(cluster.data, 'logs-'));
   const copies = [];
   for (const { role, id } of cluster.ready.processes.filter((each) => roles.includes(each.role))) {
@@ -97,13 +99,13 @@ export async function collectLogs(cluster, roles) {
 }
 
 /** Runs `milena quorum recover` on a controller, and resolves whatever its exit code. */
-export function recover(cluster, id, ...args) {
+export function recover(cluster: Cluster, id, ...args: string[]) {
   const command = ['quorum', 'recover', '--config', configOf(cluster, id), '-o', 'json', ...args];
   return run(process.execPath, [milena, ...command], { anyExit: true });
 }
 
 /** Recovers the quorum on a stopped controller, starts it, and returns what the command printed. */
-export async function recoverAndStart({ cluster, clusterId }, id, ...args) {
+export async function recoverAndStart({ cluster, clusterId }, id: number, ...args: string[]) {
   const { code, stdout, stderr } = await recover(cluster, id, ...args, '--yes-i-accept-data-loss', clusterId);
   expect(code === 0, `quorum recover failed: ${stderr}`);
   cluster.restart('controller', id);
@@ -112,19 +114,19 @@ export async function recoverAndStart({ cluster, clusterId }, id, ...args) {
 }
 
 /** Moves the metadata log of a stopped node out of the way, as the manual does. */
-export function setLogAside(cluster, role, id) {
+export function setLogAside(cluster: Cluster, role: ProcessRole, id: number) {
   const logDir = logDirOf(cluster, role, id);
   mkdirSync(join(logDir, 'abandoned'));
   renameSync(join(logDir, '__cluster_metadata-0'), join(logDir, 'abandoned', '__cluster_metadata-0'));
 }
 
 /** The content of the first segment of a node's metadata log. */
-export function firstSegmentOf(cluster, role, id) {
+export function firstSegmentOf(cluster: Cluster, role: ProcessRole, id) {
   return readFileSync(join(logDirOf(cluster, role, id), '__cluster_metadata-0', `${'0'.repeat(20)}.log`));
 }
 
 /** Restarts the brokers, which makes them request new blocks of producer ids. */
-export async function restartBrokers(cluster) {
+export async function restartBrokers(cluster: Cluster) {
   for (const id of cluster.ids('broker')) {
     await stopNode(cluster, 'broker', id);
     cluster.restart('broker', id);
@@ -133,8 +135,8 @@ export async function restartBrokers(cluster) {
 }
 
 /** Waits until every broker has applied a change by the current quorum or has exited. Returns those that have exited. */
-export async function exitedBrokers(cluster, controller) {
-  const epochOf = async (role, id) => {
+export async function exitedBrokers(cluster: Cluster, controller) {
+  const epochOf = async (role: ProcessRole, id: number) => {
     const page = await fetchFrom(cluster.monitor(role, id), '/metrics').then((response) => response.text());
     return /^kafka_server_raftmetrics_log_end_epoch\S* (\d+)/m.exec(page)?.[1];
   };
@@ -151,7 +153,7 @@ export async function exitedBrokers(cluster, controller) {
  * Checks that the leader epoch of `orders` is above the last one before the recovery, and that a new producer's records
  * are stored after the `batches` that it had. Returns what is wrong.
  */
-export async function problemsOfOrders({ cluster, leaderEpoch }, batches) {
+export async function problemsOfOrders({ cluster, leaderEpoch }, batches: number) {
   const problems = [];
   const now = (await partitionOf(cluster, 'orders')).leaderEpoch;
   if (now <= leaderEpoch) problems.push(`the leader epoch went from ${leaderEpoch} to ${now}`);

@@ -5,44 +5,51 @@ import { milena, root } from './cluster.ts';
 import { expect, run } from './process.ts';
 
 /** Returns the text of a page of `docs`. */
-export const readPage = (page) => readFileSync(join(root, 'docs', page), 'utf8');
+export const readPage = (page: string) => readFileSync(join(root, 'docs', page), 'utf8');
 
 /** Returns the contents of the code blocks in `language` on a page of `docs`. */
-export function codeBlocks(page, language) {
+export function codeBlocks(page: string, language: string) {
   const text = readPage(page);
   return [...text.matchAll(new RegExp(`\`\`\`${language}\\n([^\`]*)\`\`\``, 'g'))].map(([, block]) => block.trim());
 }
 
 /** Returns the `sh` blocks of a page. `expected` is the `text` block that directly follows one, if any. */
-export function readSteps(page) {
+export function readSteps(page: string) {
   const blocks = readPage(page).matchAll(/^```sh\n(.*?)^```\n(?:\n```text\n(.*?)^```$)?/gms);
   return [...blocks].map(([, commands, expected]) => ({ commands, expected }));
 }
 
 /** Returns the lines of the code blocks in `language` on a page, block by block, with example values replaced. */
-export function pageLines(page, language, values) {
-  const replaced = (block) => Object.entries(values).reduce((text, [from, to]) => text.replaceAll(from, to), block);
+export function pageLines(page: string, language: string, values) {
+  const replaced = (block: string) =>
+    Object.entries(values).reduce((text, [from, to]) => text.replaceAll(from, to), block);
   return codeBlocks(page, language).map((block) => replaced(block).split(/\s*\n\s*/));
 }
 
 /** Returns the arguments of each `milena` command in the `sh` blocks of a page, with example values replaced. */
-export function pageCommands(page, values) {
+export function pageCommands(page: string, values) {
   const lines = pageLines(page, 'sh', values).flat();
   return lines.filter((line) => line.startsWith('milena ')).map((line) => line.split(' ').slice(1));
 }
 
 /**
  * Runs the `sh` blocks of a page in bash, with example values replaced. `functions` defines commands other than `milena`.
- * @param {string} page
- * @param {{ values: Record<string, string>, cwd: string, env?: NodeJS.ProcessEnv, functions?: string }} options
  */
-export function pageRunner(page, { values, cwd, env, functions = '' }) {
+export function pageRunner(
+  page: string,
+  {
+    values,
+    cwd,
+    env,
+    functions = '',
+  }: { values: Record<string, string>; cwd: string; env?: NodeJS.ProcessEnv; functions?: string },
+) {
   const blocks = pageLines(page, 'sh', values).map((lines) => lines.join('\n'));
   const notRun = new Set(blocks);
   const prelude = `milena() { '${process.execPath}' '${milena}' "$@"; }\n${functions}`;
   return {
     /** Runs the first block that matches `pattern`, expects its exit code, and returns all that it printed. */
-    async step(pattern, code = 0) {
+    async step(pattern: RegExp, code = 0) {
       const block = blocks.find((each) => pattern.test(each));
       expect(block !== undefined, `${page} has no command that matches ${pattern}`);
       notRun.delete(block);
@@ -62,7 +69,7 @@ export function pageRunner(page, { values, cwd, env, functions = '' }) {
 }
 
 /** Runs `milena` with JSON output, and expects an exit code. `json` is undefined if the command printed nothing. */
-export async function milenaExits(code, args, options = {}) {
+export async function milenaExits(code: number, args, options = {}) {
   const result = await run(process.execPath, [milena, ...args, '-o', 'json'], { ...options, anyExit: true });
   const printed = `${result.stdout.slice(0, 3_000)}\n${result.stderr}`;
   expect(result.code === code, `milena ${args.join(' ')} exited with ${result.code}, not ${code}\n${printed}`);

@@ -21,9 +21,8 @@ export const POSTGRES_SETTINGS = {
 /**
  * PostgreSQL does not run as root, so root runs the command as the user `nobody`. That user keeps the permission to
  * read every file, because the programs may be installed below a private directory such as /root.
- * @param {string[]} argv
  */
-export function withoutRoot(argv) {
+export function withoutRoot(argv: string[]) {
   if (!isRoot) return argv;
   const user = [`--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'];
   const reader = ['--securebits=+no_setuid_fixup', '--inh-caps=+dac_read_search', '--ambient-caps=+dac_read_search'];
@@ -38,7 +37,7 @@ export function createPostgresDirectory() {
 }
 
 /** Runs SQL statements as the user `postgres`, each in its own transaction, and returns the rows as lines. */
-export async function psql(port, statements) {
+export async function psql(port: number, statements: string) {
   const server = `host=127.0.0.1 port=${port} user=postgres password=PASSWORD dbname=postgres connect_timeout=30`;
   const args = ['--no-psqlrc', '--quiet', '--tuples-only', '--no-align', '--set=ON_ERROR_STOP=1', server];
   const { stdout } = await run(join(postgresPrograms(), 'psql'), args, { input: statements, timeoutMs: 120_000 });
@@ -49,7 +48,8 @@ export async function psql(port, statements) {
 export async function startPostgres(settings) {
   const data = createPostgresDirectory();
   const port = await reservePort();
-  const program = (name, ...args) => withoutRoot([join(postgresPrograms(), name), '-D', data, ...args]);
+  const program = (name: string, ...args: string[]) =>
+    withoutRoot([join(postgresPrograms(), name), '-D', data, ...args]);
   const [command, ...args] = program('initdb', '--username=postgres', '--no-sync', '--locale=C', '--encoding=UTF8');
   await run(command, args, { timeoutMs: 120_000 });
   const all = Object.entries({ ...POSTGRES_SETTINGS, listen_addresses: '127.0.0.1', port, ...settings });

@@ -76,19 +76,19 @@ const slowBuildMs = 1_200_000;
 const goFlags = ['-trimpath', '-gcflags', 'all=-N -l -dwarf=false', '-ldflags', '-s -w'];
 
 /** A cache directory whose name includes a hash of its inputs. */
-export const cached = (name, ...ingredients) =>
+export const cached = (name: string, ...ingredients: string[]) =>
   join(cache, `${name}-${createHash('sha256').update(ingredients.join('\n')).digest('hex').slice(0, 12)}`);
 const ours = (...path) => join(import.meta.dirname, ...path);
 const clientSource = ours('..', '..', 'bench', 'compare', 'client.c');
-const fingerprint = (directory, isIngredient = () => true) =>
+const fingerprint = (directory: string, isIngredient = () => true) =>
   readdirSync(ours(directory), { recursive: true })
     .filter(isIngredient)
     .sort()
     .map((name) => readFileSync(ours(directory, name), 'utf8'));
 
 const venv = cached('venv', ...pythonClients);
-const jars = (directory) => cached(directory.replace('/', '-'), ...fingerprint(directory));
-const goProgram = (directory) => join(cached(directory, ...fingerprint(directory)), directory);
+const jars = (directory: string) => cached(directory.replace('/', '-'), ...fingerprint(directory));
+const goProgram = (directory: string) => join(cached(directory, ...fingerprint(directory)), directory);
 
 const goClients = () => cached('go-clients', ...fingerprint('client-matrix', (name) => /\.(go|mod|sum)$/.test(name)));
 
@@ -143,14 +143,14 @@ export const jaegerUi = () => cached('ui-of-jaeger', jaegerV1Package, ICON_STYLE
  */
 export const metricsLinter = () => goProgram('metrics-linter');
 /** Path of `prometheus` or `promtool`, in the version that the machine's Debian release has. */
-export const prometheusProgram = (name) => join(cache, 'prometheus', 'usr', 'bin', name);
+export const prometheusProgram = (name: string) => join(cache, 'prometheus', 'usr', 'bin', name);
 /** Path of a program that sends single Kafka requests, given as JSON, in any version. */
 export const rawClient = () => goProgram('raw-client');
 /** Path of an application on segmentio/kafka-go. */
 export const kafkaGoApplication = () => goProgram('kafka-go');
 
 /** Program around a Go client in client-matrix/. */
-export const goClient = (name) => join(goClients(), name);
+export const goClient = (name: string) => join(goClients(), name);
 
 const serializersVenv = cached('serializers-venv', ...pythonSerializers);
 const goSerializerSources = join('serializers', 'franz-go');
@@ -158,7 +158,10 @@ const goSerializerSources = join('serializers', 'franz-go');
 export const serializersPython = () => join(serializersVenv, 'bin', 'python');
 /** Directory whose node_modules has the serializers for Node. */
 export const nodeSerializersDirectory = () => cached('serializers-node', ...nodeSerializers);
-/** Directory whose node_modules has @confluentinc/kafka-javascript with its native library. */
+/**
+ * Directory whose node_modules has
+ * @confluentinc/kafka-javascript with its native library.
+ */
 export const confluentBindingDirectory = () => cached('confluent-binding', ...Object.values(confluentBindingPackages));
 /** Program around franz-go's `sr`. It also depends on the Go files of client-matrix/. */
 export const goSerializer = () =>
@@ -183,12 +186,11 @@ const basePackages = {
   minimal: 'libatomic1,tini,netcat-openbsd',
   systemd: 'libatomic1,tini,systemd,dbus,openssh-server,procps,sudo,nftables',
 };
-const baseImageOptions = (variant) => ['--variant=apt', `--include=${basePackages[variant]}`, 'bookworm'];
+const baseImageOptions = (variant: string) => ['--variant=apt', `--include=${basePackages[variant]}`, 'bookworm'];
 /**
  * Path of a tar file with Debian 12. The minimal variant is the base of Milena's images. The other one is a host.
- * @param {keyof typeof basePackages} [variant]
  */
-export const baseImage = (variant = 'minimal') =>
+export const baseImage = (variant: keyof typeof basePackages = 'minimal') =>
   join(cached('base-image', ...baseImageOptions(variant)), 'rootfs.tar');
 /** Directory with Debian's packages of the Docker engine, unpacked. */
 export const dockerEngineDirectory = () => join(cache, 'docker-engine');
@@ -235,7 +237,7 @@ export const arm64Modules = () => join(cached('arm64', ...arm64Packages()), 'nod
 export const qemuArm64 = ['qemu-aarch64', '-L', '/usr/aarch64-linux-gnu'];
 
 /** Creates `directory` atomically with `make(temporary)`, unless it exists. */
-export async function once(directory, make) {
+export async function once(directory: string, make) {
   if (existsSync(directory)) return;
   const temporary = `${directory}.making-${process.pid}`;
   rmSync(temporary, { recursive: true, force: true });
@@ -249,12 +251,13 @@ export async function once(directory, make) {
 }
 
 /** Downloads the runtime dependencies of a Maven project into a directory. */
-export function copyDependencies(pom, into) {
+export function copyDependencies(pom: string, into: string) {
   const goal = ['dependency:copy-dependencies', '-DincludeScope=runtime', `-DoutputDirectory=${into}`];
   return run('mvn', ['-q', '-B', '-f', pom, ...goal], { timeoutMs: 600_000 });
 }
 
-const copyJars = (directory) => once(jars(directory), (into) => copyDependencies(ours(directory, 'pom.xml'), into));
+const copyJars = (directory: string) =>
+  once(jars(directory), (into) => copyDependencies(ours(directory, 'pom.xml'), into));
 
 async function buildKafkaTestClasses(into) {
   const sources = readdirSync(ours(kafkaTestSources)).map((name) => ours(kafkaTestSources, name));
@@ -273,7 +276,7 @@ async function buildKafkaTestClasses(into) {
 }
 
 /** Like `once`, for an installation that stores its own path and therefore cannot be made elsewhere and moved. */
-async function onceInPlace(directory, make) {
+async function onceInPlace(directory: string, make) {
   const stamp = join(directory, 'complete');
   if (existsSync(stamp)) return;
   rmSync(directory, { recursive: true, force: true });
@@ -281,7 +284,7 @@ async function onceInPlace(directory, make) {
   writeFileSync(stamp, '');
 }
 
-const installPythonPackages = (directory, packages) =>
+const installPythonPackages = (directory: string, packages) =>
   onceInPlace(directory, async () => {
     await run('python3', ['-m', 'venv', directory]);
     const install = ['-m', 'pip', 'install', '--quiet', '--only-binary', ':all:', ...packages];
@@ -297,10 +300,11 @@ async function downloadPytestWheels(into) {
 const installPostgres = () =>
   onceInPlace(postgresDirectory, () => installCondaPackages(join(postgresDirectory, 'conda'), [postgresPackage]));
 
-const npmInstall = (into, args) =>
+const npmInstall = (into: string, args: string[]) =>
   run('npm', ['install', '--prefix', into, '--ignore-scripts', '--no-bin-links', ...args], { timeoutMs: 300_000 });
 
-const installNodePackages = (directory, packages) => once(directory, (into) => npmInstall(into, packages));
+const installNodePackages = (directory: string, packages: string[]) =>
+  once(directory, (into) => npmInstall(into, packages));
 
 async function installWine(into) {
   await run('mmdebstrap', [...wineRootOptions, into], { timeoutMs: slowBuildMs });
@@ -321,10 +325,10 @@ async function goIsThere() {
  * Builds one of our small Go modules: they pin what they are made of in go.mod and go.sum.
  * `onProgress` receives a description of the current step whenever it changes.
  */
-function goBuild(directory, program, onProgress) {
+function goBuild(directory: string, program: string, onProgress) {
   return once(join(goProgram(directory), '..'), async (into) => {
     await goIsThere();
-    const go = (command, args, options) =>
+    const go = (command: string, args: string[], options) =>
       run('go', [command, ...goFlags, ...args, program], { cwd: ours(directory), timeoutMs: slowBuildMs, ...options });
     const output = ['-o', join(into, directory)];
     if (onProgress === undefined) return go('build', output);
@@ -332,7 +336,7 @@ function goBuild(directory, program, onProgress) {
     const { stdout } = await go('list', ['-deps', '-f', '{{if .Stale}}{{.ImportPath}}{{end}}']);
     const pending = new Set(stdout.trim().split('\n'));
     const total = pending.size;
-    const onStderrLine = (line) =>
+    const onStderrLine = (line: string) =>
       pending.delete(line) && onProgress(`compiling package ${total - pending.size} of ${total}`);
     // A user who sees the progress can decide when it is too slow.
     return go('build', ['-v', ...output], { onStderrLine, timeoutMs: 6 * slowBuildMs });
@@ -348,7 +352,7 @@ async function unpackPrometheus(into) {
   if (!existsSync(join(into, 'usr', 'bin', 'promtool'))) await unpackDebianPackages(into, ['promtool']);
 }
 
-const buildBaseImage = (variant) =>
+const buildBaseImage = (variant: string) =>
   once(join(baseImage(variant), '..'), (into) => {
     // The machine's own Debian sources, if it has any, because they may name a mirror.
     const sources = ['/etc/apt/sources.list.d/debian.sources'].filter(
@@ -489,7 +493,7 @@ const providers = {
 export const PREREQUISITES = Object.keys(providers);
 
 /** Returns why this machine can never provide one of the prerequisites, whatever is installed, or else undefined. */
-export function unsupported(needs) {
+export function unsupported(needs: string[]) {
   if (needs.includes('karapace') && !process.env.CONFORMANCE_KARAPACE) return `karapace: ${WITHOUT_KARAPACE}`;
   const withoutSlowDisk = needs.includes('slowDisk') ? slowDiskUnsupported() : undefined;
   if (withoutSlowDisk !== undefined) return `slowDisk: ${withoutSlowDisk}`;
@@ -504,7 +508,7 @@ export function unsupported(needs) {
 const under = new Map();
 
 /** Installs a prerequisite once. This must not happen while a case runs, because the load would distort its timings. */
-function prepare(need) {
+function prepare(need: string) {
   if (!under.has(need)) {
     const outcome = providers[need]().then(
       () => undefined,
@@ -516,7 +520,7 @@ function prepare(need) {
 }
 
 /** Installs the prerequisites. Returns undefined on success, or else the reason for the failure. */
-export async function unmet(needs) {
+export async function unmet(needs: string[]) {
   for (const need of needs) {
     const problem = await prepare(need);
     if (problem !== undefined) return problem;

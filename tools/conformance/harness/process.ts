@@ -2,33 +2,44 @@
 import { spawn } from 'node:child_process';
 import { performance } from 'node:perf_hooks';
 import { createInterface } from 'node:readline';
+import type { Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/**
- * @typedef {object} RunOptions
- * @property {number} [timeoutMs]
- * @property {string | ((stdin: import('node:stream').Writable) => unknown)} [input] Standard input, or a function that writes it.
- * @property {string} [cwd]
- * @property {NodeJS.ProcessEnv} [env] Added to the environment of this process.
- * @property {boolean} [anyExit] Resolve on any exit code.
- * @property {(line: string) => unknown} [onStderrLine] Receives each line of standard error while the command runs.
- */
+export interface RunOptions {
+  timeoutMs?: number | undefined;
+  /** Standard input, or a function that writes it. */
+  input?: string | ((stdin: Writable) => unknown) | undefined;
+  cwd?: string | undefined;
+  /** Added to the environment of this process. */
+  env?: NodeJS.ProcessEnv | undefined;
+  /** Resolve on any exit code. */
+  anyExit?: boolean | undefined;
+  /** Receives each line of standard error while the command runs. */
+  onStderrLine?: ((line: string) => unknown) | undefined;
+}
 
-/**
- * Runs a command to its end; rejects when it exits non-zero (unless `anyExit`) or outlives `timeoutMs`.
- * @param {string} command
- * @param {string[]} args
- * @param {RunOptions} [options]
- */
-export function run(command, args, { timeoutMs = 60_000, input, cwd, env, anyExit = false, onStderrLine } = {}) {
+/** How a command ended, and its output. `code` is null if a signal ended it. */
+export interface RunResult {
+  code: number | null;
+  signal: NodeJS.Signals | null;
+  stdout: string;
+  stderr: string;
+}
+
+/** Runs a command to its end; rejects when it exits non-zero (unless `anyExit`) or outlives `timeoutMs`. */
+export function run(
+  command: string,
+  args: readonly string[],
+  { timeoutMs = 60_000, input, cwd, env, anyExit = false, onStderrLine }: RunOptions = {},
+): Promise<RunResult> {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, {
       cwd,
       env: { ...process.env, ...env },
       stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
     });
-    const out = [];
-    const err = [];
+    const out: Buffer[] = [];
+    const err: Buffer[] = [];
     child.stdout?.on('data', (chunk) => out.push(chunk));
     child.stderr?.on('data', (chunk) => err.push(chunk));
     if (onStderrLine !== undefined && child.stderr !== null) createInterface(child.stderr).on('line', onStderrLine);
@@ -53,8 +64,11 @@ export function run(command, args, { timeoutMs = 60_000, input, cwd, env, anyExi
   });
 }
 
+/** Returns false or undefined while it does not hold. */
+type Condition<Value> = () => Value | false | undefined | Promise<Value | false | undefined>;
+
 /** Polls `condition` until it returns something other than false or undefined, and returns that value. */
-export async function until(what, timeoutMs, condition) {
+export async function until<Value>(what: string, timeoutMs: number, condition: Condition<Value>): Promise<Value> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
     const value = await condition();
@@ -65,47 +79,37 @@ export async function until(what, timeoutMs, condition) {
 }
 
 /** Like `until`, with a second between attempts, for a condition that starts a program. */
-export const untilSlowly = (what, timeoutMs, condition) =>
-  until(what, timeoutMs, async () => (await condition()) || delay(1_000, false));
+export const untilSlowly = <Value>(what: string, timeoutMs: number, condition: Condition<Value>) =>
+  until<Value>(what, timeoutMs, async () => (await condition()) || delay(1_000, false as const));
 
-/**
- * Throws with `message` unless `condition` holds.
- * @param {unknown} condition
- * @param {string} message
- * @returns {asserts condition}
- */
-export function expect(condition, message) {
+/** Throws with `message` unless `condition` holds. */
+export function expect(condition: unknown, message: string): asserts condition {
   if (!condition) throw new Error(message);
 }
 
 /**
  * Returns a copy of `error` with `details` below its message and below its stack trace. Appending to `error.message`
  * does not work: the message of a DOMException is read-only, and the stack of an AssertionError is already formatted.
- * @param {Error} error
- * @param {string} details
  */
-export function withDetails({ message, stack, cause }, details) {
+export function withDetails({ message, stack, cause }: Error, details: string) {
   const detailed = new Error(`${message}\n${details}`, cause === undefined ? {} : { cause });
   return Object.assign(detailed, { stack: `${stack}\n${details}` });
 }
 
-/**
- * Returns the first capture group of `pattern` in `text`; throws when the pattern does not match.
- * @param {RegExp} pattern
- * @param {string} text
- */
-export function capture(pattern, text) {
+/** Returns the first capture group of `pattern` in `text`; throws when the pattern does not match. */
+export function capture(pattern: RegExp, text: string) {
   const match = pattern.exec(text);
   expect(match !== null, `no match for ${pattern} in: ${text.slice(0, 2000)}`);
-  return match[1];
+  return match[1]!;
 }
 
 /** Median and worst of some milliseconds, as text. */
-export function spread(values) {
+export function spread(values: readonly number[]) {
   const sorted = [...values].sort((left, right) => left - right);
-  const at = (share) => Math.round(sorted[Math.floor(sorted.length * share)]);
-  return `median ${at(0.5)} ms, p99 ${at(0.99)} ms, worst ${Math.round(sorted.at(-1))} ms, n=${sorted.length}`;
+  const at = (share: number) => Math.round(sorted[Math.floor(sorted.length * share)] ?? NaN);
+  return `median ${at(0.5)} ms, p99 ${at(0.99)} ms, worst ${Math.round(sorted.at(-1) ?? NaN)} ms, n=${sorted.length}`;
 }
 
-/** The median; the upper one for an even number of values. */
-export const median = (values) => values.toSorted((left, right) => left - right)[Math.floor(values.length / 2)];
+/** The median; the upper one for an even number of values, and NaN for none. */
+export const median = (values: readonly number[]) =>
+  values.toSorted((left, right) => left - right)[Math.floor(values.length / 2)] ?? NaN;

@@ -11,7 +11,7 @@ import { expect, until } from './process.ts';
 import { reservePort } from './properties.ts';
 
 /** Path of a file in docker/monitoring. */
-export const monitoringFile = (...path) => join(root, 'docker', 'monitoring', ...path);
+export const monitoringFile = (...path: string[]) => join(root, 'docker', 'monitoring', ...path);
 
 /**
  * Starts Prometheus with `jobs` as its `scrape_configs`. `api(path, parameters)` resolves to the `data` of a response
@@ -38,7 +38,7 @@ export async function startPrometheus(jobs) {
   let log = '';
   server.stderr.on('data', (chunk) => (log = `${log}${chunk}`.slice(-2_000)));
 
-  async function api(path, parameters = {}) {
+  async function api(path: string, parameters = {}) {
     const url = `http://${address}/api/v1/${path}?${new URLSearchParams(parameters)}`;
     const body = JSON.parse(await (await fetch(url, { signal: AbortSignal.timeout(30_000) })).text());
     expect(body.status === 'success', `${path} ${JSON.stringify(parameters)}: ${body.error}`);

@@ -29,7 +29,7 @@ export const { reservePort } = await loadSource('libs/adapter/platform-node/src/
 export const amended = (properties, set) => ({ ...properties, ...(typeof set === 'function' ? set(properties) : set) });
 
 /** The properties in another node's file, as the base for node `id`. Two nodes cannot share an audit log. */
-export function propertiesModelledOn(path, id) {
+export function propertiesModelledOn(path, id: string) {
   const properties = readProperties(path);
   const auditLog = properties['audit.log.file'];
   return auditLog === undefined ? properties : { ...properties, 'audit.log.file': `${auditLog}-${id}` };

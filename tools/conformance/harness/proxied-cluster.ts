@@ -17,7 +17,7 @@ const ROLES = [
 ];
 
 /** Reserves the ports of a node and starts its proxy. `listeners` are the advertised addresses. */
-async function planNode(plan, id, { data, traffic, latencyMs }) {
+async function planNode(plan, id: number, { data, traffic, latencyMs }) {
   const { role, key, names, proxied } = plan;
   const listeners = {};
   for (const name of [...names, 'monitor']) listeners[name] = `127.0.0.1:${await reservePort()}`;
@@ -37,9 +37,9 @@ async function planNode(plan, id, { data, traffic, latencyMs }) {
 
 /** Counts the established connections to the proxied listeners that do not come from a proxy. */
 function directConnections(proxies) {
-  const hex = (number, digits) => Number(number).toString(16).toUpperCase().padStart(digits, '0');
+  const hex = (number: number, digits: number) => Number(number).toString(16).toUpperCase().padStart(digits, '0');
   // /proc/net/tcp prints an IPv4 address in little-endian order.
-  const ip = (text) => hex(Buffer.from(text.split('.').map(Number)).readUInt32LE(), 8);
+  const ip = (text: string) => hex(Buffer.from(text.split('.').map(Number)).readUInt32LE(), 8);
   const targets = proxies.map(({ target }) => target.split(':')).map(([host, port]) => `${ip(host)}:${hex(port, 4)}`);
   const rows = readFileSync('/proc/net/tcp', 'utf8')
     .split('\n')
@@ -59,7 +59,7 @@ export async function withProxiedCluster(set, work, { latencyMs = 0 } = {}) {
   for (const plan of ROLES)
     for (const id of plan.ids) processes.push(await planNode(plan, id, { data, traffic, latencyMs }));
   const proxies = processes.flatMap(({ proxy }) => proxy ?? []);
-  const ofRole = (wanted) => processes.filter(({ role }) => role === wanted);
+  const ofRole = (wanted: string) => processes.filter(({ role }) => role === wanted);
   const bootstrap = ofRole('broker').map(({ listeners }) => listeners.PLAINTEXT);
   const voters = ofRole('controller').map(({ id, listeners }) => `${id}@${listeners.CONTROLLER}`);
   const common = { 'controller.listener.names': 'CONTROLLER', 'controller.quorum.voters': voters.join(','), ...set };

@@ -34,7 +34,7 @@ const HOST_COMMANDS = `
 `;
 
 /** Writes archives whose launchers run the bundles of this checkout, because building the real ones takes a minute. */
-async function writeArchives(cwd) {
+async function writeArchives(cwd: string) {
   for (const service of ['cli', ...SERVICES]) {
     const [app, command] = service === 'cli' ? ['milena', 'milena'] : [service, `milena-${service}`];
     const name = `milena-${service}-0.0.0-linux-${process.arch}`;
@@ -53,10 +53,16 @@ export const productionCommands = () =>
 /**
  * Runs a bash script in a new directory that has the archives and `cluster.yaml`, and fails unless it succeeds. The
  * services end with the script.
- * @param {{ clusterFile: string, script: string, timeoutMs: number }} options
- * @returns {Promise<{ cwd: string, output: string }>}
  */
-export async function rehearse({ clusterFile, script, timeoutMs }) {
+export async function rehearse({
+  clusterFile,
+  script,
+  timeoutMs,
+}: {
+  clusterFile: string;
+  script: string;
+  timeoutMs: number;
+}): Promise<{ cwd: string; output: string }> {
   const cwd = mkdtempSync(join(tmpdir(), 'milena-rehearsal-'));
   await writeArchives(cwd);
   writeFileSync(join(cwd, 'cluster.yaml'), clusterFile);

@@ -8,7 +8,7 @@ import { expect, run } from './process.ts';
 export const BUILD_WITHIN_MS = 600_000;
 
 /** Returns the abbreviated commit hash of a revision. Throws if this clone does not have the revision. */
-export async function resolveRevision(revision) {
+export async function resolveRevision(revision: string) {
   const args = ['rev-parse', '--verify', '--short', `${revision}^{commit}`];
   const { code, stdout, stderr } = await run('git', args, { cwd: root, anyExit: true });
   expect(code === 0, `revision ${revision} is not in this clone, which may be shallow: ${stderr}`);
@@ -18,10 +18,8 @@ export async function resolveRevision(revision) {
 /**
  * Calls `use` with a temporary directory that holds the files of `commit`, and then removes the directory unless `use`
  * has moved it.
- * @param {string} commit
- * @param {(tree: string) => Promise<void>} use
  */
-export async function withExportOf(commit, use) {
+export async function withExportOf(commit: string, use: (tree: string) => Promise<void>) {
   // An export instead of `git worktree add`, which would leave an entry in .git if this process is killed. It is on the
   // file system of the checkout, for the hard links.
   mkdirSync(join(root, '.milena'), { recursive: true });
@@ -36,7 +34,7 @@ export async function withExportOf(commit, use) {
 }
 
 /** Hard-links the installed packages into `tree` if it locks the same ones. Otherwise the tree installs its own. */
-async function shareDependencies(tree) {
+async function shareDependencies(tree: string) {
   const isSame = (lock) => readFileSync(join(root, lock)).equals(readFileSync(join(tree, lock)));
   if (!['package-lock.json', 'tools/runtime/package-lock.json'].every(isSame)) return;
   const installed = ['node_modules', '.runtime'].filter((directory) => existsSync(join(root, directory)));

@@ -6,7 +6,7 @@ function fakeRegistry(defect) {
   const stored = [];
   let highestId = 0;
   const nameOf = (entry) => JSON.parse(entry.schema).name;
-  function respond(method, path, json) {
+  function respond(method, path: string, json) {
     const [, kind, subject, last, version] = path.split('?')[0].split('/');
     const versions = stored.filter((each) => each.subject === subject);
     if (kind === 'schemas') return stored.find(({ id }) => id === Number(last) && !(defect === 'loss' && id === 2));

@@ -1,9 +1,11 @@
 // A client of several schema registry instances that remembers every response, and reports those that contradict it.
 
-/**
- * Sends a request to one instance. Rejects if there is no response.
- * @typedef {(method: string, path: string, json?: object) => Promise<{ status: number | undefined, body: any }>} Instance
- */
+/** Sends a request to one instance. Rejects if there is no response. */
+export type Instance = (
+  method: string,
+  path: string,
+  json?: object,
+) => Promise<{ status: number | undefined; body: any }>;
 
 /** The subject to which all writers add versions. */
 const CHAIN = 'app.chain-value';
@@ -11,20 +13,19 @@ const CHAIN = 'app.chain-value';
 const DELETED_EVERY = 4;
 
 /** An Avro record whose name tells it from all others. An alias lets it read the record named `previous`. */
-const schemaOf = (name, previous) =>
+const schemaOf = (name: string, previous) =>
   JSON.stringify({ type: 'record', name, ...(previous && { aliases: [previous] }), fields: [] });
 
 export class SchemaLedger {
-  /** @type {Map<number, { name: string, subject: string, state: 'live' | 'deleting' | 'deleted' }>} By id. */
-  #schemas = new Map();
-  /** @type {Map<number, string>} The names of the acknowledged versions of the chain. */
-  #chain = new Map();
+  /** By id. */
+  #schemas: Map<number, { name: string; subject: string; state: 'live' | 'deleting' | 'deleted' }> = new Map();
+  /** The names of the acknowledged versions of the chain. */
+  #chain: Map<number, string> = new Map();
   #latestVersion = 0;
   #count = 0;
   #onViolation;
 
-  /** @param {(message: string) => void} onViolation */
-  constructor(onViolation) {
+  constructor(onViolation: (message: string) => void) {
     this.#onViolation = onViolation;
   }
 
@@ -36,10 +37,8 @@ export class SchemaLedger {
   /**
    * Registers a schema in a new subject at `writer`, reads it at `reader`, and sometimes deletes it. Rejects if an instance
    * is unavailable, as do the other methods.
-   * @param {Instance} writer
-   * @param {Instance} reader
    */
-  async addSubject(writer, reader) {
+  async addSubject(writer: Instance, reader: Instance) {
     const number = (this.#count += 1);
     const name = `S${number}`;
     const subject = `app.${name}-value`;
@@ -55,9 +54,8 @@ export class SchemaLedger {
 
   /**
    * Adds a version that is compatible only with the latest one, so at most one of several concurrent calls may succeed.
-   * @param {Instance} instance
    */
-  async addVersion(instance) {
+  async addVersion(instance: Instance) {
     const acknowledged = this.#latestVersion;
     const latest = await call(instance, 'GET', `/subjects/${CHAIN}/versions/latest`, { orStatus: 404 });
     const version = (latest?.version ?? 0) + 1;
@@ -75,8 +73,8 @@ export class SchemaLedger {
     this.#latestVersion = Math.max(this.#latestVersion, version);
   }
 
-  /** Checks that an instance has every acknowledged schema, and no deleted one. @param {Instance} instance */
-  async verify(instance) {
+  /** Checks that an instance has every acknowledged schema, and no deleted one. */
+  async verify(instance: Instance) {
     // Writers may go on meanwhile.
     const deleted = [...this.#schemas.values()].filter(({ state }) => state === 'deleted');
     const subjects = new Set(await call(instance, 'GET', '/subjects?deleted=true'));
@@ -89,16 +87,19 @@ export class SchemaLedger {
     }
   }
 
-  #acknowledged(id, name, subject) {
+  #acknowledged(id, name: string, subject: string) {
     const former = this.#schemas.get(id);
     if (former !== undefined) this.#onViolation(`id ${id} was issued for ${former.name} and for ${name}`);
-    /** @type {{ name: string, subject: string, state: 'live' | 'deleting' | 'deleted' }} */
-    const entry = { name, subject, state: 'live' };
+    const entry: { name: string; subject: string; state: 'live' | 'deleting' | 'deleted' } = {
+      name,
+      subject,
+      state: 'live',
+    };
     this.#schemas.set(id, entry);
     return entry;
   }
 
-  async #checkId(instance, id) {
+  async #checkId(instance: Instance, id: number) {
     const found = nameIn(await call(instance, 'GET', `/schemas/ids/${id}`, { orStatus: 404 }));
     const { name, state } = this.#schemas.get(id) ?? {};
     if (found !== name && (found !== 'missing' || state === 'live'))
@@ -108,14 +109,13 @@ export class SchemaLedger {
 
 const nameIn = (response) => (response === undefined ? 'missing' : JSON.parse(response.schema).name);
 
-/**
- * Returns the body of a successful response, and undefined for `orStatus`.
- * @param {Instance} instance
- * @param {string} method
- * @param {string} path
- * @param {{ json?: object, orStatus?: number }} [options]
- */
-async function call(instance, method, path, { json, orStatus } = {}) {
+/** Returns the body of a successful response, and undefined for `orStatus`. */
+async function call(
+  instance: Instance,
+  method: string,
+  path: string,
+  { json, orStatus }: { json?: object; orStatus?: number } = {},
+) {
   const { status, body } = await instance(method, path, json);
   if (status === orStatus) return undefined;
   if (status !== 200) throw new Error(`${method} ${path} returned ${status}: ${JSON.stringify(body)}`);

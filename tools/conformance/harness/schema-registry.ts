@@ -1,20 +1,19 @@
 // The REST API of the schema registries of `startCluster({ registries })`, on plain and secured clusters.
+import type { Cluster } from './cluster.ts';
 import { fetchFrom, httpUrl } from './secured/client-security.ts';
 
 /**
  * The URL of each registry, in the order of `cluster.ids('registry')`. On a secured cluster, `clientCredentials()` has
  * the CA and a user who may do everything.
- * @param {import('./cluster.ts').Cluster} cluster
  */
-export const registryUrls = (cluster) =>
+export const registryUrls = (cluster: Cluster) =>
   cluster.ids('registry').map((id) => httpUrl(cluster.listener('registry', id, 'HTTP')));
 
 /**
  * Returns a function that sends a request to one registry, by default the first, and resolves to the status and the
  * parsed body. It rejects if no response arrives within `timeoutMs`.
- * @param {import('./cluster.ts').Cluster} cluster
  */
-export function registryCalls(cluster, id = cluster.ids('registry')[0], timeoutMs = 30_000) {
+export function registryCalls(cluster: Cluster, id = cluster.ids('registry')[0], timeoutMs = 30_000) {
   const address = cluster.listener('registry', id, 'HTTP');
   /** @type {(method: string, path: string, body?: unknown) => Promise<{ status: number, body: any }>} */
   return async (method, path, body = undefined) => {

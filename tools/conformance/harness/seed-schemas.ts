@@ -1,25 +1,22 @@
 // Writes records directly to `_schemas`, as another registry would. That is much faster than registering them.
+import type { Cluster } from './cluster.ts';
 import { run } from './process.ts';
 
 /** The text of an Avro record `Order` with these fields. */
 export const orderSchema = (...fields) => JSON.stringify({ type: 'record', name: 'Order', fields });
 
-/**
- * Appends records, each a pair of key and value as text. An empty value becomes a tombstone.
- * @param {import('./cluster.ts').Cluster} cluster
- * @param {readonly (readonly string[])[]} records
- */
-export function appendToSchemasTopic(cluster, records) {
+/** Appends records, each a pair of key and value as text. An empty value becomes a tombstone. */
+export function appendToSchemasTopic(cluster: Cluster, records: readonly (readonly string[])[]) {
   const input = records.map((record) => `${record.join('\t')}\n`).join('');
   return run('kcat', ['-b', cluster.bootstrap, '-P', '-t', '_schemas', '-K', '\t', '-Z'], { input });
 }
 
-/**
- * Adds Avro schemas with the ids from `firstId`.
- * @param {import('./cluster.ts').Cluster} cluster
- * @param {readonly { subject: string, version: number, references?: object[] }[]} versions
- */
-export function seedVersions(cluster, versions, firstId) {
+/** Adds Avro schemas with the ids from `firstId`. */
+export function seedVersions(
+  cluster: Cluster,
+  versions: readonly { subject: string; version: number; references?: object[] }[],
+  firstId: number,
+) {
   const records = versions.map(({ subject, version, references }, index) => {
     const id = firstId + index;
     const schema = orderSchema({ name: `field${id}`, type: 'long', default: 0 });

@@ -35,17 +35,17 @@ export function slowDiskUnsupported() {
 }
 
 /** Returns the thread ids of a process. */
-export const threadsOf = (pid) => readdirSync(`/proc/${pid}/task`);
+export const threadsOf = (pid: number) => readdirSync(`/proc/${pid}/task`);
 
 /** Returns the ids of the threads in which a Node.js process runs its asynchronous file operations. */
-export const threadPoolOf = (pid) =>
+export const threadPoolOf = (pid: number) =>
   threadsOf(pid).filter((id) => readFileSync(`/proc/${pid}/task/${id}/comm`, 'utf8').trim() === 'libuv-worker');
 
 /** Moves the threads into a new cgroup, in which they share `bytesPerSecond`. `remove` moves them back. */
-export function limitReads(threadIds, bytesPerSecond) {
+export function limitReads(threadIds, bytesPerSecond: number) {
   const home = join(hierarchy, capture(/:blkio:(.*)/, readFileSync('/proc/self/cgroup', 'utf8')));
   const group = mkdtempSync(join(existsSync(home) ? home : hierarchy, 'milena-slow-disk-'));
-  const setLimit = (limit) => writeFileSync(join(group, limitFile), `${diskNumber()} ${limit}`);
+  const setLimit = (limit: number) => writeFileSync(join(group, limitFile), `${diskNumber()} ${limit}`);
   setLimit(bytesPerSecond);
   for (const id of threadIds) writeFileSync(join(group, 'tasks'), id);
   return {
@@ -60,23 +60,23 @@ export function limitReads(threadIds, bytesPerSecond) {
 }
 
 /** Writes the files to disk and drops them from the page cache. */
-export async function dropFromPageCache(files) {
+export async function dropFromPageCache(files: string[]) {
   await run('sync', files);
   for (const file of files) await run('dd', [`if=${file}`, 'iflag=nocache', 'count=0', 'status=none']);
 }
 
 /** Reads the executable and the shared libraries of a process into the page cache. */
-export function cacheCode(pid) {
+export function cacheCode(pid: number) {
   const mappings = readFileSync(`/proc/${pid}/maps`, 'utf8').matchAll(/^\S+ r-xp \S+ \S+ \d+ +(\/\S+)$/gm);
   for (const [, file] of mappings) readFileSync(file);
 }
 
 /** Returns the bytes that a process has read from disks, not from the page cache. */
-export const bytesReadFromDisk = (pid) =>
+export const bytesReadFromDisk = (pid: number) =>
   Number(capture(/^read_bytes: (\d+)/m, readFileSync(`/proc/${pid}/io`, 'utf8')));
 
 /** Records with strace which files the main thread of a process reads. `stop` returns their paths. */
-export async function traceMainThreadReads(pid) {
+export async function traceMainThreadReads(pid: number) {
   const args = ['-p', `${pid}`, '-y', '-s', '0', '-e', 'trace=read,readv,pread64,preadv,preadv2'];
   const strace = spawn('strace', args, { stdio: ['ignore', 'ignore', 'pipe'] });
   const closed = once(strace, 'close');

@@ -7,7 +7,7 @@ import { run } from './process.ts';
 /**
  * Mounts an empty tmpfs of `sizeMiB`. Returns its `directory`, and `resize`, which changes its size while it is in use.
  */
-export async function mountSmallDisk(sizeMiB) {
+export async function mountSmallDisk(sizeMiB: number) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-small-disk-'));
   await run('mount', ['-t', 'tmpfs', '-o', `size=${sizeMiB}m`, 'milena', directory]).catch((error) => {
     rmdirSync(directory);
@@ -15,7 +15,7 @@ export async function mountSmallDisk(sizeMiB) {
   });
   return {
     directory,
-    resize: (toMiB) => run('mount', ['-o', `remount,size=${toMiB}m`, directory]),
+    resize: (toMiB: number) => run('mount', ['-o', `remount,size=${toMiB}m`, directory]),
     async remove() {
       await run('umount', ['-l', directory]);
       rmdirSync(directory);

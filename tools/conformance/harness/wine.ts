@@ -24,11 +24,12 @@ const ENVIRONMENT = {
 /**
  * Calls `use` with a function that runs a Windows program in a subdirectory of `directory`, and resolves to its output.
  * Programs see `directory` as `Z:/mnt`, and `rootDirectory` as `Z:/`.
- * @param {{ rootDirectory: string, directory: string }} paths
- * @param {(wine: (cwd: string, ...command: string[]) => Promise<string>) => Promise<void>} use
  */
-export async function withWine({ rootDirectory, directory }, use) {
-  async function inChroot(cwd, ...command) {
+export async function withWine(
+  { rootDirectory, directory }: { rootDirectory: string; directory: string },
+  use: (wine: (cwd: string, ...command: string[]) => Promise<string>) => Promise<void>,
+) {
+  async function inChroot(cwd: string, ...command: string[]) {
     const args = ['--mount', 'sh', '-c', IN_CHROOT, 'sh', rootDirectory, directory, cwd, ...command];
     const { code, stderr } = await run('unshare', args, { env: ENVIRONMENT, timeoutMs: 600_000, anyExit: true });
     // The output goes to a file, because Node for Windows cannot open a pipe of Linux.

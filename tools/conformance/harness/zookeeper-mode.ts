@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { startApacheZookeeper } from './apache-zookeeper.ts';
 import { loadMilenaClient } from './clients/milena-zookeeper.ts';
-import { Cluster, milena, root, startCluster } from './cluster.ts';
+import { Cluster, milena, root, startCluster, type ClusterOptions } from './cluster.ts';
 import { expect, until } from './process.ts';
 import { reservePort, writeProperties } from './properties.ts';
 
@@ -40,12 +40,12 @@ class ZookeeperModeCluster extends Cluster {
   }
 
   /** Returns the data of a znode below the chroot as JSON, or undefined if it cannot be read. */
-  async znode(path) {
+  async znode(path: string) {
     const { ok, value } = await this.#session.request(this.#client.callTo.getData(path));
     return ok ? JSON.parse(value.data) : undefined;
   }
 
-  async deleteZnode(path) {
+  async deleteZnode(path: string) {
     const { ok } = await this.#session.request(this.#client.callTo.delete(path));
     expect(ok, `failed to delete ${path}`);
   }
@@ -60,14 +60,14 @@ class ZookeeperModeCluster extends Cluster {
   }
 
   /** @override */
-  async activeController(timeoutMs) {
+  async activeController(timeoutMs: number) {
     return (await this.controllerAndEpoch(timeoutMs)).id;
   }
 
   /** The brokers whose metrics report them as the active controller. */
   async #selfReportedControllers() {
     const alive = this.ids('broker').filter((id) => this.isAlive('broker', id));
-    const says = async (id) => {
+    const says = async (id: number) => {
       const page = await fetch(`http://${this.monitor('broker', id)}/metrics`).then((response) => response.text());
       return /^kafka_controller_kafkacontroller_activecontrollercount(\{.*\})? 1$/m.test(page);
     };
@@ -108,10 +108,6 @@ class ZookeeperModeCluster extends Cluster {
 /**
  * Starts `brokers` brokers, ids from 1, below a chroot of the ZooKeeper that `startZookeeper` starts, and resolves when clients
  * see all of them. Takes the other options of `startCluster` as they are, but for kinds of processes that this mode has not.
- * @param {Pick<import('./cluster.ts').ClusterOptions, 'brokers' | 'set' | 'env' | 'log'> & {
- *   startZookeeper?: () => Promise<{ address: string, stop(): unknown }>,
- *   extraListeners?: string[],
- * }} [options]
  */
 export async function startZookeeperMode({
   startZookeeper = startApacheZookeeper,
@@ -120,6 +116,9 @@ export async function startZookeeperMode({
   extraListeners = [],
   env = {},
   log,
+}: Pick<ClusterOptions, 'brokers' | 'set' | 'env' | 'log'> & {
+  startZookeeper?: () => Promise<{ address: string; stop(): unknown }>;
+  extraListeners?: string[];
 } = {}) {
   const started = performance.now();
   const [client, zookeeper] = await Promise.all([loadMilenaClient(), startZookeeper()]);

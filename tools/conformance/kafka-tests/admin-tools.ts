@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { runSuite } from '../harness/kafka-tests/run-suite.ts';
 
 export const title =
@@ -11,4 +12,4 @@ export const covers = [
   'tools/conformance/harness/kafka-tests/',
 ];
 
-export const run = (note) => runSuite('admin-tools', note);
+export const run = (note: Note) => runSuite('admin-tools', note);

@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { runSuite } from '../harness/kafka-tests/run-suite.ts';
 
 export const title =
@@ -7,4 +8,4 @@ export const tier = 'full';
 export const timeoutMs = 1_300_000;
 export const covers = ['libs/server/kafka-apis/src/cluster/', 'tools/conformance/harness/kafka-tests/'];
 
-export const run = (note) => runSuite('broker-requests', note);
+export const run = (note: Note) => runSuite('broker-requests', note);

@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { runSuite } from '../harness/kafka-tests/run-suite.ts';
 
 export const title = "Kafka's own tests of loading groups from a compacted log pass, except for the listed failures";
@@ -10,4 +11,4 @@ export const covers = [
   'tools/conformance/harness/kafka-tests/',
 ];
 
-export const run = (note) => runSuite('group-failover', note);
+export const run = (note: Note) => runSuite('group-failover', note);

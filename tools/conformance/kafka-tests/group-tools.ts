@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { runSuite } from '../harness/kafka-tests/run-suite.ts';
 
 export const title = "Kafka's own tests of the tools for groups pass, except for the listed failures";
@@ -6,4 +7,4 @@ export const tier = 'full';
 export const timeoutMs = 1_400_000;
 export const covers = ['libs/server/kafka-apis/src/groups/', 'tools/conformance/harness/kafka-tests/'];
 
-export const run = (note) => runSuite('group-tools', note);
+export const run = (note: Note) => runSuite('group-tools', note);

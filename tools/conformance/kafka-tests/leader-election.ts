@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { runSuite } from '../harness/kafka-tests/run-suite.ts';
 
 export const title =
@@ -7,4 +8,4 @@ export const tier = 'full';
 export const timeoutMs = 1_200_000;
 export const covers = ['libs/core/controller/src/partitions/', 'tools/conformance/harness/kafka-tests/'];
 
-export const run = (note) => runSuite('leader-election', note);
+export const run = (note: Note) => runSuite('leader-election', note);

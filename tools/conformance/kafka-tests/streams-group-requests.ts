@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { runSuite } from '../harness/kafka-tests/run-suite.ts';
 
 export const title = "Kafka's own tests of streams groups pass, except for the listed failures";
@@ -6,4 +7,4 @@ export const tier = 'rotation';
 export const timeoutMs = 900_000;
 export const covers = ['libs/core/groups/src/streams-groups/', 'tools/conformance/harness/kafka-tests/'];
 
-export const run = (note) => runSuite('streams-group-requests', note);
+export const run = (note: Note) => runSuite('streams-group-requests', note);

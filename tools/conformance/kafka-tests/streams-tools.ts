@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { runSuite } from '../harness/kafka-tests/run-suite.ts';
 
 export const title =
@@ -7,4 +8,4 @@ export const tier = 'full';
 export const timeoutMs = 1_200_000;
 export const covers = ['libs/core/groups/src/streams-groups/', 'tools/conformance/harness/kafka-tests/'];
 
-export const run = (note) => runSuite('streams-tools', note);
+export const run = (note: Note) => runSuite('streams-tools', note);

@@ -1,7 +1,7 @@
 import { deepStrictEqual, match } from 'node:assert/strict';
 import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
-import { startCluster } from '../harness/cluster.ts';
+import { startCluster, type Cluster } from '../harness/cluster.ts';
 import { milenaExits, pageCommands } from '../harness/page-commands.ts';
 import { python } from '../harness/prerequisites.ts';
 import { run as runCommand } from '../harness/process.ts';
@@ -34,16 +34,16 @@ const ZNODES = {
   'text/offsets/orders/0': '-1',
 };
 
-const create = (address, znodes) => runCommand(python(), ['-c', CREATE, address, JSON.stringify(znodes)]);
+const create = (address: string, znodes) => runCommand(python(), ['-c', CREATE, address, JSON.stringify(znodes)]);
 const outcomes = ({ json }) => json.map(({ group, action, offset }) => `${group} ${action} ${offset ?? '-'}`);
 
-async function check(cluster, zookeeper) {
+async function check(cluster: Cluster, zookeeper) {
   const at = ['--bootstrap-server', cluster.bootstrap];
   await milenaExits(0, ['topic', 'create', 'orders', '--partitions', '1', ...at]);
   await produceLines(cluster.bootstrap, 'orders', (stdin) => stdin.end('record\n'.repeat(10)));
   await milenaExits(0, ['group', 'reset-offsets', 'ahead', 'orders', '--to', '5', ...at]);
   await create(zookeeper.address, ZNODES);
-  const commandsFor = (address) =>
+  const commandsFor = (address: string) =>
     pageCommands('migrate/consumer-offsets.md', { 'zk-1:2181': address, 'kafka-1:9092': cluster.bootstrap });
   const [dryRun, commit, describe] = commandsFor(zookeeper.address);
   const committed = async () => (await milenaExits(0, describe)).json[0].offsets.map((each) => each.committed);
@@ -59,7 +59,14 @@ async function check(cluster, zookeeper) {
   deepStrictEqual(outcomes(await milenaExits(0, commandsFor(shim)[1])), ['billing commit 10']);
   deepStrictEqual(await committed(), [10]);
 
-  const from = (connect, ...groups) => ['migrate', 'offsets', ...groups, '--zookeeper', connect, ...at];
+  const from = (connect: string, ...groups: string[]) => [
+    'migrate',
+    'offsets',
+    ...groups,
+    '--zookeeper',
+    connect,
+    ...at,
+  ];
   match((await milenaExits(3, from(zookeeper.address))).stderr, /no groups in \/consumers/);
   match((await milenaExits(3, from(`${zookeeper.address}/typo`))).stderr, /chroot \/typo does not exist/);
   match((await milenaExits(3, from(`${zookeeper.address}/kafka`, 'typo'))).stderr, /group typo: not found/);

@@ -1,4 +1,5 @@
 import { equal, match } from 'node:assert/strict';
+import type { Note } from '../harness/case-context.ts';
 import { startCopyGate } from '../harness/live-migration/copy-gate.ts';
 import { CONTROLLER_IDS } from '../harness/live-migration/operator.ts';
 import { MIGRATION_NEEDS, MIGRATION_SOURCES, migrateUnderLoad } from '../harness/live-migration/under-load.ts';
@@ -12,7 +13,7 @@ export const timeoutMs = 800_000;
 export const covers = MIGRATION_SOURCES;
 
 /** Kills the active controller, and restarts it when another one serves in the phase `next`. */
-async function failOver({ operator, expectService }, phase, { next = phase, afterKill = () => {} } = {}) {
+async function failOver({ operator, expectService }, phase: string, { next = phase, afterKill = () => {} } = {}) {
   await operator.expectPhase(phase);
   const id = await operator.quorum.activeController(60_000);
   await operator.quorum.kill9('controller', id);
@@ -24,7 +25,7 @@ async function failOver({ operator, expectService }, phase, { next = phase, afte
 }
 
 /** Starts a KRaft-mode broker with an older configuration, which must fail, and then with the right one. */
-async function expectRejectedStart({ operator }, id, mode, message) {
+async function expectRejectedStart({ operator }, id: number, mode: string, message: RegExp) {
   await operator.stopBroker(id);
   operator.configureBroker(id, mode);
   const { argv } = operator.brokers.process('broker', id);
@@ -66,7 +67,7 @@ async function inHybrid(fixture) {
   await expectRejectedStart(fixture, 1, 'zookeeper', /zookeeper\.metadata\.migration\.enable/);
 }
 
-export const run = (note) =>
+export const run = (note: Note) =>
   migrateUnderLoad(note, async (fixture) => {
     const { operator } = fixture;
     await beforeCopy(fixture);

@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { MIGRATION_SOURCES, finishMigration, migrateUnderLoad } from '../harness/live-migration/under-load.ts';
 import { makeSecurityDirectory } from '../harness/secured/security-directory.ts';
 import { startShims } from '../harness/zookeeper-mode.ts';
@@ -18,9 +19,9 @@ async function scenario(fixture) {
   await finishMigration(fixture);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = await makeSecurityDirectory();
-  const keysOf = async (role) => ({
+  const keysOf = async (role: string) => ({
     ...directory.stores,
     'ssl.keystore.location': await directory.certificate(role, '--role', role, '--host', '127.0.0.1'),
     'listener.security.protocol.map': PROTOCOLS,

@@ -1,7 +1,7 @@
 import { deepStrictEqual, equal, match, rejects } from 'node:assert/strict';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
 import { withBrowser } from '../harness/browser.ts';
-import { milena } from '../harness/cluster.ts';
+import { milena, type Cluster } from '../harness/cluster.ts';
 import { consoleUrl } from '../harness/console/admin-calls.ts';
 import { openConsole } from '../harness/console/console-tab.ts';
 import { freeAddress, GATEWAY_ID, startGateway } from '../harness/live-migration/gateway.ts';
@@ -24,9 +24,9 @@ export const covers = [
 
 const WITHIN_MS = 90_000;
 
-const text = async (...args) => (await runProcess(process.execPath, [milena, ...args])).stdout;
+const text = async (...args: string[]) => (await runProcess(process.execPath, [milena, ...args])).stdout;
 
-async function checkBeforeCopy(operator, call, controllers) {
+async function checkBeforeCopy(operator: Operator, call, controllers: string[]) {
   await until('the status to name the broker', WITHIN_MS, async () => {
     const { migration } = await call('MigrationService/GetMigration');
     return migration.phase === 'PHASE_WAITING_FOR_BROKERS' && migration.waitingFor[0]?.nodeId === 1;
@@ -62,10 +62,10 @@ async function checkZookeeperOutage([zookeeper], call) {
   await call('TopicService/GetTopic', { name: 'topics/during-outage' });
 }
 
-const finalizeInConsole = (gateway, migrationId) =>
+const finalizeInConsole = (gateway: Cluster, migrationId) =>
   withBrowser(async (browser) => {
     const { page, visit, check, openDialog, submitDialog } = await openConsole(browser, consoleUrl(gateway));
-    const currentPhase = (hasText) => page.locator('[aria-current=step]', { hasText });
+    const currentPhase = (hasText: string) => page.locator('[aria-current=step]', { hasText });
     await visit('/zookeeper/migration');
     await currentPhase('Dual write').waitFor();
     await (await openDialog('Finalize')).getByLabel('to confirm').fill(migrationId);

@@ -1,4 +1,5 @@
 import { equal, match } from 'node:assert/strict';
+import type { Note } from '../harness/case-context.ts';
 import { CONTROLLER_IDS } from '../harness/live-migration/operator.ts';
 import {
   MIGRATION_NEEDS,
@@ -15,14 +16,14 @@ export const timeoutMs = 1_200_000;
 export const covers = MIGRATION_SOURCES;
 
 /** Starts an attempt with brokers that have the migration keys, and restarts the brokers `ids` in KRaft mode. */
-async function moveToKraft({ operator, expectService }, ids) {
+async function moveToKraft({ operator, expectService }, ids: number[]) {
   await operator.provisionQuorum();
   await operator.expectPhase('HYBRID');
   await operator.rollBrokers('kraft', ids);
   await expectService(`the restart of brokers ${ids} in KRaft mode`);
 }
 
-async function rollBackFrom(phase, fixture, ids) {
+async function rollBackFrom(phase: string, fixture, ids: number[]) {
   const { operator, expectService } = fixture;
   await moveToKraft(fixture, ids);
   await operator.expectPhase(phase);
@@ -53,7 +54,7 @@ async function rollBackByForce(fixture) {
   await operator.removeQuorum();
 }
 
-export const run = (note) =>
+export const run = (note: Note) =>
   migrateUnderLoad(note, async (fixture) => {
     const { operator } = fixture;
     await operator.rollBrokers('migrating');

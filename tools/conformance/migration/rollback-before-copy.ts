@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { startCopyGate } from '../harness/live-migration/copy-gate.ts';
 import { CONTROLLER_IDS, STATUS } from '../harness/live-migration/operator.ts';
 import {
@@ -15,7 +16,7 @@ export const tier = 'full';
 export const timeoutMs = 800_000;
 export const covers = MIGRATION_SOURCES;
 
-async function rollBackFrom(phase, { operator, expectService }, whileRollingBack = async () => {}) {
+async function rollBackFrom(phase: string, { operator, expectService }, whileRollingBack = async () => {}) {
   await operator.expectPhase(phase);
   await Promise.all([operator.rollBack(), whileRollingBack()]);
   await operator.expectPhase('ROLLED_BACK');
@@ -23,7 +24,7 @@ async function rollBackFrom(phase, { operator, expectService }, whileRollingBack
   await expectService(`the rollback from ${phase}`);
 }
 
-export const run = (note) =>
+export const run = (note: Note) =>
   migrateUnderLoad(note, async (fixture) => {
     const { operator } = fixture;
     await operator.provisionQuorum();

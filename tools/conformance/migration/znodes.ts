@@ -6,8 +6,9 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
+import type { Note } from '../harness/case-context.ts';
 import { fourLetters } from '../harness/clients/zkcli.ts';
-import { milena, root, startCluster } from '../harness/cluster.ts';
+import { milena, root, startCluster, type Cluster } from '../harness/cluster.ts';
 import { codeBlocks, milenaExits, pageCommands } from '../harness/page-commands.ts';
 import { python, zookeeperClassPath } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
@@ -25,15 +26,16 @@ const ZNODES_PER_ROUND = 5_000;
 const pem = join(root, 'libs', 'adapter', 'packet-sockets', 'testdata', 'localhost.pem');
 
 /** Arguments of Python that run statements with a kazoo client `zk`. */
-const kazooArguments = (address, code) => [
+const kazooArguments = (address: string, code: string) => [
   '-c',
   `from kazoo.client import KazooClient\nzk = KazooClient("${address}")\nzk.start(timeout=30)\n${code}\nzk.stop()`,
 ];
-const kazoo = async (address, code) => (await runCommand(python(), kazooArguments(address, code))).stdout.trim();
+const kazoo = async (address: string, code: string) =>
+  (await runCommand(python(), kazooArguments(address, code))).stdout.trim();
 const findings = ({ json }) => json.findings.map(({ kind, path }) => `${kind} ${path}`).sort();
-const znodeCount = async (address) => Number(/Node count: (\d+)/.exec(await fourLetters(address, 'srvr'))?.[1]);
+const znodeCount = async (address: string) => Number(/Node count: (\d+)/.exec(await fourLetters(address, 'srvr'))?.[1]);
 
-async function startSource(directory, znodes) {
+async function startSource(directory: string, znodes: number) {
   const dataDir = join(directory, 'data');
   const writer = '../harness/clients/WriteZookeeperSnapshot.java';
   const java = ['-XX:TieredStopAtLevel=1', '-cp', zookeeperClassPath(), join(import.meta.dirname, writer)];
@@ -43,7 +45,7 @@ async function startSource(directory, znodes) {
 }
 
 /** Restarts the shim with a TLS port and a super user, and returns its two addresses. */
-async function secureShim(cluster) {
+async function secureShim(cluster: Cluster) {
   const [id] = cluster.ids('zookeeper');
   const [plain, grpc] = ['ZOOKEEPER', 'GRPC'].map((name) => cluster.listener('zookeeper', id, name));
   const secure = `127.0.0.1:${await reservePort()}`;
@@ -62,7 +64,7 @@ async function secureShim(cluster) {
 }
 
 /** Returns a function that runs `milena migrate znodes` with two connect strings and expects an exit code. */
-function migrator(cwd) {
+function migrator(cwd: string) {
   return (code, from, to, ...more) => {
     const files = ['--from-config', 'source.properties', '--to-config', 'admin.properties'];
     return milenaExits(code, ['migrate', 'znodes', '--from', from, '--to', to, ...files, ...more], { cwd });
@@ -93,7 +95,7 @@ async function checkRejections({ cwd, source, plain, secure }) {
   await kazoo(source, 'zk.add_auth("digest", "super:secret")\nzk.delete("/odd", recursive=True)');
 }
 
-async function checkPage({ cwd, source, plain, secure }, note) {
+async function checkPage({ cwd, source, plain, secure }, note: Note) {
   const [dryRun, copy, verify] = pageCommands(PAGE, { 'zk-1:2181': source, 'shim-1:2281': secure });
   const options = { cwd, timeoutMs: 400_000 };
   const before = await znodeCount(plain);
@@ -135,9 +137,10 @@ print(zk.get("/app/secret/below")[0], [acl.id.scheme for acl in zk.get_acls("/ap
 }
 
 async function checkDifferences({ cwd, source, plain, secure }) {
-  const migrate = (code, ...more) =>
+  const migrate = (code: number, ...more: string[]) =>
     migrator(cwd)(code, `${source}/app`, `${secure}/app`, '--exclude', '/app/lock/owner', ...more);
-  const problems = async (...more) => findings(await migrate(1, ...more)).filter((each) => !/^excluded/.test(each));
+  const problems = async (...more: string[]) =>
+    findings(await migrate(1, ...more)).filter((each) => !/^excluded/.test(each));
   await kazoo(plain, 'zk.set("/app/null", b"mine")\nzk.create("/app/mine")');
   deepStrictEqual(await problems(), ['different /app/null', 'extra /app/mine']);
   equal(await kazoo(plain, 'print(zk.get("/app/null")[0])\nzk.delete("/app/mine")'), "b'mine'");
@@ -155,7 +158,7 @@ async function checkDifferences({ cwd, source, plain, secure }) {
   }
 }
 
-export async function run(note, /** @type {{ rounds?: number }} */ { rounds = 1 } = {}) {
+export async function run(note: Note, { rounds = 1 }: { rounds?: number } = {}) {
   const cwd = mkdtempSync(join(tmpdir(), 'milena-migrate-'));
   const [sourceFile, adminFile] = codeBlocks(PAGE, 'properties');
   writeFileSync(join(cwd, 'source.properties'), sourceFile);

@@ -1,4 +1,5 @@
 import { deepStrictEqual, equal } from 'node:assert/strict';
+import type { Note } from '../harness/case-context.ts';
 import {
   MIGRATION_NEEDS,
   MIGRATION_SOURCES,
@@ -13,7 +14,7 @@ export const tier = 'full';
 export const timeoutMs = 600_000;
 export const covers = MIGRATION_SOURCES;
 
-export const run = (note) =>
+export const run = (note: Note) =>
   migrateUnderLoad(note, async (fixture) => {
     const { operator } = fixture;
     await operator.provisionQuorum();

@@ -1,8 +1,9 @@
 import { deepStrictEqual, doesNotMatch, match } from 'node:assert/strict';
 import { connect } from 'node:net';
 import kafkajs from 'kafkajs';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { protocol } from '../harness/live-migration/kafka-calls.ts';
-import { untilStatus, withLinkedClusters } from '../harness/mirror/linked-clusters.ts';
+import { untilStatus, withLinkedClusters, type LinkedClusters } from '../harness/mirror/linked-clusters.ts';
 import { linkAcl } from '../harness/mirror/source-kafka.ts';
 import { kafkaConnection } from '../harness/request-costs/kafka-connection.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
@@ -19,20 +20,21 @@ export const covers = [
   'libs/server/schema-registry-server/src/log/',
 ];
 
-/** @typedef {import('../harness/mirror/linked-clusters.ts').LinkedClusters} LinkedClusters */
-
 const DAY_MS = 86_400_000;
 
 /** Runs a `milena` command in the mirror cluster, and returns its output. */
-const local = async ({ cluster }, words) => (await administer(cluster, words.split(' '))).stdout;
-const atSource = ({ source }, words) => source.cli(words.split(' '));
-const untilListed = (clusters, what, condition) => untilStatus(what, () => local(clusters, `${what} list`), condition);
-const untilError = (clusters, pattern) => clusters.untilLink(({ errorMessage = '' }) => pattern.test(errorMessage));
-const untilProblem = (clusters, pattern) => clusters.untilLink(({ problems = [] }) => pattern.test(problems.join()));
-const register = (rest, subject, type) => rest('POST', `/subjects/${subject}/versions`, { schema: `"${type}"` });
+const local = async ({ cluster }, words: string) => (await administer(cluster, words.split(' '))).stdout;
+const atSource = ({ source }, words: string) => source.cli(words.split(' '));
+const untilListed = (clusters: LinkedClusters, what: string, condition) =>
+  untilStatus(what, () => local(clusters, `${what} list`), condition);
+const untilError = (clusters: LinkedClusters, pattern: RegExp) =>
+  clusters.untilLink(({ errorMessage = '' }) => pattern.test(errorMessage));
+const untilProblem = (clusters: LinkedClusters, pattern: RegExp) =>
+  clusters.untilLink(({ problems = [] }) => pattern.test(problems.join()));
+const register = (rest, subject: string, type: string) =>
+  rest('POST', `/subjects/${subject}/versions`, { schema: `"${type}"` });
 
-/** @param {LinkedClusters} clusters */
-async function checkAcls(clusters) {
+async function checkAcls(clusters: LinkedClusters) {
   await local(clusters, 'acl allow local-user READ topic orders');
   await local(clusters, 'acl allow shared-user READ topic orders');
   for (const words of [
@@ -63,14 +65,13 @@ async function setSourceQuota({ source }, names, value) {
   const key = 'ip' in names ? 'connection_creation_rate' : 'request_percentage';
   const entries = [{ entity, ops: [{ key, value: value ?? 0, remove: value === undefined }] }];
   // The source's listener is plaintext also if the mirror cluster is secured.
-  const connectTo = async (address) => connect(Number(address.split(':')[1]), '127.0.0.1');
+  const connectTo = async (address: string) => connect(Number(address.split(':')[1]), '127.0.0.1');
   const connection = await kafkaConnection(source.bootstrap, connectTo);
   const response = await connection.call(protocol.alterClientQuotas, { entries }).finally(connection.close);
   deepStrictEqual(response.entries[0].errorCode, 0);
 }
 
-/** @param {LinkedClusters} clusters */
-async function checkQuotas(clusters) {
+async function checkQuotas(clusters: LinkedClusters) {
   const shared = { user: 'local-user' };
   const alice = { user: 'alice', 'client-id': null };
   const address = { ip: '192.0.2.1' };
@@ -90,7 +91,7 @@ async function checkQuotas(clusters) {
 }
 
 /** Writes a schema to the source's topic as Confluent's registry does, a day before the link's `--since`. */
-async function registerAtSource({ source }, subject, id, type) {
+async function registerAtSource({ source }, subject: string, id: number, type: string) {
   const producer = source.client.producer({ createPartitioner: kafkajs.Partitioners.DefaultPartitioner });
   await producer.connect();
   const key = JSON.stringify({ keytype: 'SCHEMA', subject, version: 1, magic: 1 });
@@ -99,8 +100,7 @@ async function registerAtSource({ source }, subject, id, type) {
   await producer.send({ topic: '_schemas', messages }).finally(() => producer.disconnect());
 }
 
-/** @param {LinkedClusters} clusters */
-async function checkLocalSchemasStay(clusters) {
+async function checkLocalSchemasStay(clusters: LinkedClusters) {
   const { cluster } = clusters;
   const rest = registryCalls(cluster);
   await clusters.mirror('update --schemas');
@@ -132,10 +132,9 @@ async function checkLocalSchemasStay(clusters) {
   );
 }
 
-/** @param {LinkedClusters} clusters */
-async function checkMirroredSchemas(clusters) {
+async function checkMirroredSchemas(clusters: LinkedClusters) {
   const rest = registryCalls(clusters.cluster);
-  const untilSchema = (id, type) =>
+  const untilSchema = (id: number, type: string) =>
     untilStatus(
       `schema ${id}`,
       () => rest('GET', `/schemas/ids/${id}`),
@@ -155,7 +154,7 @@ async function checkMirroredSchemas(clusters) {
   deepStrictEqual((await register(rest, 'new', 'int')).body.id, 43);
 }
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   await withLinkedClusters({ startCluster, cluster: { registries: 2 } }, async (clusters) => {
     await clusters.createSourceTopics({ orders: {} });
     await clusters.createLink('--topics orders --since 1h');

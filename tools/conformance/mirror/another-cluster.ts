@@ -1,7 +1,8 @@
 import { deepStrictEqual } from 'node:assert/strict';
 import { renameSync, rmSync } from 'node:fs';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { untilIdentical } from '../harness/mirror/compare-replicas.ts';
-import { withLinkedClusters } from '../harness/mirror/linked-clusters.ts';
+import { withLinkedClusters, type LinkedClusters } from '../harness/mirror/linked-clusters.ts';
 
 export const title =
   "a link takes nothing from another cluster at its source's address, and continues when the source returns";
@@ -13,8 +14,7 @@ export const covers = ['libs/server/mirror-fetcher/', 'libs/server/mirror-coordi
 
 const OTHER_CLUSTER_ID = 'b3RoZXItY2x1c3Rlci1pZA';
 
-/** @param {import('../harness/mirror/linked-clusters.ts').LinkedClusters} clusters */
-async function check(clusters) {
+async function check(clusters: LinkedClusters) {
   const { source } = clusters;
   const [node] = source.nodes;
   await clusters.createSourceTopics({ orders: {}, 'only-original': {} });
@@ -51,6 +51,6 @@ async function check(clusters) {
   await untilIdentical(clusters, 'orders');
 }
 
-export function run(_note, { startCluster }) {
+export function run(_note: Note, { startCluster }: CaseContext) {
   return withLinkedClusters({ startCluster }, check);
 }

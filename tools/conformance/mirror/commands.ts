@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { milena, startCluster } from '../harness/cluster.ts';
+import { milena, startCluster, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 
 export const title =
@@ -28,10 +28,10 @@ export async function run() {
 }
 
 /** Each command takes the words after `milena`, and fails unless it has the exit code and its output matches. */
-function createCommands(source, cluster) {
+function createCommands(source: Cluster, cluster: Cluster) {
   const gateway = ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC')];
   const command =
-    (address) =>
+    (address: string[]) =>
     async (words, { code = 0, prints = /^/, input = '' } = {}) => {
       const result = await runCommand(process.execPath, [milena, ...words.split(' '), ...address], {
         anyExit: true,
@@ -55,7 +55,7 @@ function createCommands(source, cluster) {
   };
 }
 
-async function createAndVerify({ admin, there, here, described }, source) {
+async function createAndVerify({ admin, there, here, described }, source: Cluster) {
   for (const topic of ['orders', 'payments', 'taken']) await there(`topic create ${topic}`);
   for (const topic of ['orders', 'payments']) await there(`produce ${topic}`, { input: 'a\nb\nc\n' });
   await there('group reset-offsets billing orders --to 2');
@@ -102,7 +102,7 @@ async function promote({ admin, here, described, gateway }) {
   await here('produce orders', { input: 'd\n' });
 }
 
-async function failover({ admin, there, here, described }, source) {
+async function failover({ admin, there, here, described }, source: Cluster) {
   await admin('mirror pause prod --topic payments', { prints: /Paused 1 topic/ });
   await there('produce payments', { input: 'd\ne\n' });
   await described(({ mirrorTopics }) => mirrorTopics[1].lag === '2');

@@ -14,7 +14,7 @@ export const timeoutMs = 240_000;
 export const covers = ['apps/milena/src/dev/', 'apps/milena/src/commands/mirror/'];
 
 const heading = 'Watch the mirror, or make it writable';
-const cli = (args, options) => runCommand(process.execPath, [milena, ...args], options);
+const cli = (args: string[], options) => runCommand(process.execPath, [milena, ...args], options);
 const shell = async (command) => (await runCommand('sh', ['-c', command], { cwd: root })).stdout;
 
 export async function run() {
@@ -49,9 +49,9 @@ export async function run() {
   }
 }
 
-const brokerIn = (banner) => capture(/Kafka +(\S+)/, banner);
+const brokerIn = (banner: string) => capture(/Kafka +(\S+)/, banner);
 
-async function records(banner) {
+async function records(banner: string) {
   const args = ['consume', 'orders', '-o', 'start', '-e', '--format', '%o %s\\n', '-b', brokerIn(banner)];
   return (await cli(args, { anyExit: true })).stdout;
 }

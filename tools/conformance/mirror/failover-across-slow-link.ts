@@ -1,6 +1,7 @@
 import { deepStrictEqual } from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { startCluster } from '../harness/cluster.ts';
 import { OperatedCluster, WITHIN_MS } from '../harness/health-findings/operated-cluster.ts';
@@ -34,7 +35,7 @@ const [EVENTS, PAYMENTS] = DISTANT_TOPICS;
 const OFFSETS = 40;
 
 /** Waits until each mirror partition has reached `endOf(topic, index)`, and returns their states by partition name. */
-function untilMirrored(standby, endOf) {
+function untilMirrored(standby: OperatedCluster, endOf) {
   return until('the mirror to advance', 2 * WITHIN_MS, async () => {
     await delay(250);
     const request = { parent: 'mirrorLinks/prod' };
@@ -46,7 +47,7 @@ function untilMirrored(standby, endOf) {
   });
 }
 
-async function killAndRestart(standby, brokerId) {
+async function killAndRestart(standby: OperatedCluster, brokerId: number) {
   await standby.kill(brokerId);
   await standby.start(brokerId);
   await standby.cluster.inEveryIsr(PAYMENTS, brokerId, WITHIN_MS);
@@ -73,7 +74,7 @@ async function expectPrefixes(source, { cluster }, mirrored) {
 }
 
 /** The source's transactional id starts again, and read_committed consumers get past every mirrored transaction. */
-async function expectNoHangingTransaction(standby) {
+async function expectNoHangingTransaction(standby: OperatedCluster) {
   const { bootstrap } = standby.cluster;
   const found = await standby.call('TransactionService/FindHangingTransactions', { minIdleDuration: '0s' });
   deepStrictEqual(found.transactions ?? [], []);
@@ -95,14 +96,14 @@ async function expectNoHangingTransaction(standby) {
   }
 }
 
-async function exercise(source, standby, load, note) {
+async function exercise(source, standby: OperatedCluster, load, note: Note) {
   const link = ['--source', source.slowBootstrap, '--topics', '.*', '--replication-factor', '3'];
   await standby.milena(['mirror', 'create', 'prod', ...link]);
   const early = await untilMirrored(standby, () => OFFSETS);
   await expectReadOnly(standby.cluster);
   await killAndRestart(standby, early[`${PAYMENTS}-0`].leaderId);
   const ends = await load.leaveTransactionOpen();
-  const endOf = (topic, index) => Math.max(2 * OFFSETS, topic === PAYMENTS ? ends[index] : 0);
+  const endOf = (topic: string, index: number) => Math.max(2 * OFFSETS, topic === PAYMENTS ? ends[index] : 0);
   const mirrored = await untilMirrored(standby, endOf);
   expect(load.failure === undefined, `the load has failed: ${load.failure}`);
   await source.destroy();
@@ -115,7 +116,7 @@ async function exercise(source, standby, load, note) {
   await expectNoHangingTransaction(standby);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const source = await startDistantCluster({ latencyMs: LATENCY_MS });
   let cluster;
   let load;

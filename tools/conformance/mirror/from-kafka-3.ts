@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { withLinkedClusters } from '../harness/mirror/linked-clusters.ts';
 import { moveApplications } from '../harness/mirror/move-applications.ts';
 
@@ -8,7 +9,7 @@ export const tier = 'rotation';
 export const timeoutMs = 400_000;
 export const covers = ['libs/core/mirror/', 'libs/server/mirror-fetcher/', 'libs/server/mirror-coordinator/'];
 
-export function run(note, { startCluster }) {
+export function run(note: Note, { startCluster }: CaseContext) {
   return withLinkedClusters({ startCluster, source: { version: '3.9' } }, (clusters) =>
     moveApplications(clusters, note),
   );

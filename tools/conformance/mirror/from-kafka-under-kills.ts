@@ -1,5 +1,7 @@
-import { untilStatus, withLinkedClusters } from '../harness/mirror/linked-clusters.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { untilStatus, withLinkedClusters, type LinkedClusters } from '../harness/mirror/linked-clusters.ts';
 import { moveApplications } from '../harness/mirror/move-applications.ts';
+import type { Workload } from '../harness/mirror/workload.ts';
 
 export const title =
   'applications move from three brokers of Apache Kafka 4.4 and lose and repeat nothing, with kill -9 on both sides';
@@ -21,7 +23,7 @@ async function sourcePartitions(source) {
 }
 
 /** Kills the leaders of one partition on both sides at once. The mirror must advance before they return. */
-async function killLeaders(clusters, workload, partition) {
+async function killLeaders(clusters: LinkedClusters, workload: Workload, partition: number) {
   const { source, cluster } = clusters;
   const { leader } = (await sourcePartitions(source)).find(({ partitionId }) => partitionId === partition);
   const { leaderId } = (await clusters.partitions('payments'))[partition];
@@ -37,7 +39,7 @@ async function killLeaders(clusters, workload, partition) {
   await untilStatus('the ISRs of the source', () => sourcePartitions(source), isInSync);
 }
 
-export function run(note, { startCluster, rounds = 3 }) {
+export function run(note: Note, { startCluster, rounds = 3 }: CaseContext) {
   const source = { brokers: 3, set: { 'min.insync.replicas': '2', 'transaction.state.log.min.isr': '2' } };
   const cluster = { controllers: 3, brokers: 3, set: ['min.insync.replicas=2'] };
   return withLinkedClusters({ startCluster, source, cluster }, (clusters) =>

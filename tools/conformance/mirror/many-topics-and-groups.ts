@@ -2,7 +2,8 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
-import { startCluster } from '../harness/cluster.ts';
+import type { Note } from '../harness/case-context.ts';
+import { startCluster, type Cluster } from '../harness/cluster.ts';
 import { RecordingKafkaClient } from '../harness/differential/kafka-protocol/recording-kafka-client.ts';
 import { expect, until } from '../harness/process.ts';
 import { administer } from '../harness/tiered-storage/restore.ts';
@@ -19,7 +20,7 @@ const TOPICS_PER_REQUEST = 500;
 /** The topics with a record. Group N has offset 1 in topic N modulo this. */
 const WRITTEN_COUNT = 100;
 
-async function fill(source) {
+async function fill(source: Cluster) {
   const kafka = new kafkajs.Kafka({ brokers: source.bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING });
   const admin = kafka.admin();
   for (let first = 0; first < COUNT; first += TOPICS_PER_REQUEST) {
@@ -55,11 +56,11 @@ async function fill(source) {
   broker.close();
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const layout = { controllers: 1, brokers: 1 };
   const source = await startCluster(layout);
   let cluster;
-  const timed = async (what, work) => {
+  const timed = async (what: string, work) => {
     const startMs = performance.now();
     await work();
     note(`${what}: ${Math.round(performance.now() - startMs)} ms`);
@@ -68,9 +69,9 @@ export async function run(note) {
     await fill(source);
     cluster = await startCluster({ ...layout, brokers: 2, gateways: 1 });
     const call = gatewayCaller(cluster);
-    const mirror = (...args) => administer(cluster, ['mirror', ...args], { timeoutMs: 600_000 });
+    const mirror = (...args: string[]) => administer(cluster, ['mirror', ...args], { timeoutMs: 600_000 });
     const link = async () => (await call('MirrorService/GetMirrorLink', { name: 'mirrorLinks/prod' })).mirrorLink;
-    const untilLink = (what, condition) =>
+    const untilLink = (what: string, condition) =>
       timed(what, () => until(what, 300_000, async () => condition(await delay(1_000).then(link))));
 
     await mirror('create', 'prod', '--source', source.bootstrap, '--topics', 't.*');

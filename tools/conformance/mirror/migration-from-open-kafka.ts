@@ -51,7 +51,7 @@ export function run() {
   return withWorkDirectory(async (directory, atEnd) => {
     const target = await startDocumentedCluster('milena', directory);
     atEnd(() => target.cluster.stop());
-    const migrateFrom = async (access, migrate) => {
+    const migrateFrom = async (access: string, migrate) => {
       const source = await startSourceKafka({ access });
       try {
         for (const topic of ['orders', 'payments']) await source.cli(['topic', 'create', topic, '--partitions', '1']);

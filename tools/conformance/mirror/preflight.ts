@@ -1,6 +1,7 @@
 import { deepStrictEqual, equal, match } from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
-import { withLinkedClusters } from '../harness/mirror/linked-clusters.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { withLinkedClusters, type LinkedClusters } from '../harness/mirror/linked-clusters.ts';
 import { administer } from '../harness/tiered-storage/restore.ts';
 
 export const title =
@@ -14,16 +15,13 @@ export const covers = [
   'libs/server/gateway-server/src/mirror/',
 ];
 
-/** @typedef {import('../harness/mirror/linked-clusters.ts').LinkedClusters} LinkedClusters */
-
 const CANARY = '__amazon_msk_canary';
 const BLOCKERS = ['ACLS_UNREADABLE', 'DURABILITY_REDUCED', 'PLATFORM_TOPIC', 'SCHEMAS_LEFT_BEHIND', 'TOPIC_NAME_TAKEN'];
 
-const local = ({ cluster }, words) => administer(cluster, words.split(' '));
+const local = ({ cluster }, words: string) => administer(cluster, words.split(' '));
 const codesIn = ({ stderr }) => [...stderr.matchAll(/\[([A-Z_]+)\]/g)].map(([, code]) => code).sort();
 
-/** @param {LinkedClusters} linked */
-async function create(linked) {
+async function create(linked: LinkedClusters) {
   const { source } = linked;
   const compacted = { 'cleanup.policy': 'compact' };
   await linked.createSourceTopics({ orders: {}, taken: {}, [CANARY]: {}, state: compacted, _schemas: compacted });
@@ -41,8 +39,7 @@ async function create(linked) {
   deepStrictEqual([await linked.read('orders'), await linked.read('state')], [['1 new'], ['0 old']]);
 }
 
-/** @param {LinkedClusters} linked */
-async function applyRemedies(linked) {
+async function applyRemedies(linked: LinkedClusters) {
   deepStrictEqual(codesIn(await linked.mirror('promote --dry-run', 1)), BLOCKERS);
   await local(linked, 'config set broker default min.insync.replicas=2');
   await linked.mirror('update --no-acls --schemas');
@@ -51,16 +48,14 @@ async function applyRemedies(linked) {
   equal((await linked.link()).state, 'STATE_ACTIVE');
 }
 
-/** @param {LinkedClusters} linked */
-async function deletePromotedTopic(linked) {
+async function deletePromotedTopic(linked: LinkedClusters) {
   await linked.mirror('promote --topic state --idle 1s');
   await local(linked, 'topic delete state');
   await linked.untilSynced();
   equal((await linked.topics()).state, undefined);
 }
 
-/** @param {LinkedClusters} linked */
-async function promoteBesideCanary(linked) {
+async function promoteBesideCanary(linked: LinkedClusters) {
   let isOver = false;
   const canary = async () => {
     for (; !isOver; await delay(200)) await linked.produce(CANARY, 'alive');
@@ -76,8 +71,8 @@ async function promoteBesideCanary(linked) {
   await Promise.all([canary(), promote().finally(() => (isOver = true))]);
 }
 
-export function run(_note, { startCluster }) {
-  const source = /** @type {const} */ ({ access: 'no authorizer', set: { 'min.insync.replicas': '2' } });
+export function run(_note: Note, { startCluster }: CaseContext) {
+  const source = { access: 'no authorizer', set: { 'min.insync.replicas': '2' } } as const;
   return withLinkedClusters({ startCluster, source }, async (linked) => {
     for (const stage of [create, applyRemedies, deletePromotedTopic, promoteBesideCanary]) await stage(linked);
   });

@@ -3,10 +3,12 @@ import { createPrivateKey, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { globSync, mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { monitorPage } from '../harness/clients/metrics-page.ts';
-import { withLinkedClusters } from '../harness/mirror/linked-clusters.ts';
+import { withLinkedClusters, type LinkedClusters } from '../harness/mirror/linked-clusters.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
 import { administer, backUp } from '../harness/tiered-storage/restore.ts';
@@ -26,20 +28,20 @@ export const covers = [
 ];
 
 /** A secret as text, as hex, and as base64 at each of the three alignments. */
-function encodings(secret) {
+function encodings(secret: string) {
   const base64 = [0, 1, 2].map((skipped) => btoa(secret.slice(skipped)).slice(0, -4));
   return [secret, Buffer.from(secret).toString('hex'), ...base64];
 }
 
 /** The content of every file below a directory, by path. */
-function filesIn(directory) {
+function filesIn(directory: string) {
   const paths = globSync('**', { cwd: directory }).map((path) => join(directory, path));
   const files = paths.filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
   return Object.fromEntries(files.map((path) => [path, readFileSync(path, 'latin1')]));
 }
 
 /** Writes client properties with a client certificate and an encrypted key, and a copy with a wrong password. */
-function writeSourceConfigs(source, directory) {
+function writeSourceConfigs(source, directory: string) {
   const pem = readFileSync(source.certificateFile, 'utf8');
   const passphrase = randomUUID();
   const wrongPassword = randomUUID();
@@ -56,13 +58,13 @@ function writeSourceConfigs(source, directory) {
 
 /**
  * Takes a link through its states and its errors, and returns all that the CLI and the admin API have returned.
- * @param {import('../harness/mirror/linked-clusters.ts').LinkedClusters} clusters
  */
-async function operate(clusters, { right, wrong }) {
+async function operate(clusters: LinkedClusters, { right, wrong }) {
   const { source } = clusters;
   const outputs = {};
-  const mirror = async (words, exitCode) => (outputs[words] = JSON.stringify(await clusters.mirror(words, exitCode)));
-  const create = (file) => `create --source ${source.secureBootstrap} --source-config ${file} --topics orders`;
+  const mirror = async (words: string, exitCode?: number) =>
+    (outputs[words] = JSON.stringify(await clusters.mirror(words, exitCode)));
+  const create = (file: string) => `create --source ${source.secureBootstrap} --source-config ${file} --topics orders`;
   await clusters.createSourceTopics({ orders: {} });
   await clusters.produce('orders', 'a');
   match(await mirror(create(wrong), 1), /authenticat/i);
@@ -102,7 +104,7 @@ async function operate(clusters, { right, wrong }) {
 }
 
 /** Returns what an operator can collect from the cluster, by source. */
-async function collect({ cluster }, directory) {
+async function collect({ cluster }, directory: string) {
   const log = join(cluster.data, `controller-${cluster.ids('controller')[0]}`);
   const now = new Date().toISOString();
   const commands = [
@@ -127,7 +129,7 @@ async function collect({ cluster }, directory) {
   return { ...outputs, ...filesIn(bundle) };
 }
 
-async function check(clusters, { store, seen }) {
+async function check(clusters: LinkedClusters, { store, seen }) {
   const { cluster, source } = clusters;
   const directory = mkdtempSync(join(tmpdir(), 'milena-link-secrets-'));
   const configs = writeSourceConfigs(source, directory);
@@ -135,7 +137,7 @@ async function check(clusters, { store, seen }) {
   await backUp(cluster);
   await until('the trace of the update', 30_000, () => seen.traces.includes('UpdateMirrorLink'));
   const places = Object.entries({ ...outputs, ...seen, ...filesIn(store.directory), ...filesIn(cluster.data) });
-  const having = (text) =>
+  const having = (text: string) =>
     places.filter(([, content]) => encodings(text).some((each) => content.includes(each))).map(([place]) => place);
 
   // The search covers something: these places mention the link.
@@ -156,14 +158,14 @@ async function check(clusters, { store, seen }) {
   return `searched ${places.length} files and responses`;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const store = startDirectoryStore();
   const seen = { log: '', traces: '' };
   const collector = createServer((request, response) =>
     request.on('data', (chunk) => (seen.traces += chunk)).on('end', () => response.end()),
   );
   await once(collector.listen(0, '127.0.0.1'), 'listening');
-  const { port } = /** @type {import('node:net').AddressInfo} */ (collector.address());
+  const { port } = collector.address() as AddressInfo;
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${port}`, MILENA_LOG_LEVEL: 'debug' };
   // Without an encryption key, the objects of a backup can be searched.
   const cluster = store.clusterOptions({ env, log: (chunk) => (seen.log += chunk) });

@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { withLinkedClusters } from '../harness/mirror/linked-clusters.ts';
 import { checkSourceChanges, SOURCE_SETTINGS } from '../harness/mirror/source-changes.ts';
 
@@ -9,7 +10,7 @@ export const tier = 'full';
 export const timeoutMs = 900_000;
 export const covers = ['libs/core/mirror/', 'libs/server/mirror-fetcher/', 'libs/server/mirror-coordinator/'];
 
-export function run(note, { startCluster }) {
+export function run(note: Note, { startCluster }: CaseContext) {
   return withLinkedClusters(
     { startCluster, source: { version: '4.4', brokers: 3, set: SOURCE_SETTINGS }, cluster: { brokers: 2 } },
     (clusters) => checkSourceChanges(clusters, note),

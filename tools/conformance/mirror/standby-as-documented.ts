@@ -22,7 +22,7 @@ const PASSWORD = 'the-password-of-the-link';
 const CUTOVER = 1_200;
 
 /** Expects the group `billing` to read exactly these `offset=value` pairs next. */
-async function expectNext(side, records) {
+async function expectNext(side, records: string[]) {
   const args = ['consume', 'orders', '--group', 'billing', '--count', `${records.length}`, '-f', '%o=%v '];
   const read = await side.asApplication(args);
   expect(read.trim() === records.join(' '), `the group read ${read} instead of ${records}`);

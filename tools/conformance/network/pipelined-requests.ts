@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { responseIds, fetchRequest, metadataRequest } from '../harness/clients/raw-requests.ts';
@@ -17,7 +18,7 @@ const requests = 500;
 const fetchWaitMs = 2_000;
 const responseTimeoutMs = 15_000;
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1 });
   let socket;
   try {

@@ -1,6 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
@@ -40,7 +41,7 @@ function fill(stdin) {
 }
 
 /** Produces records one at a time for `durationMs`, and returns the latency of each in ms. */
-async function produceFor(producer, durationMs) {
+async function produceFor(producer, durationMs: number) {
   const took = [];
   for (const end = performance.now() + durationMs; performance.now() < end; await delay(20)) {
     const began = performance.now();
@@ -50,7 +51,7 @@ async function produceFor(producer, durationMs) {
   return took;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1 });
   const { bootstrap } = cluster;
   const retry = { retries: 10 };

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parse } from 'yaml';
 import { brokenLinks } from '../../tidy/links.ts';
-import { milenaJson, root, startCluster } from '../harness/cluster.ts';
+import type { Note } from '../harness/case-context.ts';
+import { milenaJson, root, startCluster, type Cluster } from '../harness/cluster.ts';
 import { startMember } from '../harness/clients/group-member.ts';
 import { metadataOf, produceLines, readSome } from '../harness/clients/kcat.ts';
 import { OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
@@ -34,7 +35,7 @@ const tieredTopic = 'archive';
 const topicOfDashboard = { 'tiered-storage.json': tieredTopic };
 const group = 'billing';
 const records = 100;
-const read = (path) => readFileSync(path, 'utf8');
+const read = (path: string) => readFileSync(path, 'utf8');
 const alerts = () => parse(read(monitoringFile('prometheus', 'alerts.yaml'))).groups.flatMap(({ rules }) => rules);
 
 async function rulesAreTested() {
@@ -52,7 +53,7 @@ async function rulesAreTested() {
     expect(isTested, `${alert} has no test in which it fires for milena-bad and stays quiet for milena-good`);
     const page = join(root, 'runbook.md');
     const link = annotations.runbook_url;
-    const files = { exists: existsSync, read: (path) => (path === page ? `[](${link})` : read(path)) };
+    const files = { exists: existsSync, read: (path: string) => (path === page ? `[](${link})` : read(path)) };
     const isLinked = link?.startsWith('docs/operate/troubleshooting.md#') && brokenLinks(page, files).length === 0;
     expect(isLinked, `the runbook of ${alert} is not a section of the troubleshooting page: ${link}`);
   }
@@ -87,8 +88,8 @@ const alertMetrics = () =>
 
 /** Queries that return data only if the metrics have the values that `traffic` must cause. */
 function expectedValues() {
-  const total = (name) => `sum(kafka_server_brokertopicmetrics_${name}_total{job="milena",topic=""})`;
-  const produce = (phase) => `sum(kafka_network_requestmetrics_${phase}timems_sum{request="Produce"})`;
+  const total = (name: string) => `sum(kafka_server_brokertopicmetrics_${name}_total{job="milena",topic=""})`;
+  const produce = (phase: string) => `sum(kafka_network_requestmetrics_${phase}timems_sum{request="Produce"})`;
   return [
     `${total('replicationbytesin')} >= 2 * ${total('bytesin')} > 0`,
     `${total('replicationbytesout')} == ${total('replicationbytesin')}`,
@@ -107,7 +108,7 @@ function expectedValues() {
 }
 
 /** Produces to a tiered topic, and reads the records from the object store. */
-async function tieredTraffic(cluster) {
+async function tieredTraffic(cluster: Cluster) {
   const { bootstrap } = cluster;
   const configs = { 'remote.upload.interval.ms': 1, 'local.retention.ms': 1 };
   await createTieredTopic(cluster, tieredTopic, { configs });
@@ -126,7 +127,7 @@ async function traffic({ bootstrap }, cleanups) {
   const member = startMember('kcat', { bootstrap, topic, group });
   cleanups.push(() => member.kill());
   await until('the group to read everything', 60_000, () => member.records.length >= records);
-  const transaction = (id, input) => {
+  const transaction = (id: string, input) => {
     const properties = ['-X', `transactional.id=${id}`, '-X', 'transaction.timeout.ms=300000'];
     return runProgram('kcat', ['-b', bootstrap, '-P', '-t', topic, '-m', '60', ...properties], { input, timeoutMs });
   };
@@ -160,7 +161,7 @@ async function rulesAreHealthy(prometheus) {
   }
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   await rulesAreTested();
   const cleanups = [];
   try {

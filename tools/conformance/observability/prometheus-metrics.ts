@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root, startCluster } from '../harness/cluster.ts';
+import type { Note } from '../harness/case-context.ts';
+import { root, startCluster, type Cluster } from '../harness/cluster.ts';
 import { adminCallers, runGrpcurl } from '../harness/clients/admin-callers.ts';
 import { startMember } from '../harness/clients/group-member.ts';
 import { startKazoo } from '../harness/clients/kazoo.ts';
@@ -73,7 +74,7 @@ function documented() {
  * Generates traffic for every metric: a topic, a tiered one, records, a consumer group, and ZooKeeper, admin and gRPC
  * calls. Clients that the caller must close are added to `open`.
  */
-async function traffic(cluster, open) {
+async function traffic(cluster: Cluster, open) {
   const [gateway] = cluster.ids('gateway');
   const call = adminCallers.grpcurl({ grpc: cluster.listener('gateway', gateway, 'GRPC') });
   await call('TopicService/CreateTopic', {
@@ -101,7 +102,7 @@ async function traffic(cluster, open) {
   }
 }
 
-async function scrapeAll(cluster) {
+async function scrapeAll(cluster: Cluster) {
   const pages = [];
   for (const { role, id } of cluster.ready.processes) {
     const name = `${role} ${id}`;
@@ -114,7 +115,7 @@ async function scrapeAll(cluster) {
 }
 
 /** A registry only opens streams to the controllers, so it may not have completed a call. */
-const lacks = ({ role, families }, name) =>
+const lacks = ({ role, families }, name: string) =>
   !families.has(name) && !(role === 'registry' && name === 'rpc_client_call_duration_seconds');
 
 function namesExist(pages) {
@@ -163,7 +164,7 @@ function valuesAreTrue(pages) {
     const sum = sums(pages, name, labels);
     expect(sum === value, `the sum of ${name} ${JSON.stringify(labels)} is ${sum}`);
   }
-  const isTiered = (name) =>
+  const isTiered = (name: string) =>
     pages.some(({ text }) => valueOf(text, 'milena_remote_upload_wait_seconds', { topic: name }) !== undefined);
   expect(isTiered(tieredTopic) && !isTiered(topic), `only ${tieredTopic} should have the metrics of tiered storage`);
   const offsets = Array.from({ length: partitions }, (_, partition) =>
@@ -172,7 +173,7 @@ function valuesAreTrue(pages) {
   expect(offsets.reduce((sum, each) => sum + each, 0) === records, `high watermarks are ${offsets}`);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const store = startDirectoryStore();
   const set = ['remote.log.backup.interval.ms=500'];
   const cluster = await startCluster(store.clusterOptions({ gateways: 1, shims: 2, registries: 1, set }));

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import type { Note } from '../harness/case-context.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { expect } from '../harness/process.ts';
@@ -13,12 +14,12 @@ export const covers = ['libs/adapter/telemetry/', 'libs/adapter/rpc/'];
 const topic = 'traced';
 
 /** The expectation that the trace has a span with this operation on this node. */
-const row = (spans, node, name) => [
+const row = (spans, node: string, name: string) => [
   `${node} ${name}`,
   spans.some(({ service, operation }) => service === node && operation === name),
 ];
 
-async function checkCreateTopic({ cluster, jaeger }, note) {
+async function checkCreateTopic({ cluster, jaeger }, note: Note) {
   const active = await cluster.activeController();
   const [gateway] = cluster.ids('gateway');
   const grpc = cluster.listener('gateway', gateway, 'GRPC');
@@ -42,7 +43,7 @@ async function checkCreateTopic({ cluster, jaeger }, note) {
   note(`CreateTopic:\n${outline(found)}`);
 }
 
-async function checkProduce({ cluster, jaeger }, note) {
+async function checkProduce({ cluster, jaeger }, note: Note) {
   await produceLines(cluster.bootstrap, topic, (stdin) => stdin.end('record\n'));
   const found = await expectTrace(jaeger, { role: 'broker', operation: 'kafka Produce' }, (spans) =>
     Object.fromEntries(['append', 'wait for replication'].map((step) => row(spans, spans[0].service, step))),
@@ -50,7 +51,7 @@ async function checkProduce({ cluster, jaeger }, note) {
   note(`produce:\n${outline(found)}`);
 }
 
-export const run = (note) =>
+export const run = (note: Note) =>
   withTracedCluster({ gateways: 1, shims: 2 }, async (traced) => {
     await checkCreateTopic(traced, note);
     await checkProduce(traced, note);

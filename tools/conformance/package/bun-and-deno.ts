@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { root } from '../harness/cluster.ts';
 import { withPackage } from '../harness/package/install.ts';
 import { bun, deno } from '../harness/prerequisites.ts';
@@ -15,7 +16,7 @@ export const covers = [
   'tools/smoke/',
 ];
 
-export const run = (note) =>
+export const run = (note: Note) =>
   withPackage(async ({ project }) => {
     const smoke = [join(root, 'tools', 'smoke', 'smoke.mjs'), 'package', project];
     const env = { NODE_OPTIONS: '', DENO_NO_UPDATE_CHECK: '1', DO_NOT_TRACK: '1' };

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { root } from '../harness/cluster.ts';
 import { runTests, withPackage } from '../harness/package/install.ts';
 import { codeBlocks } from '../harness/page-commands.ts';
@@ -15,7 +16,7 @@ export const covers = ['apps/milena-kafka/src/chaos/', 'docs/get-started/chaos-m
 const PAGE = 'get-started/chaos-mode.md';
 
 /** Writes the page's service, its test and its correction into the project. */
-function writePageFiles(cwd) {
+function writePageFiles(cwd: string) {
   const [service, test, corrected] = codeBlocks(PAGE, 'js');
   mkdirSync(join(cwd, 'corrected'));
   writeFileSync(join(cwd, 'ledger.mjs'), service);
@@ -24,10 +25,10 @@ function writePageFiles(cwd) {
 }
 
 /** The page's seed must print the page's report, and only for the version with the bug. */
-async function checkPageReport(cwd) {
+async function checkPageReport(cwd: string) {
   const [report] = codeBlocks(PAGE, 'text');
   const env = { MILENA_KAFKA_CHAOS_SEED: /SEED=(\d+)/.exec(report)?.[1] };
-  const runTest = (file) => runCommand(process.execPath, ['--test', file], { cwd, env, anyExit: true });
+  const runTest = (file: string) => runCommand(process.execPath, ['--test', file], { cwd, env, anyExit: true });
   const { code, stdout } = await runTest('ledger.test.mjs');
   const missing = report.split('\n').filter((line) => !stdout.includes(line.trim()));
   expect(code === 1 && missing.length === 0, `the page's test exited with ${code}, and printed:\n${stdout}`);
@@ -39,7 +40,7 @@ async function checkPageReport(cwd) {
 }
 
 /** `useKafka` reads the result of a test from Jest's private state. */
-async function checkJestReport(cwd) {
+async function checkJestReport(cwd: string) {
   const config = JSON.stringify({ rootDir: cwd, testMatch: ['**/*.jest.js'], transform: {} });
   const args = [join(root, 'node_modules', 'jest', 'bin', 'jest.js'), '--config', config];
   const { stdout, stderr } = await runCommand(process.execPath, args, { cwd, anyExit: true });
@@ -47,7 +48,7 @@ async function checkJestReport(cwd) {
   expect(seeds.join() === '2', `Jest printed:\n${stdout}${stderr}`);
 }
 
-export const run = (note, { rounds = 12 }) =>
+export const run = (note: Note, { rounds = 12 }) =>
   withPackage(async ({ project: cwd }) => {
     writePageFiles(cwd);
     await checkPageReport(cwd);

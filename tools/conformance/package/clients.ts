@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { clients } from '../harness/client-matrix/clients.ts';
 import { Missing, startClient } from '../harness/client-matrix/conversation.ts';
 import { behaviours, fixtureOf } from '../harness/package/behaviours.ts';
@@ -17,7 +18,7 @@ const all = Object.entries(behaviours).flatMap(([kind, some]) =>
   Object.entries(some).map(([name, play]) => [`${kind} ${name}`, play]),
 );
 
-async function playAll(startKafka, { name, command }, note) {
+async function playAll(startKafka, { name, command }, note: Note) {
   await using kafka = await startKafka({ brokers: 3 });
   const [program, args] = command();
   const client = startClient({ name, command: program, args }, kafka.bootstrapServers);
@@ -38,7 +39,7 @@ async function playAll(startKafka, { name, command }, note) {
   return [...failures, ...(passed < passedMin ? missing : []), ...(failures.length > 0 ? [client.output()] : [])];
 }
 
-export const run = (note) =>
+export const run = (note: Note) =>
   withPackage(async ({ project }) => {
     const { startKafka } = createRequire(join(project, 'package.json'))('milena-kafka');
     const three = clients.filter(({ name }) => ['kafkajs', 'platformatic', 'librdkafka'].includes(name));

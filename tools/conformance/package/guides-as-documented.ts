@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { root } from '../harness/cluster.ts';
 import { CONFLUENT_CLIENT } from '../harness/confluent-binding.ts';
 import { readPage, readSteps } from '../harness/page-commands.ts';
@@ -28,7 +29,7 @@ const env = {
 };
 
 /** Returns the files of a page. The text before each must end with its name, so that no code goes untested. */
-function readFiles(page) {
+function readFiles(page: string) {
   const blocks = readPage(page).matchAll(/(?:`([\w.-]+)`:)?\n\n```(?!sh\n|text\n)\w+\n(.*?)^```$/gms);
   return [...blocks].map(([, name, text]) => {
     expect(name !== undefined, `${page} does not name the file of this code:\n${text}`);
@@ -37,7 +38,7 @@ function readFiles(page) {
 }
 
 /** Does what the client's install script would do, with the library that the prerequisite has compiled. */
-function addNativeLibrary(cwd) {
+function addNativeLibrary(cwd: string) {
   const [from, to] = [confluentBindingDirectory(), cwd].map((each) => join(each, 'node_modules', CONFLUENT_CLIENT));
   const [built, installed] = [from, to].map((each) => JSON.parse(readFileSync(join(each, 'package.json'), 'utf8')));
   expect(built.version === installed.version, `update harness/confluent-binding.ts to ${installed.version}`);
@@ -46,7 +47,7 @@ function addNativeLibrary(cwd) {
 }
 
 /** Runs commands to their end. `expected` is the report of the passed tests, without their durations. */
-async function runStep(cwd, commands, expected) {
+async function runStep(cwd: string, commands, expected) {
   const options = { cwd, env, timeoutMs: STEP_TIMEOUT_MS, anyExit: true };
   const { code, stdout, stderr } = await runCommand('bash', ['-ec', commands], options);
   const passed = [...stdout.matchAll(/^(✔ .*) \([\d.]+ms\)$/gm)].map(([, line]) => `${line}\n`).join('');
@@ -55,7 +56,7 @@ async function runStep(cwd, commands, expected) {
 }
 
 /** Starts a command and waits for `expected` in its output. Returns a function that presses Ctrl-C and expects a clean exit. */
-async function startStep(cwd, commands, expected = 'Kafka is ready') {
+async function startStep(cwd: string, commands, expected = 'Kafka is ready') {
   const child = spawn('bash', ['-c', `exec ${commands}`], { cwd, env: { ...process.env, ...env }, detached: true });
   const closed = once(child, 'close');
   let output = '';
@@ -73,7 +74,7 @@ async function startStep(cwd, commands, expected = 'Kafka is ready') {
 }
 
 /** Saves the files of a page in `cwd` and runs its commands. Returns the paths of the files. */
-async function followPage(page, cwd) {
+async function followPage(page: string, cwd: string) {
   const port = `${await reservePort()}`;
   const localize = (text) => text.replaceAll('9092', port).replaceAll('/path/to/milena', root);
   const files = readFiles(page);
@@ -83,8 +84,7 @@ async function followPage(page, cwd) {
     steps.some(({ commands }) => commands.startsWith('npm test')),
     `${page} runs no tests`,
   );
-  /** @type {(() => Promise<void>)[]} */
-  const running = [];
+  const running: (() => Promise<void>)[] = [];
   for (const { commands, expected } of steps) {
     if (KEEPS_RUNNING.test(commands)) running.push(await startStep(cwd, commands, expected));
     else await runStep(cwd, localize(commands), expected);
@@ -93,7 +93,7 @@ async function followPage(page, cwd) {
   return files.map(({ name }) => join(cwd, name));
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const cwd = mkdtempSync(join(tmpdir(), 'milena-guides-'));
   try {
     await followPage(`develop/${SET_UP}`, cwd);

@@ -1,5 +1,6 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { root } from '../harness/cluster.ts';
 import { npm, runTests, withPackage } from '../harness/package/install.ts';
 import { codeBlocks, readPage } from '../harness/page-commands.ts';
@@ -24,12 +25,9 @@ export const covers = [
 const unpackedBytesMax = 6.7e6;
 const examples = join(root, 'docs', 'examples');
 
-/**
- * The installed package has the licence, the third-party notices and the version of the repository.
- * @param {string} project
- */
-async function checkLicenseAndVersion(project) {
-  const read = (/** @type {string[]} */ ...path) => readFileSync(join(...path), 'utf8');
+/** The installed package has the licence, the third-party notices and the version of the repository. */
+async function checkLicenseAndVersion(project: string) {
+  const read = (...path: string[]) => readFileSync(join(...path), 'utf8');
   const installed = join(project, 'node_modules', 'milena-kafka');
   expect(read(installed, 'LICENSE') === read(root, 'LICENSE'), 'LICENSE differs from that of the repository');
   const notices = read(installed, 'THIRD-PARTY-NOTICES.txt');
@@ -50,7 +48,7 @@ function checkWithoutAwsSdk(project) {
 }
 
 /** The control protocol behaves as its page says, and the page's example runs. */
-async function checkControlProtocol(node, cwd, note) {
+async function checkControlProtocol(node: string, cwd: string, note: Note) {
   const page = 'reference/control-protocol.md';
   await runTests(node, 'control', { cwd, env: { PAGE: readPage(page) } }, note);
   const PATH = [dirname(node), join(cwd, 'node_modules', '.bin'), process.env.PATH].join(delimiter);
@@ -58,7 +56,7 @@ async function checkControlProtocol(node, cwd, note) {
   expect(/^bootstrap.servers: \S+:\d+\nlog start offset: 1\n$/.test(stdout), `the example of ${page} says ${stdout}`);
 }
 
-export const run = (note, { rounds = 20 }) =>
+export const run = (note: Note, { rounds = 20 }) =>
   withPackage(async ({ directory, project: cwd, tarball, unpackedSize, added, installMs }) => {
     note(`${added} package, ${(unpackedSize / 1e6).toFixed(1)} MB unpacked, installed in ${Math.round(installMs)} ms`);
     expect(added === 1 && unpackedSize <= unpackedBytesMax, 'the package is too large');

@@ -1,6 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { root } from '../harness/cluster.ts';
 import { codeBlocks } from '../harness/page-commands.ts';
 import { pytestWheels } from '../harness/prerequisites.ts';
@@ -32,7 +33,7 @@ time.sleep(1)  # until the server has stored its compiled code
 `;
 
 /** Writes each Python block of the manual's page to a file of tests. */
-function writeExamples(directory) {
+function writeExamples(directory: string) {
   mkdirSync(directory);
   const blocks = codeBlocks('get-started/testing-with-pytest.md', 'python');
   // The first block is indented, as part of a list.
@@ -41,7 +42,7 @@ function writeExamples(directory) {
   return sources;
 }
 
-async function runIn(cwd, note) {
+async function runIn(cwd: string, note: Note) {
   await runCommand(process.execPath, [join(root, 'tools', 'package', 'python-wheel.ts'), cwd], {
     env: { PIP_NO_INDEX: '1', PIP_FIND_LINKS: pytestWheels() },
     timeoutMs: 300_000,
@@ -56,15 +57,15 @@ async function runIn(cwd, note) {
     PATH: [dirname(process.execPath), process.env.PATH].join(delimiter),
   };
   /** Runs Python, expects its exit code, and returns what it printed. */
-  async function python(args, { env = {}, code = 0 } = {}) {
+  async function python(args: string[], { env = {}, code = 0 } = {}) {
     const options = { cwd, env: { ...defaults, ...env }, anyExit: true, timeoutMs: 400_000 };
     const result = await runCommand(join(cwd, 'venv', 'bin', 'python'), args, options);
     expect(result.code === code, `python ${args.join(' ')}: exit ${result.code}\n${result.stdout}${result.stderr}`);
     return result.stdout.trim();
   }
-  const install = (...packages) =>
+  const install = (...packages: string[]) =>
     python(['-m', 'pip', 'install', '--no-index', '--find-links', pytestWheels(), ...packages]);
-  const pytest = (args, options) =>
+  const pytest = (args: string[], options) =>
     python(['-m', 'pytest', '-q', '--strict-markers', '--basetemp=temporary', ...args], options);
 
   await install(wheel);
@@ -90,7 +91,7 @@ async function runIn(cwd, note) {
   await pytest(['manual/test_0.py'], { env: { PATH: join(cwd, 'venv', 'bin') } });
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-python-'));
   try {
     await runIn(directory, note);

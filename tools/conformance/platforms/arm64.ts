@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { milena, root } from '../harness/cluster.ts';
 import { arm64Modules, qemuArm64 } from '../harness/prerequisites.ts';
 import { capture, run as runCommand } from '../harness/process.ts';
@@ -14,7 +15,7 @@ export const timeoutMs = 900_000;
 export const covers = ['libs/adapter/platform-node/', 'package-lock.json', 'tools/runtime/', 'tools/smoke/'];
 
 /** Writes a script that acts as Node for arm64. Its child processes use the script too, so the kernel needs no set-up. */
-function writeEmulatedNode(directory) {
+function writeEmulatedNode(directory: string) {
   const script = join(directory, 'node');
   const preload = join(directory, 'exec-path.cjs');
   writeFileSync(preload, `process.execPath = ${JSON.stringify(script)};`);
@@ -23,7 +24,7 @@ function writeEmulatedNode(directory) {
   return script;
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-arm64-'));
   try {
     const args = [join(root, 'tools', 'smoke', 'smoke.mjs'), 'cluster', milena];

@@ -1,5 +1,6 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { root } from '../harness/cluster.ts';
 import { npm, withPackage } from '../harness/package/install.ts';
 import { windowsNodes, wineRoot } from '../harness/prerequisites.ts';
@@ -23,7 +24,7 @@ const EXAMPLES = {
   'nest-vitest': ['node_modules/vitest/vitest.mjs', 'run'],
 };
 
-export const run = (note) =>
+export const run = (note: Note) =>
   withPackage(({ directory, tarball }) =>
     withWine({ rootDirectory: wineRoot(), directory }, async (wine) => {
       cpSync(join(root, 'tools', 'smoke'), join(directory, 'smoke'), { recursive: true });

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
@@ -18,22 +19,22 @@ const batches = 5000;
 
 /** How each client reads `count` records from the beginning; the offsets as it prints them. */
 const readers = {
-  kcat: async (bootstrap, count) => {
+  kcat: async (bootstrap: string, count: number) => {
     const args = ['-b', bootstrap, '-C', '-t', topic, '-o', 'beginning', '-c', `${count}`, '-q', '-f', '%o\n'];
     return (await runCommand('kcat', [...args, '-X', 'check.crcs=true'], { timeoutMs: 60_000 })).stdout;
   },
-  kafkajs: async (bootstrap, count) => {
+  kafkajs: async (bootstrap: string, count: number) => {
     const reader = join(import.meta.dirname, '..', 'harness', 'clients', 'kafkajs-reader.ts');
     return (await runCommand(process.execPath, [reader, bootstrap, topic, `${count}`], { timeoutMs: 60_000 })).stdout;
   },
-  java: (bootstrap, count) => {
+  java: (bootstrap: string, count: number) => {
     const printed = ['--property', 'print.offset=true', '--property', 'print.value=false'];
     const until = ['--max-messages', `${count}`, '--timeout-ms', '30000'];
     return kafkaTool('kafka-console-consumer', bootstrap, '--topic', topic, '--from-beginning', ...until, ...printed);
   },
 };
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1 });
   try {
     const { bootstrap } = cluster;

@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
@@ -19,7 +20,7 @@ const producers = 2;
 const recordsEach = 500_000;
 
 /** Writes `recordsEach` lines of 100 bytes, `producer:sequence:padding`, minding back-pressure. */
-const lines = (producer) => async (stdin) => {
+const lines = (producer: number) => async (stdin) => {
   const batch = 10_000;
   for (let from = 0; from < recordsEach; from += batch) {
     let text = '';
@@ -49,7 +50,7 @@ function check(rows) {
   expect(last.size > producers, 'records went to several partitions');
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster();
   try {
     note(`3 + 3 processes ready after ${Math.round(cluster.readyAfterMs)} ms`);

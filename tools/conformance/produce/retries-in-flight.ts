@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
@@ -19,12 +20,12 @@ const padding = 'x'.repeat(10_000);
 const quota = 'producer_byte_rate=200000';
 const settings = ['enable.idempotence=true', 'batch.num.messages=1', 'retry.backoff.ms=1', 'debug=eos,msg'];
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1 });
   try {
     const { bootstrap } = cluster;
     const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
-    const setMinIsr = (value) =>
+    const setMinIsr = (value: number) =>
       milenaJson('config', 'set', 'topic', topic, `min.insync.replicas=${value}`, '-b', bootstrap);
     await milenaJson('topic', 'create', topic, '--partitions=1', '--replication-factor=2', '-b', bootstrap);
     await milenaJson('quota', 'set', '--client-id', 'rdkafka', quota, '--admin-server', gateway);

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import { startLineProducer } from '../harness/clients/line-producer.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
@@ -20,10 +21,10 @@ export const covers = [
 ];
 
 const TOPIC = 'orders';
-const client = (name) => join(import.meta.dirname, '../harness/clients', name);
+const client = (name: string) => join(import.meta.dirname, '../harness/clients', name);
 
 /** Sends values with these schema ids, and expects ascending offsets. */
-async function expectAppended({ name, send }, when, ...ids) {
+async function expectAppended({ name, send }, when: string, ...ids: string[]) {
   const result = await send(TOPIC, ...ids);
   const offsets = result.split('\t').map(Number);
   expect(
@@ -78,7 +79,7 @@ async function checkPausedRegistry({ cluster, producers, register }, known) {
   }
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const set = ['schema.validation.lookup.timeout.ms=2000'];
   // With one broker, all services would share a process.
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1, registries: 1, set });
@@ -88,10 +89,10 @@ export async function run(note, { startCluster }) {
     startLineProducer('librdkafka', python(), [client('schema_id_producer.py'), bootstrap]),
     startLineProducer('Java', 'java', [...java, bootstrap]),
   ];
-  const create = (config) =>
+  const create = (config: string) =>
     milenaJson('topic', 'create', TOPIC, '--partitions', '1', '--config', config, '--bootstrap-server', bootstrap);
   let count = 0;
-  async function register(subject) {
+  async function register(subject: string) {
     const schema = JSON.stringify({ type: 'record', name: 'Order', doc: `${(count += 1)}`, fields: [] });
     const { status, body } = await registryCalls(cluster)('POST', `/subjects/${subject}/versions`, { schema });
     expect(status === 200, `registering a schema: ${JSON.stringify(body)}`);

@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { measureLatency } from '../harness/clients/latency.ts';
@@ -15,7 +16,7 @@ export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 const topic = 'steady';
 const oldestMs = 2_000;
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster();
   try {
     const at = ['--bootstrap-server', cluster.bootstrap];

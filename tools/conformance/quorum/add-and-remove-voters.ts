@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startAdminLoad } from '../harness/clients/admin-load.ts';
 import {
   configOf,
@@ -7,7 +8,7 @@ import {
   startJoiner,
   untilQuorum,
 } from '../harness/clients/controllers.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
 
 export const title =
@@ -21,7 +22,7 @@ export const covers = ['libs/core/raft/', 'libs/server/raft-driver/'];
 const level = (ids) => (quorum) =>
   quorum.voters.length === ids.length && quorum.voters.every(({ id, lag }) => ids.includes(id) && lag >= 0 && lag < 50);
 
-async function restartOneByOne(cluster, ids) {
+async function restartOneByOne(cluster: Cluster, ids: number[]) {
   for (const id of ids) {
     await untilQuorum('all voters to be level', cluster, ids, level(ids));
     cluster.signal('controller', id, 'SIGTERM');
@@ -37,7 +38,7 @@ async function restartOneByOne(cluster, ids) {
 const ways = ['kafka-metadata-quorum', 'milena quorum', 'auto join'];
 
 /** Replaces one voter by another and gives the new voters. */
-async function replace(cluster, { old, id, voters, way }) {
+async function replace(cluster: Cluster, { old, id, voters, way }) {
   const bootstrap = voters.map((each) => cluster.listener('controller', each, 'CONTROLLER'));
   const set = { 'controller.quorum.auto.join.enable': `${way === 'auto join'}` };
   const config = await startJoiner(cluster, { id, model: old, bootstrap, set });
@@ -60,7 +61,7 @@ async function replace(cluster, { old, id, voters, way }) {
   return left;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 3, brokers: 1 });
   const first = cluster.ids('controller');
   const load = startAdminLoad(cluster.bootstrap);

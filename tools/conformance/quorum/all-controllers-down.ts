@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { milenaJson } from '../harness/cluster.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { readAll, readSome } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { expect, until } from '../harness/process.ts';
@@ -17,7 +18,7 @@ const topic = 'orphaned';
 const outageMs = 120_000;
 const stopWithinMs = 10_000;
 
-async function duringOutage(cluster, load, note) {
+async function duringOutage(cluster: Cluster, load, note: Note) {
   const before = load.rows().length;
   const started = Date.now();
   const rejection = await milenaJson(
@@ -52,7 +53,7 @@ async function duringOutage(cluster, load, note) {
   return leaving;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster();
   let load;
   try {

@@ -1,8 +1,9 @@
 import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync, chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { untilQuorum } from '../harness/clients/controllers.ts';
-import { milena, milenaJson } from '../harness/cluster.ts';
+import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { fetchFrom } from '../harness/secured/client-security.ts';
 
@@ -19,73 +20,92 @@ const bootstrapCheckpoint = `${'0'.repeat(20)}-${'0'.repeat(10)}.checkpoint`;
 /** Longer than the delay with which a controller persists its committed offset. */
 const settledMs = 1_000;
 
-const logOf = (cluster, id) => join(cluster.data, `controller-${id}`, '__cluster_metadata-0');
-const inLog = (pick) => (cluster, id) => {
+const logOf = (cluster: Cluster, id: number) => join(cluster.data, `controller-${id}`, '__cluster_metadata-0');
+const inLog = (pick: RegExp) => (cluster, id) => {
   const directory = logOf(cluster, id);
   const file = readdirSync(directory).findLast((name) => pick.test(name) && name !== bootstrapCheckpoint);
   expect(file !== undefined, `no file matches ${pick} in ${directory}`);
   return join(directory, file);
 };
-const named = (name) => (cluster, id) => join(logOf(cluster, id), name);
+const named = (name: string) => (cluster, id) => join(logOf(cluster, id), name);
 
 /** Changes one bit of each byte at `positions`, counted from the end when negative. */
-function flip(path, ...positions) {
+function flip(path: string, ...positions: number[]) {
   const bytes = readFileSync(path);
   for (const position of positions) bytes[position < 0 ? bytes.length + position : position] ^= 0x04;
   chmodSync(path, 0o644);
   writeFileSync(path, bytes);
 }
-const half = (path) => Math.floor(statSync(path).size / 2);
+const half = (path: string) => Math.floor(statSync(path).size / 2);
 
 /** The corruptions to apply to the files of a stopped controller, each with its expected outcome. */
 const cells = [
   {
     what: 'a bit of a record in the log',
     file: inLog(/\.log$/),
-    corrupt: (path) => flip(path, half(path)),
+    corrupt: (path: string) => flip(path, half(path)),
     repaired: true,
   },
-  { what: "a bit of a batch's offset", file: inLog(/\.log$/), corrupt: (path) => flip(path, 6), repaired: true },
-  { what: "a bit of a batch's epoch", file: inLog(/\.log$/), corrupt: (path) => flip(path, 13), repaired: true },
-  { what: 'half of the log', file: inLog(/\.log$/), corrupt: (path) => truncateSync(path, half(path)), repaired: true },
+  {
+    what: "a bit of a batch's offset",
+    file: inLog(/\.log$/),
+    corrupt: (path: string) => flip(path, 6),
+    repaired: true,
+  },
+  {
+    what: "a bit of a batch's epoch",
+    file: inLog(/\.log$/),
+    corrupt: (path: string) => flip(path, 13),
+    repaired: true,
+  },
+  {
+    what: 'half of the log',
+    file: inLog(/\.log$/),
+    corrupt: (path: string) => truncateSync(path, half(path)),
+    repaired: true,
+  },
   {
     what: 'a bit of the newest snapshot',
     file: inLog(/\.checkpoint$/),
-    corrupt: (path) => flip(path, half(path)),
+    corrupt: (path: string) => flip(path, half(path)),
     repaired: true,
   },
   {
     what: 'both copies of committed-mark',
     file: named('committed-mark'),
-    corrupt: (path) => flip(path, 8, 520),
+    corrupt: (path: string) => flip(path, 8, 520),
     repaired: true,
   },
   {
     what: 'a bit of quorum-state',
     file: named('quorum-state'),
-    corrupt: (path) => flip(path, readFileSync(path).indexOf('leaderEpoch') + 13),
+    corrupt: (path: string) => flip(path, readFileSync(path).indexOf('leaderEpoch') + 13),
   },
-  { what: 'half of quorum-state', file: named('quorum-state'), corrupt: (path) => truncateSync(path, half(path)) },
+  {
+    what: 'half of quorum-state',
+    file: named('quorum-state'),
+    corrupt: (path: string) => truncateSync(path, half(path)),
+  },
   {
     what: 'a bit of the bootstrap checkpoint',
     file: named(bootstrapCheckpoint),
-    corrupt: (path) => flip(path, half(path)),
+    corrupt: (path: string) => flip(path, half(path)),
   },
   {
     what: 'a bit of meta.properties',
     file: (cluster, id) => join(cluster.data, `controller-${id}`, 'meta.properties'),
-    corrupt: (path) => flip(path, half(path)),
+    corrupt: (path: string) => flip(path, half(path)),
   },
 ];
 
-async function isReady(cluster, id) {
+async function isReady(cluster: Cluster, id: number) {
   const monitor = cluster.monitor('controller', id);
   return (
     (await fetchFrom(monitor, '/readyz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200
   );
 }
 
-const untilReady = (cluster, id) => until(`controller ${id} to be ready`, 30_000, () => isReady(cluster, id));
+const untilReady = (cluster: Cluster, id) => until(`controller ${id} to be ready`, 30_000, () => isReady(cluster, id));
 
 let serial = 0;
 const createTopic = ({ bootstrap }) => {
@@ -94,14 +114,14 @@ const createTopic = ({ bootstrap }) => {
 };
 
 /** Starts a controller and collects its stderr. */
-function start(cluster, id) {
+function start(cluster: Cluster, id) {
   const child = cluster.restart('controller', id);
   const output = [];
   child.stderr.on('data', (chunk) => output.push(chunk));
   return { child, output: () => Buffer.concat(output).toString() };
 }
 
-async function refuses(cluster, id, { what, path, original }) {
+async function refuses(cluster: Cluster, id, { what, path, original }) {
   const { child, output } = start(cluster, id);
   const others = cluster.ids('controller').filter((each) => each !== id);
   await until(`${what}: controller ${id} to refuse`, 30_000, () => child.exitCode !== null);
@@ -116,7 +136,7 @@ async function refuses(cluster, id, { what, path, original }) {
   return last.slice(0, 200);
 }
 
-async function repairs(cluster, id, { what }) {
+async function repairs(cluster: Cluster, id, { what }) {
   const { child, output } = start(cluster, id);
   await createTopic(cluster);
   await untilReady(cluster, id).catch((error) => {
@@ -129,7 +149,7 @@ async function repairs(cluster, id, { what }) {
   return JSON.parse(errorLine).msg;
 }
 
-async function oneCell(cluster, cell) {
+async function oneCell(cluster: Cluster, cell) {
   const ids = cluster.ids('controller');
   const { leaderId } = await untilQuorum('all voters to be level', cluster, ids, ({ voters }) =>
     voters.every(({ lag }) => lag >= 0 && lag < 50),
@@ -145,7 +165,7 @@ async function oneCell(cluster, cell) {
 }
 
 /** All metadata on a controller's disk as of `offset`. */
-function imageOf(cluster, { id, offset }) {
+function imageOf(cluster: Cluster, { id, offset }) {
   return until(`controller ${id} to have offset ${offset}`, 30_000, async () => {
     const args = [milena, 'metadata', 'at', `${offset}`, logOf(cluster, id), '-o', 'ndjson'];
     const { code, stdout } = await runCommand(process.execPath, args, { anyExit: true });
@@ -153,7 +173,7 @@ function imageOf(cluster, { id, offset }) {
   });
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const set = ['metadata.log.max.record.bytes.between.snapshots=1000'];
   const cluster = await startCluster({ controllers: 3, brokers: 1, set });
   const ids = cluster.ids('controller');

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { describeQuorum, directoryOf, startJoiner, untilQuorum } from '../harness/clients/controllers.ts';
 import { expect, until } from '../harness/process.ts';
 
@@ -12,7 +13,7 @@ export const covers = ['libs/core/raft/src/voters/'];
 /** The harness's name for the second process with a voter's node.id. */
 const DUPLICATE = 999;
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 3, brokers: 1, readyWithinMs: 120_000 });
   const ids = cluster.ids('controller');
   try {

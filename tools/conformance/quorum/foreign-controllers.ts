@@ -1,5 +1,6 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { configOf, describeQuorum, untilQuorum } from '../harness/clients/controllers.ts';
-import { milena } from '../harness/cluster.ts';
+import { milena, type Cluster } from '../harness/cluster.ts';
 import {
   eraseControllers,
   startServingCheck,
@@ -20,7 +21,7 @@ export const covers = ['libs/server/raft-driver/', 'libs/server/broker-lifecycle
 const OTHER_CLUSTER_ID = 'b3RoZXItY2x1c3Rlci4uLg';
 
 /** Starts the controller on a newly formatted disk, and restarts it until its epoch is at least `epochMin`. */
-async function foundAgain(cluster, clusterId, epochMin) {
+async function foundAgain(cluster: Cluster, clusterId: string, epochMin: number) {
   const [id] = cluster.ids('controller');
   await eraseControllers(cluster);
   const format = ['storage', 'format', '--standalone', '--cluster-id', clusterId, '--config', configOf(cluster, id)];
@@ -33,7 +34,7 @@ async function foundAgain(cluster, clusterId, epochMin) {
   }
 }
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, readyWithinMs: 2 * WAIT_MS });
   const brokers = cluster.ids('broker');
   try {

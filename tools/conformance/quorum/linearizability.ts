@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { configKey, startRegisterClients, topicKey } from '../harness/clients/register-clients.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { loadChecker } from '../harness/linearizability.ts';
 import { expect, until } from '../harness/process.ts';
 
@@ -27,7 +28,7 @@ const knownPerKeyMin = 60;
 
 const initial = '1000000';
 
-async function strike(cluster, fault) {
+async function strike(cluster: Cluster, fault: string) {
   const active = await cluster.activeController();
   if (fault === 'gateway') {
     const [, gateway] = cluster.ids('gateway');
@@ -48,7 +49,7 @@ async function strike(cluster, fault) {
 }
 
 /** Runs the clients while faults are injected, and returns their histories by key. */
-export async function historiesUnderFaults(cluster, { readConsistency }) {
+export async function historiesUnderFaults(cluster: Cluster, { readConsistency }) {
   const gateways = cluster.ids('gateway').map((id) => cluster.listener('gateway', id, 'HTTP'));
   const address = ['--bootstrap-server', cluster.bootstrap];
   for (const topic of ['by-topic', 'by-config']) {
@@ -72,7 +73,7 @@ export async function historiesUnderFaults(cluster, { readConsistency }) {
   return clients.stop();
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const { checkLinearizable, ...models } = await loadChecker();
   const cluster = await startCluster({ controllers: 3, brokers: 1, gateways: 2 });
   try {

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { loadSource } from '../../generate/load-source.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { createStallMeter } from '../harness/event-loop-stalls.ts';
 import { expect } from '../harness/process.ts';
 import { kafkaConnection } from '../harness/request-costs/kafka-connection.ts';
@@ -25,14 +26,14 @@ const STALL_MS_MAX = 250;
 const FREEZE_MS = 3_500;
 
 /** Stops all processes of the cluster for a while, as a machine without a free CPU does. */
-async function freeze(cluster) {
-  const signal = (name) => cluster.ready.processes.forEach(({ role, id }) => cluster.signal(role, id, name));
+async function freeze(cluster: Cluster) {
+  const signal = (name: string) => cluster.ready.processes.forEach(({ role, id }) => cluster.signal(role, id, name));
   signal('SIGSTOP');
   await sleep(FREEZE_MS);
   signal('SIGCONT');
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const protocol = await loadSource('libs/format/kafka-protocol/src/index.ts');
   const meter = createStallMeter();
   const cluster = await startCluster({ controllers: 3, brokers: 1, env: meter.env });

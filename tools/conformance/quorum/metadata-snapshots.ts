@@ -1,8 +1,9 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { untilQuorum } from '../harness/clients/controllers.ts';
 import { dumpLog } from '../harness/clients/kafka-tools.ts';
-import { milena, milenaJson } from '../harness/cluster.ts';
+import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 
 export const title = 'controllers write metadata snapshots and restart from them, and kafka-dump-log reads them';
@@ -15,13 +16,13 @@ export const covers = ['libs/core/metadata/', 'libs/server/raft-driver/'];
 const topics = 40;
 
 /** Finished snapshots in a controller's metadata log, the bootstrap checkpoint left out. */
-function snapshots(cluster, id) {
+function snapshots(cluster: Cluster, id) {
   const directory = join(cluster.data, `controller-${id}`, '__cluster_metadata-0');
   const names = readdirSync(directory).filter((name) => /^\d{20}-\d{10}\.checkpoint$/.test(name));
   return names.filter((name) => !name.startsWith('0'.repeat(20))).map((name) => join(directory, name));
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({
     controllers: 3,
     brokers: 1,

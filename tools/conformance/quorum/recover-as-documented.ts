@@ -27,7 +27,7 @@ const CLUSTER_FILE = `hosts:
  * recovery then stops the brokers too.
  */
 function deployment() {
-  const step = (text) => productionCommands().find((block) => block.includes(text));
+  const step = (text: string) => productionCommands().find((block) => block.includes(text));
   return `
     ${step('tar -xzf')}
     ${step('cluster init')}
@@ -50,7 +50,7 @@ function deployment() {
 /** Kills the three nodes with both roles, and recovers on node 1. The gateway and the shim keep running. */
 function recovery() {
   const blocks = codeBlocks('operate/disaster-recovery.md', 'sh');
-  const step = (text) => blocks.find((block) => block.includes(text));
+  const step = (text: string) => blocks.find((block) => block.includes(text));
   return `
     for id in 1 2 3; do stop KILL $id; done
     . cluster/hosts/127.0.24.1/controller-quorum/storage.env

@@ -1,5 +1,6 @@
 import { deepStrictEqual, match } from 'node:assert';
 import { rmSync } from 'node:fs';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { configOf } from '../harness/clients/controllers.ts';
 import { milena } from '../harness/cluster.ts';
 import {
@@ -30,7 +31,7 @@ export const covers = [
 ];
 
 /** Recovers on `controller` from the logs of the running brokers, and checks that nothing is lost or issued again. */
-async function recoverAndCheck(scenario, controller, batches) {
+async function recoverAndCheck(scenario, controller, batches: number) {
   const { cluster, to } = scenario;
   const copies = await collectLogs(cluster, ['broker']);
   const plan = await recoverAndStart(scenario, controller, '--from', ...copies);
@@ -45,7 +46,7 @@ async function recoverAndCheck(scenario, controller, batches) {
   return plan;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const scenario = await loseQuorum(startCluster);
   const { cluster, clusterId, survivor, lost } = scenario;
   try {

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { untilQuorum } from '../harness/clients/controllers.ts';
-import { milena, milenaJson } from '../harness/cluster.ts';
+import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { collectLogs, recover } from '../harness/lost-quorum.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { fetchFrom } from '../harness/secured/client-security.ts';
@@ -17,14 +18,14 @@ export const isQuiet = true;
 const wedgedWithinMs = 15_000;
 const watchedForMs = 8_000;
 
-async function isReady(cluster, id) {
+async function isReady(cluster: Cluster, id: number) {
   const monitor = cluster.monitor('controller', id);
   const response = await fetchFrom(monitor, '/readyz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined);
   return response?.status === 200;
 }
 
 /** Polls a controller's `/readyz` and records every time at which it was ready. */
-function watchReadiness(cluster, id) {
+function watchReadiness(cluster: Cluster, id: number) {
   const yes = [];
   let polls = 0;
   let isWatching = true;
@@ -43,7 +44,7 @@ function watchReadiness(cluster, id) {
   };
 }
 
-const tryCreate = (cluster, name) =>
+const tryCreate = (cluster: Cluster, name: string) =>
   runCommand(
     process.execPath,
     [
@@ -61,7 +62,7 @@ const tryCreate = (cluster, name) =>
     { anyExit: true, timeoutMs: 60_000 },
   );
 
-async function restarted(cluster, id) {
+async function restarted(cluster: Cluster, id: number) {
   cluster.signal('controller', id, 'SIGTERM');
   await cluster.exited('controller', id, 20_000);
   cluster.restart('controller', id);
@@ -72,7 +73,7 @@ async function restarted(cluster, id) {
   });
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 3, brokers: 1 });
   let watch;
   try {

@@ -1,7 +1,9 @@
 import { deepStrictEqual, match } from 'node:assert';
 import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { milena } from '../harness/cluster.ts';
+import type { ProcessRole } from '@milena/model';
+import type { StartCluster, Note, CaseContext } from '../harness/case-context.ts';
+import { milena, type Cluster } from '../harness/cluster.ts';
 import {
   batchesIn,
   collectLogs,
@@ -36,7 +38,7 @@ const BOUND_MS = 90_000;
 const LOGGED = 'this node has newer metadata than the recovered quorum';
 
 /** Waits until the health report has the finding, about exactly these resources. */
-function untilReported(cluster, resources) {
+function untilReported(cluster: Cluster, resources) {
   const [gateway] = cluster.ids('gateway');
   const address = cluster.listener('gateway', gateway, 'GRPC');
   const command = [milena, 'cluster', 'health', '--admin-server', address, '-o', 'json'];
@@ -47,7 +49,7 @@ function untilReported(cluster, resources) {
   });
 }
 
-async function restartWithoutLog(cluster, role, id) {
+async function restartWithoutLog(cluster: Cluster, role: ProcessRole, id) {
   await cluster.kill9(role, id);
   setLogAside(cluster, role, id);
   cluster.restart(role, id);
@@ -108,7 +110,7 @@ async function abandonNewerMetadata(scenario) {
   deepStrictEqual(await batchesIn(cluster, 'moved'), 1);
 }
 
-async function onLostQuorum(startCluster, options, check) {
+async function onLostQuorum(startCluster: StartCluster, options, check) {
   const log = [];
   const scenario = await loseQuorum(startCluster, { ...options, log: (chunk) => log.push(`${chunk}`) });
   try {
@@ -118,7 +120,7 @@ async function onLostQuorum(startCluster, options, check) {
   }
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   await onLostQuorum(startCluster, { gateways: 1 }, recoverAgain);
   note('the brokers kept serving with their logs, and a second recovery lost nothing');
   await onLostQuorum(startCluster, {}, abandonNewerMetadata);

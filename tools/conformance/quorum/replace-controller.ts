@@ -1,9 +1,10 @@
 import { deepStrictEqual } from 'node:assert';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startAdminLoad } from '../harness/clients/admin-load.ts';
 import { configOf, describeQuorum, directoryOf, startJoiner, untilQuorum } from '../harness/clients/controllers.ts';
-import { milena, milenaJson } from '../harness/cluster.ts';
+import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
 import { fetchFrom, javaSecurityFile } from '../harness/secured/client-security.ts';
@@ -24,10 +25,11 @@ export const covers = [
 /** The harness's name for the second process with a voter's node.id. */
 const DUPLICATE = 999;
 
-const addressesOf = (cluster, ids) => ids.map((id) => cluster.listener('controller', id, 'CONTROLLER'));
+const addressesOf = (cluster: Cluster, ids: number[]) =>
+  ids.map((id) => cluster.listener('controller', id, 'CONTROLLER'));
 
 /** Runs `milena quorum` as the operator, who has no file of any controller. */
-function quorumCommand(cluster, ...args) {
+function quorumCommand(cluster: Cluster, ...args) {
   const operatorConfig = process.env.CONFORMANCE_OPERATOR_CONFIG;
   const controllers = ['--bootstrap-controller', addressesOf(cluster, cluster.ids('controller')).join()];
   const credentials = operatorConfig === undefined ? [] : ['--command-config', operatorConfig];
@@ -39,7 +41,7 @@ function quorumCommand(cluster, ...args) {
 }
 
 /** Writes a profile like the `admin.properties` of `milena cluster init`: brokers, gateways and a password. */
-function writeAdminProfile(cluster) {
+function writeAdminProfile(cluster: Cluster) {
   const file = join(cluster.data, 'profile.properties');
   const securityFile = javaSecurityFile();
   writeProperties(file, {
@@ -50,13 +52,13 @@ function writeAdminProfile(cluster) {
   return file;
 }
 
-async function expectOutcome(command, code, text) {
+async function expectOutcome(command, code: number, text: RegExp) {
   const result = await command;
   expect(result.code === code && text.test(result.stderr), `expected ${text}, got ${result.code}: ${result.stderr}`);
 }
 
 /** Kills a controller, and starts it on an empty, formatted disk. */
-async function replaceDisk(cluster, id, clusterId) {
+async function replaceDisk(cluster: Cluster, id, clusterId: string) {
   const config = configOf(cluster, id);
   await cluster.kill9('controller', id);
   rmSync(readProperties(config)['log.dirs'], { recursive: true });
@@ -66,14 +68,14 @@ async function replaceDisk(cluster, id, clusterId) {
 }
 
 /** Checks that `ids` are the voters, and that `id` has another directory than `before`. Returns the quorum. */
-async function expectReplaced(cluster, { ids, id, before }) {
+async function expectReplaced(cluster: Cluster, { ids, id, before }) {
   const after = await describeQuorum(cluster, ids);
   deepStrictEqual(after.voters.map((voter) => voter.id).sort(), ids.toSorted());
   expect(directoryOf(after, id) !== directoryOf(before, id), `voter ${id} has its old directory id`);
   return after;
 }
 
-async function replaceDisks(cluster, ids) {
+async function replaceDisks(cluster: Cluster, ids: number[]) {
   let before = await describeQuorum(cluster, ids);
   const { clusterId, leaderId: id } = before;
   const untilObserver = () =>
@@ -106,7 +108,7 @@ async function replaceDisks(cluster, ids) {
   await expectReplaced(cluster, { ids, id, before });
 }
 
-async function rejectDuplicate(cluster, ids) {
+async function rejectDuplicate(cluster: Cluster, ids: number[]) {
   const before = await describeQuorum(cluster, ids);
   const id = ids.find((each) => each !== before.leaderId);
   const bootstrap = addressesOf(cluster, ids);
@@ -119,7 +121,7 @@ async function rejectDuplicate(cluster, ids) {
 }
 
 /** Moves the leader, while it runs, to a new machine with a new node id. */
-async function replaceMachine(cluster, ids) {
+async function replaceMachine(cluster: Cluster, ids: number[]) {
   const before = await describeQuorum(cluster, ids);
   const old = before.leaderId;
   const id = old + 10;
@@ -132,7 +134,7 @@ async function replaceMachine(cluster, ids) {
   await expectReplaced(cluster, { ids: [...ids.filter((each) => each !== old), id], id, before });
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 3, brokers: 1, gateways: 1, readyWithinMs: 120_000 });
   const ids = cluster.ids('controller');
   const load = startAdminLoad(cluster.bootstrap);

@@ -1,7 +1,8 @@
+import type { Note } from '../harness/case-context.ts';
 import { kafkaMetadataQuorum, startJoiner, untilQuorum } from '../harness/clients/controllers.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, until } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
 
@@ -15,22 +16,22 @@ const feature = 'kraft.version';
 const boundMs = 60_000;
 
 /** What the tool prints of a command that may fail. */
-function features(cluster, ...args) {
+function features(cluster: Cluster, ...args: string[]) {
   return kafkaTool('kafka-features', cluster.bootstrap, ...args).catch((error) => error.message);
 }
 
 /** Finalized level of kraft.version as Kafka's tool shows it. */
-async function level(cluster) {
+async function level(cluster: Cluster) {
   return /Feature: kraft\.version.*FinalizedVersionLevel: (\d+)/.exec(await features(cluster, 'describe'))?.[1];
 }
 
-const upgrade = (cluster) => features(cluster, 'upgrade', '--feature', `${feature}=1`);
+const upgrade = (cluster: Cluster) => features(cluster, 'upgrade', '--feature', `${feature}=1`);
 
-const allVote = (ids) => (quorum) =>
+const allVote = (ids: number[]) => (quorum) =>
   quorum.voters.length === ids.length && quorum.voters.every(({ id, lag }) => ids.includes(id) && lag >= 0 && lag < 50);
 
 /** The upgrade is rejected while a voter is down, because its directory ID is unknown. The error names that voter. */
-async function rejectedWithout(cluster, ids) {
+async function rejectedWithout(cluster: Cluster, ids: number[]) {
   const [away, ...others] = ids;
   for (const id of [away, ...others]) await cluster.kill9('broker', id);
   for (const id of others) cluster.restart('broker', id);
@@ -48,7 +49,7 @@ async function rejectedWithout(cluster, ids) {
 }
 
 /** Replaces controller.quorum.voters with bootstrap servers in a rolling restart. */
-async function forgetsTheSetting(cluster, ids, servers) {
+async function forgetsTheSetting(cluster: Cluster, ids: number[], servers: string[]) {
   for (const id of ids) {
     const { argv } = cluster.process('broker', id);
     const config = argv[argv.indexOf('--config') + 1];
@@ -61,7 +62,7 @@ async function forgetsTheSetting(cluster, ids, servers) {
   }
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const cluster = await startCombinedNodes();
   try {
     const ids = cluster.ids('controller');

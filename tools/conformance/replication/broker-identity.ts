@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { milena, milenaJson } from '../harness/cluster.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { propertiesModelledOn, readProperties, reservePort, writeProperties } from '../harness/properties.ts';
@@ -21,7 +22,7 @@ const configOf = (process_) => process_.argv[process_.argv.indexOf('--config') +
 /**
  * Starts a second broker 1 with its own data. It must exit with an error that names the ID and its holder's address.
  */
-async function impostor(cluster, clusterId, note) {
+async function impostor(cluster: Cluster, clusterId: string, note: Note) {
   const original = cluster.process('broker', 1);
   const properties = propertiesModelledOn(configOf(original), 'impostor');
   const directory = join(cluster.data, 'impostor');
@@ -50,12 +51,12 @@ async function impostor(cluster, clusterId, note) {
   expect(cluster.isAlive('broker', 1), 'the rightful broker 1 is gone');
 }
 
-async function format(clusterId, config) {
+async function format(clusterId: string, config: string) {
   await runCommand(process.execPath, [milena, 'storage', 'format', '--cluster-id', clusterId, '--config', config]);
 }
 
 /** Empties the log directory of a stopped broker and formats it again. */
-async function wipe(cluster, clusterId, id) {
+async function wipe(cluster: Cluster, clusterId: string, id: number) {
   const config = configOf(cluster.process('broker', id));
   const directory = readProperties(config)['log.dirs'];
   for (const name of readdirSync(directory)) {
@@ -65,7 +66,7 @@ async function wipe(cluster, clusterId, id) {
   await format(clusterId, config);
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000'] });
   try {
     await milenaJson(

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { milenaJson } from '../harness/cluster.ts';
@@ -24,7 +25,7 @@ const rounds = 3;
 /** Below `broker.fast.fencing.timeout.ms`. The session timeout is 9 s. */
 const medianMsMax = 1_900;
 
-export async function run(note) {
+export async function run(note: Note) {
   const cluster = await startCombinedNodes();
   const { bootstrap } = cluster;
   let load;

@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { killsUnderLoad } from '../harness/kills-under-load.ts';
 
@@ -10,7 +11,7 @@ export const covers = ['libs/process/', 'libs/core/replication/'];
 
 const rounds = 6;
 
-export async function run(note) {
+export async function run(note: Note) {
   const cluster = await startCombinedNodes({ set: { 'broker.session.timeout.ms': '3000' } });
   try {
     await killsUnderLoad(cluster, rounds, note);

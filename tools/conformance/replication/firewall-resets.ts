@@ -1,7 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ProcessRole } from '@milena/model';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { metadataOf, readAll } from '../harness/clients/kcat.ts';
 import { startLoad } from '../harness/clients/load.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { installFirewall } from '../harness/firewall.ts';
 import { fencingMetrics, untilFullIsr } from '../harness/hung-brokers.ts';
 import { expect, until } from '../harness/process.ts';
@@ -25,12 +27,12 @@ const outageMs = 5_000;
 /** Timeouts that a busy machine cannot reach, so that every fencing or election is due to the firewall. */
 const set = ['broker.session.timeout.ms=20000', 'controller.quorum.fetch.timeout.ms=4000'];
 
-const addresses = (cluster, role, ids) =>
+const addresses = (cluster: Cluster, role: ProcessRole, ids) =>
   ids.map((id) => cluster.listener(role, id, role === 'broker' ? 'INTERNAL' : 'CONTROLLER'));
 
 /** Each outage resolves when it may end. */
 const OUTAGES = {
-  async 'resets between a leader and the other nodes'(cluster, firewall) {
+  async 'resets between a leader and the other nodes'(cluster: Cluster, firewall) {
     const { leader } = (await metadataOf(cluster.bootstrap, topic)).topics[0].partitions[0];
     const controllers = cluster.ids('controller');
     const others = cluster.ids('broker').filter((id) => id !== leader);
@@ -55,7 +57,7 @@ const OUTAGES = {
 };
 
 /** Runs an outage while a producer writes with acks=1, and returns what went wrong. */
-async function underLoad(cluster, producer, outage) {
+async function underLoad(cluster: Cluster, producer: string, outage) {
   const client = { 'enable.idempotence': false, acks: 1 };
   const load = await startLoad({ ...cluster, topic, partitions, producer, set: client, directory: cluster.data });
   try {
@@ -78,7 +80,7 @@ async function underLoad(cluster, producer, outage) {
   }
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ set });
   try {
     const firewall = await installFirewall(cluster);

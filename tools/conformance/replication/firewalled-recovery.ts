@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { installFirewall } from '../harness/firewall.ts';
@@ -16,7 +17,7 @@ export const isQuiet = true;
 const topic = 'firewalled';
 const records = 1_000;
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, readyWithinMs: 120_000 });
   try {
     const brokers = cluster.ids('broker');

@@ -1,8 +1,10 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { kafkaTool, mainClasses } from '../harness/clients/kafka-tools.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { kafkaClassPath } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, until, withDetails } from '../harness/process.ts';
 import { javaToolSecurity } from '../harness/secured/client-security.ts';
@@ -31,14 +33,14 @@ const settings = [
 ];
 
 /** Starts a consumer that prints one value per line. */
-function startConsumer(command, args) {
+function startConsumer(command: string, args: string[]) {
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'ignore'] });
   const values = [];
   createInterface({ input: child.stdout }).on('line', (line) => values.push(line));
   return { child, values };
 }
 
-function startConsumers(address) {
+function startConsumers(address: string) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath(), mainClasses['kafka-console-consumer']];
   const fromStart = ['--topic', topic, '--partition', '0', '--offset', 'earliest'];
   const kcat = ['-b', address, '-C', '-t', topic, '-o', 'beginning', '-u', '-q'];
@@ -57,7 +59,7 @@ function startConsumers(address) {
   ];
 }
 
-async function assignRacks(cluster) {
+async function assignRacks(cluster: Cluster) {
   for (const id of [ofJava, ofLibrdkafka]) {
     cluster.signal('broker', id, 'SIGTERM');
     await cluster.exited('broker', id, boundMs);
@@ -66,17 +68,17 @@ async function assignRacks(cluster) {
   for (const id of [ofJava, ofLibrdkafka]) await cluster.isReady('broker', id, boundMs);
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 4, set: settings });
-  const metric = async (id, name, labels = {}) => {
+  const metric = async (id: number, name: string, labels = {}) => {
     const { text } = await monitorPage(cluster.monitor('broker', id), '/metrics');
     return valueOf(text, name, labels) ?? 0;
   };
   const address = cluster.listener('broker', leader, 'PLAINTEXT');
-  const produce = (value, acks) =>
+  const produce = (value: string, acks) =>
     runCommand('kcat', ['-b', address, '-P', '-t', topic, '-X', `acks=${acks}`], { input: `${value}\n` });
   let consumers = [];
-  const expectRead = (...values) =>
+  const expectRead = (...values: string[]) =>
     until(`both consumers to read ${values.join()}`, boundMs, () =>
       consumers.every((each) => each.values.join() === values.join()),
     );

@@ -1,5 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../harness/case-context.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import { loadMilenaClient } from '../harness/clients/milena-zookeeper.ts';
 import { killsUnderLoad } from '../harness/kills-under-load.ts';
@@ -29,7 +30,7 @@ const wantedCalls = [
 ];
 
 /** Runs `work` while a client creates znodes at the shim, then checks that every acknowledged znode exists. */
-async function whileWritingZnodes(cluster, note, work) {
+async function whileWritingZnodes(cluster, note: Note, work) {
   const { callTo, open } = await loadMilenaClient();
   const address = cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER');
   const { session, request } = open(address, { timeoutMs: 40_000 });
@@ -66,7 +67,7 @@ async function whileWritingZnodes(cluster, note, work) {
 }
 
 /** The control: the proxies count the framed stream of a follower, which then falls back to gRPC and catches up. */
-async function checkFramedIsCounted(cluster, traffic, note) {
+async function checkFramedIsCounted(cluster, traffic, note: Note) {
   const [id] = cluster.ids('broker');
   await cluster.kill9('broker', id);
   cluster.restart('broker', id, ['--set', 'replica.fetch.transport=framed']);
@@ -75,7 +76,7 @@ async function checkFramedIsCounted(cluster, traffic, note) {
   note(`control with framed: ${traffic.nonHttp2Connections} connections were not HTTP/2`);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   await withProxiedCluster(set, async ({ cluster, traffic, directConnections }) => {
     await whileWritingZnodes(cluster, note, () => killsUnderLoad(cluster, rounds, note));
     const gateway = adminCallers['JSON over HTTP']({

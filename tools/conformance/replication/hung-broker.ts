@@ -1,9 +1,10 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { fencingMetrics, hangBroker, untilFastFencingAllowed, untilFullIsr } from '../harness/hung-brokers.ts';
 import { expect, until } from '../harness/process.ts';
 
@@ -25,14 +26,14 @@ const replacedWithinMs = 3_000;
 const pauseMs = 3_000;
 const partitions = 3;
 
-async function createTopic({ bootstrap }, topic) {
+async function createTopic({ bootstrap }, topic: string) {
   const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
   await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
   await untilFullIsr(bootstrap, topic);
 }
 
 /** Pauses the given controllers while `during` runs and for at least `pauseMs`, and returns the result of `during`. */
-async function pauseControllers(cluster, ids, during) {
+async function pauseControllers(cluster: Cluster, ids: number[], during) {
   await untilFastFencingAllowed(cluster);
   for (const id of ids) cluster.signal('controller', id, 'SIGSTOP');
   const [result] = await Promise.all([during?.(), delay(pauseMs)]).finally(() => {
@@ -45,7 +46,7 @@ async function pauseControllers(cluster, ids, during) {
 }
 
 /** Returns the milliseconds until one of the given controllers is active. */
-async function untilOneIsActive(cluster, ids) {
+async function untilOneIsActive(cluster: Cluster, ids: number[]) {
   const began = performance.now();
   await until('another active controller', 30_000, async () => {
     const pages = await Promise.all(ids.map((id) => monitorPage(cluster.monitor('controller', id), '/metrics')));
@@ -54,7 +55,7 @@ async function untilOneIsActive(cluster, ids) {
   return Math.round(performance.now() - began);
 }
 
-async function hangControllers(cluster, note) {
+async function hangControllers(cluster: Cluster, note: Note) {
   await pauseControllers(cluster, cluster.ids('controller'));
   const active = await cluster.activeController();
   // In ZooKeeper mode, a controller is replaced only when its ZooKeeper session expires.
@@ -65,7 +66,7 @@ async function hangControllers(cluster, note) {
   expect(tookMs <= replacedWithinMs, `the active controller was replaced after ${tookMs} ms`);
 }
 
-async function hangBrokers(cluster, note) {
+async function hangBrokers(cluster: Cluster, note: Note) {
   // In ZooKeeper mode, the active controller is one of the brokers.
   const active = await cluster.activeController();
   for (const id of cluster.ids('broker').filter((each) => each !== active)) {
@@ -80,7 +81,7 @@ async function hangBrokers(cluster, note) {
   }
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster();
   const { bootstrap, data: directory } = cluster;
   let load;

@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { killsUnderLoad } from '../harness/kills-under-load.ts';
 
 export const title =
@@ -16,7 +17,7 @@ export const covers = [
 
 const rounds = 10;
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   // The rounds kill the same broker several times a minute.
   const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000', 'broker.fast.fencing.backoff.ms=0'] });
   try {

@@ -1,6 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
-import { milenaJson } from '../harness/cluster.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { metadataOf, readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
@@ -32,7 +33,7 @@ const rejoinWithinMs = 30_000;
 const failoverMsMax = { kraft: { median: 1_000, worst: 3_000 }, zookeeper: { median: 10_000, worst: 12_000 } };
 
 /** Time from the kill to the first acknowledgement of a record of that partition which was sent after the kill. */
-async function oneRound(cluster, load, worstMs) {
+async function oneRound(cluster: Cluster, load, worstMs: number) {
   await untilFastFencingAllowed(cluster);
   const metadata = await metadataOf(cluster.bootstrap, topic);
   const { partition, leader } = metadata.topics[0].partitions[0];
@@ -58,7 +59,7 @@ async function oneRound(cluster, load, worstMs) {
   return first - killedOnMonotonic;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster();
   let load;
   try {

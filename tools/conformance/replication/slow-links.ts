@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { milenaJson } from '../harness/cluster.ts';
@@ -17,7 +18,7 @@ const latencyMs = 100;
 const heartbeatIntervalMs = 500;
 const topic = 'events';
 
-export async function run(note) {
+export async function run(note: Note) {
   const work = async ({ cluster }) => {
     const { bootstrap, data: directory } = cluster;
     await milenaJson('topic', 'create', topic, '--partitions', '3', '--replication-factor', '3', '-b', bootstrap);

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { metadataOf, readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { milenaJson } from '../harness/cluster.ts';
@@ -17,7 +18,7 @@ const topic = 'stall';
 /** Twice `broker.fast.fencing.timeout.ms`. */
 const stallMs = 4_000;
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=20000'] });
   const { bootstrap } = cluster;
   let load;

@@ -2,7 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
-import { milenaJson } from '../harness/cluster.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { metadataOf, produceLines } from '../harness/clients/kcat.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
@@ -24,14 +25,14 @@ const recordBytes = 1_000;
 const rate = 2_000_000;
 
 /** Starts a move of all partitions to `target`, and returns the seconds from its first byte to its last. */
-async function timedMove(cluster, target, start) {
+async function timedMove(cluster: Cluster, target, start) {
   const received = async () => {
     await delay(100);
     const { text } = await monitorPage(cluster.monitor('broker', target), '/metrics');
     return valueOf(text, 'kafka_server_brokertopicmetrics_replicationbytesin_total') ?? 0;
   };
   const before = await received();
-  const timeOf = async (bytes) => {
+  const timeOf = async (bytes: number) => {
     await until(`${bytes} bytes on broker ${target}`, 90_000, async () => (await received()) - before >= bytes);
     return performance.now();
   };
@@ -48,11 +49,11 @@ async function timedMove(cluster, target, start) {
   return seconds.toFixed(1);
 }
 
-async function withKafkaTool(cluster, target) {
+async function withKafkaTool(cluster: Cluster, target) {
   const file = join(cluster.data, 'plan.json');
   const plan = partitions.map((partition) => ({ topic, partition, replicas: [target] }));
   writeFileSync(file, JSON.stringify({ version: 1, partitions: plan }));
-  const tool = (...args) =>
+  const tool = (...args: string[]) =>
     kafkaTool('kafka-reassign-partitions', cluster.bootstrap, '--reassignment-json-file', file, ...args);
   const seconds = await timedMove(cluster, target, () => tool('--execute', '--throttle', `${rate}`));
   const verified = await tool('--verify');
@@ -60,7 +61,7 @@ async function withKafkaTool(cluster, target) {
   return seconds;
 }
 
-async function callGateway(cluster, target) {
+async function callGateway(cluster: Cluster, target) {
   const address = cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP');
   const placements = partitions.map((index) => ({ partitionIndex: index, replicaIds: [target] }));
   const response = await fetchFrom(address, '/milena.admin.v1.TopicService/ReassignPartitions', {
@@ -71,10 +72,10 @@ async function callGateway(cluster, target) {
   expect(response.ok, `ReassignPartitions returned ${await response.text()}`);
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1, set: ['min.insync.replicas=1'] });
-  const milena = (...args) => milenaJson(...args, '--bootstrap-server', cluster.bootstrap);
-  const reassign = (target, ...args) =>
+  const milena = (...args: string[]) => milenaJson(...args, '--bootstrap-server', cluster.bootstrap);
+  const reassign = (target, ...args: string[]) =>
     milena('topic', 'reassign', topic, ...partitions.map((partition) => `${partition}=${target}`), ...args);
   const expectNoThrottle = () =>
     until('the throttle to be deleted', 15_000, async () => {

@@ -1,6 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
-import { milenaJson } from '../harness/cluster.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { metadataOf, readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { spread, until, withDetails } from '../harness/process.ts';
@@ -26,7 +27,7 @@ const briefRounds = 4;
 const leadersWithinMs = 5_000;
 
 /** Time until every partition has a leader. */
-async function untilLed(cluster) {
+async function untilLed(cluster: Cluster) {
   const started = performance.now();
   await until('a leader for every partition', leadersWithinMs, async () => {
     const metadata = await metadataOf(cluster.bootstrap, topic).catch(() => undefined);
@@ -36,13 +37,13 @@ async function untilLed(cluster) {
   return performance.now() - started;
 }
 
-async function isReady(cluster, id) {
+async function isReady(cluster: Cluster, id: number) {
   const response = await fetchFrom(cluster.monitor('broker', id), '/readyz').catch(() => undefined);
   return response?.status === 200;
 }
 
 /** Runs one outage of all brokers and, if `killsControllers`, of all controllers. */
-async function outage(cluster, { awayId, killsControllers, staysAwayMs }) {
+async function outage(cluster: Cluster, { awayId, killsControllers, staysAwayMs }) {
   const roles = killsControllers ? ['controller', 'broker'] : ['broker'];
   const victims = roles.flatMap((role) => cluster.ids(role).map((id) => ({ role, id })));
   for (const { role, id } of victims) if (cluster.isAlive(role, id)) cluster.signal(role, id, 'SIGKILL');
@@ -59,7 +60,7 @@ async function outage(cluster, { awayId, killsControllers, staysAwayMs }) {
   return untilLed(cluster);
 }
 
-export async function run(note, { startCluster, rounds: requestedRounds }) {
+export async function run(note: Note, { startCluster, rounds: requestedRounds }: CaseContext) {
   const rounds = requestedRounds ?? briefRounds;
   const staysAwayMs = requestedRounds === undefined ? awayMs.brief : awayMs.long;
   const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000'] });

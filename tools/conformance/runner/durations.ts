@@ -4,14 +4,14 @@ import { join } from 'node:path';
 
 const file = join(import.meta.dirname, '..', 'durations.json');
 
-/**
- * @typedef {object} Durations Seconds on two cores.
- * @property {Record<string, number>} cases The run time of each case, by name.
- * @property {Record<string, number>} prerequisites The time to install each prerequisite on a fresh machine.
- */
+/** Seconds on two cores. */
+export interface Durations {
+  /** The run time of each case, by name. */
+  cases: Record<string, number>;
+  /** The time to install each prerequisite on a fresh machine. */
+  prerequisites: Record<string, number>;
+}
 
-/** @returns {Durations} */
-export const readDurations = () => JSON.parse(readFileSync(file, 'utf8'));
+export const readDurations = (): Durations => JSON.parse(readFileSync(file, 'utf8'));
 
-/** @param {Durations} durations */
-export const writeDurations = (durations) => writeFileSync(file, `${JSON.stringify(durations, null, 2)}\n`);
+export const writeDurations = (durations: Durations) => writeFileSync(file, `${JSON.stringify(durations, null, 2)}\n`);

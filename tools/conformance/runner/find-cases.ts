@@ -10,31 +10,34 @@ export const TIERS = ['core', 'rotation', 'full'];
 
 const directory = join(root, 'tools', 'conformance');
 
-/**
- * @typedef {object} Case One case on one kind of cluster.
- * @property {string} name `<area>/<behaviour>`, followed by `@<kind>` unless the kind is `quorum`.
- * @property {string} file Path of the module, relative to the repository.
- * @property {string} kind A key of `clusterKinds` in harness/cluster-kinds.ts.
- * @property {string} title
- * @property {string} tier One of {@link TIERS}.
- * @property {number} timeoutMs
- * @property {string[]} covers Files and directories whose changes select the case, its own file included.
- * @property {string[]} needs Names of prerequisites (harness/prerequisites.ts).
- * @property {'busy' | 'quiet' | 'alone'} lane A quiet case mostly waits, so it runs beside a busy one.
- */
+/** One case on one kind of cluster. */
+export interface Case {
+  /** `<area>/<behaviour>`, followed by `@<kind>` unless the kind is `quorum`. */
+  name: string;
+  /** Path of the module, relative to the repository. */
+  file: string;
+  /** A key of `clusterKinds` in harness/cluster-kinds.ts. */
+  kind: string;
+  title: string;
+  /** One of {@link TIERS}. */
+  tier: string;
+  timeoutMs: number;
+  /** Files and directories whose changes select the case, its own file included. */
+  covers: string[];
+  /** Names of prerequisites (harness/prerequisites.ts). */
+  needs: string[];
+  /** A quiet case mostly waits, so it runs beside a busy one. */
+  lane: 'busy' | 'quiet' | 'alone';
+}
 
-/**
- * Returns every case, sorted by name. Throws if a declaration is missing or wrong.
- * @returns {Promise<Case[]>}
- */
-export async function findCases() {
+/** Returns every case, sorted by name. Throws if a declaration is missing or wrong. */
+export async function findCases(): Promise<Case[]> {
   const files = globSync('*/*.ts', { cwd: directory, exclude: ['harness/*', 'runner/*'] }).sort();
   const modules = await Promise.all(files.map((file) => import(join(directory, file))));
   return files.flatMap((file, index) => casesOf(file, modules[index]));
 }
 
-/** @returns {Case[]} */
-function casesOf(path, declared) {
+function casesOf(path: string, declared): Case[] {
   const file = `tools/conformance/${path}`;
   const { clusterKinds = ['quorum'], gateClusterKinds = defaultGateKinds(clusterKinds, declared.tier) } = declared;
   const problem = findProblem({ ...declared, clusterKinds, gateClusterKinds });
@@ -60,7 +63,8 @@ function defaultGateKinds(clusterKinds, tier) {
 }
 
 function findProblem({ title, tier, timeoutMs, covers, needs, run, clusterKinds, gateClusterKinds }) {
-  const isAmong = (values, allowed) => Array.isArray(values) && values.every((value) => allowed.includes(value));
+  const isAmong = (values, allowed: string[]) =>
+    Array.isArray(values) && values.every((value) => allowed.includes(value));
   const kinds = Object.keys(needsOfKind);
   if (typeof title !== 'string') return 'the case must export a `title`';
   if (typeof run !== 'function') return 'the case must export a `run` function';

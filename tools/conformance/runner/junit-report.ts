@@ -1,18 +1,18 @@
 // Formats the results of a run as JUnit XML, which CI systems display and `.ci/run` reads its counts from.
 import { stripVTControlCharacters } from 'node:util';
 
-/**
- * @typedef {object} CaseResult
- * @property {string} name
- * @property {'passed' | 'failed' | 'skipped'} outcome
- * @property {number} seconds
- * @property {string} [reason] Why the case failed or was skipped.
- * @property {string} [notes] What the case printed.
- */
+export interface CaseResult {
+  name: string;
+  outcome: 'passed' | 'failed' | 'skipped';
+  seconds: number;
+  /** Why the case failed or was skipped. */
+  reason?: string;
+  /** What the case printed. */
+  notes?: string;
+}
 
-/** @param {CaseResult[]} results */
-export function junitReport(results) {
-  const count = (wanted) => results.filter(({ outcome }) => outcome === wanted).length;
+export function junitReport(results: CaseResult[]) {
+  const count = (wanted: string) => results.filter(({ outcome }) => outcome === wanted).length;
   const counts = `tests="${results.length}" failures="${count('failed')}" skipped="${count('skipped')}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',

@@ -1,4 +1,5 @@
 // Why a case does not run on the cluster kind `secured`. `npm run check` requires every case to run on it or to be here.
+import type { Case } from './find-cases.ts';
 
 /** Cases by reason. A name that ends in `/` stands for a whole area. */
 export const NOT_SECURED = {
@@ -105,15 +106,13 @@ export const NOT_SECURED = {
 
 /**
  * Returns a message for each case that neither runs secured nor has a reason, and for each entry that is out of date.
- * @param {Pick<import('./find-cases.ts').Case, 'name' | 'kind'>[]} cases
- * @param {Record<string, string[]>} reasons
  */
-export function findUnexplained(cases, reasons) {
+export function findUnexplained(cases: Pick<Case, 'name' | 'kind'>[], reasons: Record<string, string[]>) {
   const nameOf = ({ name }) => name.split('@')[0];
   const secured = new Set(cases.filter(({ kind }) => kind === 'secured').map(nameOf));
   const others = [...new Set(cases.map(nameOf))].filter((name) => !secured.has(name));
   const entries = Object.values(reasons).flat();
-  const matches = (entry, name) => (entry.endsWith('/') ? name.startsWith(entry) : name === entry);
+  const matches = (entry: string, name: string) => (entry.endsWith('/') ? name.startsWith(entry) : name === entry);
   const missing = others.filter((name) => !entries.some((entry) => matches(entry, name)));
   const stale = entries.filter((entry) => !others.some((name) => matches(entry, name)));
   return [

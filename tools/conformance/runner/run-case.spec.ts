@@ -7,7 +7,7 @@ const harness = join(import.meta.dirname, '..', 'harness');
 const directory = mkdtempSync(join(tmpdir(), 'milena-runner-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-function runBody(body, timeoutMs = 60_000, kind = 'quorum') {
+function runBody(body: string, timeoutMs = 60_000, kind = 'quorum') {
   const file = join(directory, 'case.mjs');
   writeFileSync(file, `export async function run(note) { ${body} }`);
   return runCase({ file, kind, timeoutMs, needs: [] });

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { inOwnNetwork } from '../harness/firewall.ts';
+import type { Case } from './find-cases.ts';
 
 /** Keeps kcat and the `milena` commands of a case away from the developer's own cluster and credentials. */
 const NO_CLUSTER_SELECTED = {
@@ -26,11 +27,11 @@ const inProgress = new Set();
 /**
  * Runs a case and removes every process and temporary file that it leaves behind.
  * With `rounds` the case runs its long version, to which its timeout does not apply.
- * @param {Pick<import('./find-cases.ts').Case, 'file' | 'kind' | 'timeoutMs' | 'needs'>} testCase
- * @param {number} [rounds]
- * @returns {Promise<{ seconds: number, notes: string, error: string | undefined }>}
  */
-export async function runCase({ file, kind, timeoutMs, needs }, rounds) {
+export async function runCase(
+  { file, kind, timeoutMs, needs }: Pick<Case, 'file' | 'kind' | 'timeoutMs' | 'needs'>,
+  rounds?: number,
+): Promise<{ seconds: number; notes: string; error: string | undefined }> {
   const started = performance.now();
   const directory = mkdtempSync(join(tmpdir(), 'milena-case-'));
   inProgress.add(directory);
@@ -62,7 +63,7 @@ export function abortCases() {
   inProgress.forEach(cleanUp);
 }
 
-function cleanUp(directory) {
+function cleanUp(directory: string) {
   for (let pids = processesOf(directory); pids.length > 0; pids = processesOf(directory)) {
     for (const pid of pids) unlessGone(() => process.kill(pid, 'SIGKILL'));
   }
@@ -76,9 +77,9 @@ function cleanUp(directory) {
 }
 
 /** Services start sessions of their own and outlive their parents, so only the inherited variable identifies them. */
-function processesOf(directory) {
+function processesOf(directory: string) {
   const pids = (unlessGone(() => readdirSync('/proc')) ?? []).filter((name) => /^\d+$/.test(name));
-  const environmentOf = (pid) => unlessGone(() => readFileSync(`/proc/${pid}/environ`, 'utf8')) ?? '';
+  const environmentOf = (pid: number) => unlessGone(() => readFileSync(`/proc/${pid}/environ`, 'utf8')) ?? '';
   return pids.filter((pid) => environmentOf(pid).includes(`CONFORMANCE_CASE=${directory}\0`)).map(Number);
 }
 

@@ -1,7 +1,7 @@
+import type { Case } from './find-cases.ts';
 import { plannedSeconds, selectRotation, selectShard } from './select-cases.ts';
 
-/** @returns {import('./find-cases.ts').Case} */
-const caseOf = (name, declared = {}) => ({
+const caseOf = (name: string, declared = {}): Case => ({
   name,
   file: `${name}.ts`,
   kind: 'quorum',
@@ -16,7 +16,7 @@ const caseOf = (name, declared = {}) => ({
 const names = [...'abcdefghij'];
 const cases = names.map((name) => caseOf(name));
 const durations = { cases: Object.fromEntries(names.map((name) => [name, 60])), prerequisites: { jaeger: 100 } };
-const namesOf = (some) => some.map(({ name }) => name);
+const namesOf = (some: Case[]) => some.map(({ name }) => name);
 
 function rotate(options) {
   const defaults = { changed: [], seed: 1, budgetSeconds: 180, durations, installed: [] };
@@ -53,7 +53,7 @@ describe('the rotation', () => {
   });
 
   it('runs a case either in plaintext or secured, and leaves its other kinds alone', () => {
-    const onKind = (name, kind) => caseOf(`${name}@${kind}`, { file: `${name}.ts`, kind });
+    const onKind = (name: string, kind: string) => caseOf(`${name}@${kind}`, { file: `${name}.ts`, kind });
     const listed = [caseOf('a'), onKind('a', 'secured'), onKind('a', 'milena-zookeeper'), onKind('b', 'secured')];
     const runs = Array.from({ length: 20 }, (_, seed) => {
       const options = { changed: [], seed, budgetSeconds: Infinity, durations, installed: [] };

@@ -1,36 +1,30 @@
 // Decides which cases a run gets: a rotation within a time budget, or one shard of all cases. Pure functions.
 import { createHash } from 'node:crypto';
-
-/** @typedef {import('./find-cases.ts').Case} Case */
-/** @typedef {import('./durations.ts').Durations} Durations */
+import type { Durations } from './durations.ts';
+import type { Case } from './find-cases.ts';
 
 /** The recorded duration of a case; its timeout if none is recorded yet. */
-export const expectedSeconds = ({ name, timeoutMs }, durations) => durations.cases[name] ?? timeoutMs / 1000;
+export const expectedSeconds = ({ name, timeoutMs }, durations: Durations) => durations.cases[name] ?? timeoutMs / 1000;
 
 /**
  * The wall-clock time of these cases in one run, with the installation of the prerequisites that are not `installed`.
- * @param {Case[]} cases
- * @param {Durations} durations
- * @param {string[]} [installed]
  */
-export function plannedSeconds(cases, durations, installed = []) {
-  const sum = (values) => values.reduce((total, value) => total + value, 0);
-  const lane = (name) =>
+export function plannedSeconds(cases: Case[], durations: Durations, installed: string[] = []) {
+  const sum = (values: number[]) => values.reduce((total, value) => total + value, 0);
+  const lane = (name: string) =>
     sum(cases.filter((each) => each.lane === name).map((each) => expectedSeconds(each, durations)));
   const missing = [...new Set(cases.flatMap(({ needs }) => needs))].filter((need) => !installed.includes(need));
   const installation = sum(missing.map((need) => durations.prerequisites[need] ?? 0));
   return installation + Math.max(lane('busy'), lane('quiet')) + lane('alone');
 }
 
-const hashOf = (seed, text) => createHash('sha256').update(`${seed} ${text}`).digest('hex');
+const hashOf = (seed: number, text: string) => createHash('sha256').update(`${seed} ${text}`).digest('hex');
 
 /**
  * Of a case that is listed both for the plaintext and for the secured KRaft cluster, retains the one that `seed` picks.
- * @param {Case[]} cases
- * @param {number} seed
  */
-function alternateSecurity(cases, seed) {
-  const isListed = (file, kind) => cases.some((each) => each.file === file && each.kind === kind);
+function alternateSecurity(cases: Case[], seed: number) {
+  const isListed = (file: string, kind: string) => cases.some((each) => each.file === file && each.kind === kind);
   return cases.filter(({ file, kind }) => {
     if (!isListed(file, 'quorum') || !isListed(file, 'secured')) return true;
     return kind !== (/[0-7]$/.test(hashOf(seed, file)) ? 'quorum' : 'secured');
@@ -42,19 +36,24 @@ function alternateSecurity(cases, seed) {
  * the others. `seed` shuffles each of these groups, so that successive commits run different cases, and
  * decides for each case whether it runs in plaintext or secured.
  * `omitted` are the cases that cover a changed path and do not fit.
- * @param {Case[]} cases
- * @param {{ changed: string[], seed: number, budgetSeconds: number, durations: Durations, installed: string[] }} options
  */
-export function selectRotation(cases, { changed, seed, budgetSeconds, durations, installed }) {
+export function selectRotation(
+  cases: Case[],
+  {
+    changed,
+    seed,
+    budgetSeconds,
+    durations,
+    installed,
+  }: { changed: string[]; seed: number; budgetSeconds: number; durations: Durations; installed: string[] },
+) {
   const isAffected = ({ covers }) => covers.some((prefix) => changed.some((path) => path.startsWith(prefix)));
-  const rank = (each) => {
+  const rank = (each: Case) => {
     const priority = changed.includes(each.file) ? 0 : isAffected(each) ? 1 : 2;
     return `${priority}${hashOf(seed, each.name)}`;
   };
-  /** @type {Case[]} */
-  const selected = [];
-  /** @type {Case[]} */
-  const omitted = [];
+  const selected: Case[] = [];
+  const omitted: Case[] = [];
   for (const each of alternateSecurity(cases, seed).toSorted((left, right) => (rank(left) < rank(right) ? -1 : 1))) {
     if (plannedSeconds([...selected, each], durations, installed) <= budgetSeconds) selected.push(each);
     else if (isAffected(each)) omitted.push(each);
@@ -64,10 +63,11 @@ export function selectRotation(cases, { changed, seed, budgetSeconds, durations,
 
 /**
  * Splits the cases into `count` runs of neighbours with about the same duration, and returns run `index` (from 1).
- * @param {Case[]} cases
- * @param {{ index: number, count: number, durations: Durations }} options
  */
-export function selectShard(cases, { index, count, durations }) {
+export function selectShard(
+  cases: Case[],
+  { index, count, durations }: { index: number; count: number; durations: Durations },
+) {
   const total = cases.reduce((sum, each) => sum + expectedSeconds(each, durations), 0);
   let elapsed = 0;
   return cases.filter((each) => {

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { json } from 'node:stream/consumers';
 import { connect } from 'node:tls';
+import type { Note } from '../harness/case-context.ts';
 import { milena } from '../harness/cluster.ts';
 import { grpcurl } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, until, withDetails } from '../harness/process.ts';
@@ -26,11 +27,11 @@ export const covers = [
   'apps/milena/src/commands/acl/',
 ];
 
-const basic = (user, password) => ({ authorization: `Basic ${btoa(`${user}:${password}`)}` });
+const basic = (user: string, password: string) => ({ authorization: `Basic ${btoa(`${user}:${password}`)}` });
 const showing = (pem) => ['-cert', pem, '-key', pem];
 
 /** Sends a REST request. `as` has `headers`, or a client certificate's `key` and `cert`. */
-function rest({ node, ca }, as, method, path, body) {
+function rest({ node, ca }, as, method: string, path: string, body) {
   const headers = { ...as.headers, ...(body && { 'content-type': 'application/json' }) };
   return new Promise((resolve, reject) => {
     const onResponse = (response) =>
@@ -42,22 +43,22 @@ function rest({ node, ca }, as, method, path, body) {
 }
 
 /** Like `rest`, but rejects with the status and the body unless the status is 200. */
-async function call(fixture, as, method, path, body) {
+async function call(fixture, as, method: string, path: string, body) {
   const response = await rest(fixture, as, method, path, body);
   if (response.status !== 200) throw new Error(`${response.status} ${JSON.stringify(response.body)}`);
   return response.body;
 }
 
-const register = (fixture, as, subject, type) =>
+const register = (fixture, as, subject: string, type) =>
   call(fixture, as, 'POST', `/subjects/${subject}/versions`, { schema: JSON.stringify(type) });
 
-async function grpc({ node, directory }, as, method, body = {}) {
+async function grpc({ node, directory }, as, method: string, body = {}) {
   const args = ['-cacert', directory.file('ca.crt'), ...as, '-d', JSON.stringify(body), node.at.REGISTRY];
   return (await runCommand(grpcurl(), [...args, `milena.${method}`])).stdout;
 }
 
 /** Runs a command through the gateway, with a client properties file of the security directory. */
-async function cli({ node, directory }, words, user = 'admin') {
+async function cli({ node, directory }, words: string, user = 'admin') {
   const options = ['--admin-server', node.at.GRPC, '--command-config', directory.file(`${user}.properties`)];
   return (await runCommand(process.execPath, [milena, ...words.split(' '), ...options])).stdout;
 }
@@ -120,7 +121,7 @@ async function ownIdentity(fixture) {
   const keystore = await directory.certificate('stolen', '--role', 'registry');
   const config = directory.file('stolen.properties');
   writeProperties(config, { ...directory.stores, 'security.protocol': 'SSL', 'ssl.keystore.location': keystore });
-  const consume = (topic) =>
+  const consume = (topic: string) =>
     runCommand(process.execPath, [milena, 'consume', topic, '-e', '-b', node.at.INTERNAL, '--command-config', config]);
   match((await consume('_schemas')).stdout, /salaries-value/);
   await expectRejection(fixture, () => consume('orders'), /TOPIC_AUTHORIZATION_FAILED/, /Service:schema-registry/);
@@ -128,7 +129,7 @@ async function ownIdentity(fixture) {
 }
 
 /** Sends raw bytes, and resolves to the status of the response; 0 if the connection was closed without one. */
-function rawStatus({ node, ca }, bytes) {
+function rawStatus({ node, ca }, bytes: string) {
   const [host, port] = node.at.SCHEMAS.split(':');
   return new Promise((resolve) => {
     const socket = connect({ host, port: Number(port), ca }, () => socket.write(bytes));
@@ -139,11 +140,11 @@ function rawStatus({ node, ca }, bytes) {
 
 async function hostileInput(fixture) {
   const { admin } = fixture;
-  const head = (line, more = '') =>
+  const head = (line: string, more = '') =>
     `${line}\r\nhost: a\r\nauthorization: ${admin.headers.authorization}\r\n${more}\r\n`;
-  const post = (body) => head('POST /subjects/a/versions HTTP/1.1', `content-length: ${body.length}\r\n`) + body;
-  /** @type {[string, number][]} */
-  const requests = [
+  const post = (body: string) =>
+    head('POST /subjects/a/versions HTTP/1.1', `content-length: ${body.length}\r\n`) + body;
+  const requests: [string, number][] = [
     ['\0\x01garbage\r\n\r\n', 400],
     ['GET /subjects HTTP/1.1\r\n\r\n', 400],
     [head('GET /subjects/%E0%A4%A/versions HTTP/1.1'), 400],
@@ -171,7 +172,7 @@ async function hostileInput(fixture) {
 /** The registry caches verified passwords, and the access rules. Neither may outlive a change. */
 async function revocation(fixture) {
   const { alice, node } = fixture;
-  const becomes = (status) =>
+  const becomes = (status: number) =>
     until(
       `status ${status}`,
       10_000,
@@ -184,7 +185,7 @@ async function revocation(fixture) {
   await becomes(401);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = await makeSecurityDirectory();
   const issuer = await startIssuer();
   let node;

@@ -1,8 +1,10 @@
 import { deepStrictEqual } from 'node:assert';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ProcessRole } from '@milena/model';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { adminCallers, runGrpcurl } from '../harness/clients/admin-callers.ts';
-import { milena } from '../harness/cluster.ts';
+import { milena, type Cluster } from '../harness/cluster.ts';
 import { grpcurl } from '../harness/prerequisites.ts';
 import { expect, run as runTool, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
@@ -35,7 +37,7 @@ const FILES = {
   'invoice.proto': 'syntax = "proto3"; package shop; import "shop/money.proto"; message Invoice { Money total = 1; }',
 };
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1, registries: 2 });
   try {
     for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cluster.data, name), text);
@@ -133,7 +135,7 @@ async function callDirectly({ registry, schema }) {
 }
 
 async function authorize({ cluster, gateway, registry, schema }) {
-  const file = (name) => join(cluster.data, 'security', name);
+  const file = (name: string) => join(cluster.data, 'security', name);
   const asAdmin = ['--admin-server', gateway, '--command-config', file('admin.properties')];
   await runTool(process.execPath, [milena, 'acl', 'deny', 'app', 'ALL', 'subject', 'old', ...asAdmin]);
   for (const at of [gateway, registry]) {
@@ -148,7 +150,7 @@ async function authorize({ cluster, gateway, registry, schema }) {
   // Neither a user nor another service may claim a principal.
   const claim = JSON.stringify({ principal: 'User:admin', remoteAddress: '127.0.0.1:1', method: 'ListSubjects' });
   const request = ['-d', claim, registry, 'milena.registry.v1.RegistryService/Forward'];
-  const withCertificate = (role) => {
+  const withCertificate = (role: ProcessRole) => {
     const keystore = /^ssl\.keystore\.location=(.+)$/m.exec(readFileSync(configOf(cluster, role), 'utf8'))?.[1];
     return runTool(grpcurl(), ['-cacert', file('ca.crt'), '-cert', `${keystore}`, '-key', `${keystore}`, ...request], {
       anyExit: true,
@@ -167,7 +169,7 @@ async function authorize({ cluster, gateway, registry, schema }) {
   );
 }
 
-function configOf(cluster, role) {
+function configOf(cluster: Cluster, role: ProcessRole) {
   const { argv } = cluster.process(role, cluster.ids(role)[0]);
   return argv[argv.indexOf('--config') + 1];
 }

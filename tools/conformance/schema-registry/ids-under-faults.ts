@@ -1,7 +1,9 @@
 // Writers at three instances conflict all the time, while instances and the leader of `_schemas` are killed and stopped.
 // After each fault every instance must register again, and in the end each must agree with all responses (decision 84).
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { metadataOf } from '../harness/clients/kcat.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { expect, until } from '../harness/process.ts';
 import { SchemaLedger } from '../harness/schema-ledger.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
@@ -33,13 +35,13 @@ const EAGER_COMPACTION = [
 ];
 
 /** Starts the writers. `progress` waits until each of these instances has completed a round that began after the call. */
-function startWriters(cluster, ledger) {
+function startWriters(cluster: Cluster, ledger: SchemaLedger) {
   const ids = cluster.ids('registry');
   const startedAt = new Map();
   const errors = new Map();
   const stopped = new Set();
   let isWriting = true;
-  async function write(id) {
+  async function write(id: number) {
     while (isWriting) {
       const at = performance.now();
       const reader = [...ids.slice(ids.indexOf(id) + 1), ...ids].find((each) => !stopped.has(each));
@@ -57,7 +59,7 @@ function startWriters(cluster, ledger) {
   return {
     /** The instances that the writers of other instances must not read from. */
     stopped,
-    async progress(during) {
+    async progress(during: string) {
       const since = performance.now();
       for (const id of ids.filter((each) => !stopped.has(each)))
         await until(`registry ${id} to register ${during}`, RECOVERY_MS, () => startedAt.get(id) > since).catch(
@@ -73,7 +75,7 @@ function startWriters(cluster, ledger) {
   };
 }
 
-const leaderOf = (cluster) =>
+const leaderOf = (cluster: Cluster) =>
   until(`a leader of ${TOPIC}`, RECOVERY_MS, async () => {
     const metadata = await metadataOf(cluster.bootstrap, TOPIC).catch(() => undefined);
     const leader = metadata?.topics[0]?.partitions[0]?.leader;
@@ -99,7 +101,7 @@ async function outage({ cluster, writers, note }, { role, id, signal }) {
   await writers.progress(`after the return of ${role} ${id}`);
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 3, registries: 3, set: EAGER_COMPACTION });
   const violations = [];
   const ledger = new SchemaLedger((message) => violations.push(message));

@@ -1,6 +1,7 @@
 import { deepStrictEqual, match, strictEqual } from 'node:assert';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startClient } from '../harness/client-matrix/conversation.ts';
 import { milena } from '../harness/cluster.ts';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
@@ -33,8 +34,8 @@ const FILES = {
 };
 const COUNTER = { type: 'record', name: 'Counter', fields: [{ name: 'count', type: 'long' }] };
 const MANY = 50_000;
-const counter = (index) => `{"count":${2n ** 63n - 1n - BigInt(index)}}`;
-const linesOf = (text) => text.trimEnd().split('\n');
+const counter = (index: number) => `{"count":${2n ** 63n - 1n - BigInt(index)}}`;
+const linesOf = (text: string) => text.trimEnd().split('\n');
 const jsonOf = ({ records }) => records.map(({ decodedValue }) => JSON.parse(decodedValue.json));
 
 /** Each format is written by the serializer, the CLI and the gateway, and read by all three and with its files. */
@@ -49,8 +50,9 @@ async function roundTrips({ cli, admin, python, formats }) {
     const valueSerde = { format: 'SERDE_FORMAT_REGISTRY', messageName: format.message };
     await admin('RecordService/ProduceRecords', { parent, valueSerde, records: [{ value: texts[2] }] });
 
-    const parse = (text) => JSON.parse(text);
-    const consume = async (...args) => linesOf((await cli(['consume', topic, '-e', ...args])).stdout).map(parse);
+    const parse = (text: string) => JSON.parse(text);
+    const consume = async (...args: string[]) =>
+      linesOf((await cli(['consume', topic, '-e', ...args])).stdout).map(parse);
     deepStrictEqual((await python.call('read', { topics: [topic], format, count: 3 })).map(parse), values);
     deepStrictEqual(await consume(), values);
     deepStrictEqual(await consume('--value-schema', join(SERIALIZERS, 'schemas', FILES[topic])), values);
@@ -122,7 +124,7 @@ async function unknownIds({ cli, admin }) {
   expect(linesOf(stderr).length <= 10, `too many warnings: ${stderr.slice(0, 3_000)}`);
 }
 
-const firstValue = async (admin, topic) =>
+const firstValue = async (admin, topic: string) =>
   (await admin('RecordService/ListRecords', { parent: `topics/${topic}`, pageSize: 1 })).records[0].decodedValue;
 
 /** A caller who may not read a subject gets none of its schema, although the gateway has just used that schema. */
@@ -161,7 +163,8 @@ async function externalRegistry({ cluster, cli, admin, formats }) {
     }),
     'schema.registry.url': url,
   });
-  const consume = (topic, ...args) => cli(['consume', topic, '-n', '1', '--command-config', file, ...args]);
+  const consume = (topic: string, ...args: string[]) =>
+    cli(['consume', topic, '-n', '1', '--command-config', file, ...args]);
   const [gatewayId] = cluster.ids('gateway');
   await cluster.kill9('gateway', gatewayId);
   for (const { name, value } of formats)
@@ -201,7 +204,7 @@ async function externalRegistry({ cluster, cli, admin, formats }) {
   }
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const set = ['group.initial.rebalance.delay.ms=0', 'offsets.topic.num.partitions=1'];
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 2, registries: 1, set });
   const args = [join(SERIALIZERS, 'confluent_python.py'), registryUrls(cluster)[0]];

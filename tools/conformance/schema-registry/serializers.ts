@@ -1,8 +1,9 @@
 import { deepStrictEqual } from 'node:assert';
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startClient } from '../harness/client-matrix/conversation.ts';
-import { milena } from '../harness/cluster.ts';
+import { milena, type Cluster } from '../harness/cluster.ts';
 import { goSerializer, serializersPython } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, withDetails } from '../harness/process.ts';
 import { registryCalls, registryUrls } from '../harness/schema-registry.ts';
@@ -20,7 +21,7 @@ export const covers = [
   'tools/conformance/harness/serializers/',
 ];
 
-const program = (file) => [join(import.meta.dirname, '..', 'harness', 'serializers', file)];
+const program = (file: string) => [join(import.meta.dirname, '..', 'harness', 'serializers', file)];
 /** In this order, `lookup` finds what `default` has registered. */
 const SETTINGS = ['default', 'lookup', 'normalize', 'latest'];
 const KAFKAJS = 'kafkajs-registry';
@@ -33,11 +34,11 @@ const CLIENTS = [
 
 /** The formats that a client fails on because of its own bugs, which docs/get-started/clients.md describes. */
 const UNSUPPORTED = { 'confluent-javascript': ['indirect-avro', 'indirect-protobuf'], [KAFKAJS]: ['nested-protobuf'] };
-const supports = (client, { name }) => !UNSUPPORTED[client]?.includes(name);
+const supports = (client: string, { name }) => !UNSUPPORTED[client]?.includes(name);
 /** The KafkaJS client writes no message indexes. */
 const canRead = (reader, { writer, format }) => writer !== KAFKAJS || reader === KAFKAJS || format.type !== 'PROTOBUF';
 
-function settingsOf(client, name) {
+function settingsOf(client: string, name: string) {
   if (client === KAFKAJS) return ['default', 'latest'];
   // With `latest`, the Python client looks for the message among the top-level ones only.
   return client === 'confluent-python' && name === 'nested-protobuf' ? SETTINGS.slice(0, -1) : SETTINGS;
@@ -61,7 +62,7 @@ function planWrites(formats) {
   );
 }
 
-async function createTopics(bootstrap, names) {
+async function createTopics(bootstrap: string, names) {
   const options = { ...kafkajsSecurity(), brokers: bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING };
   const admin = new kafkajs.Kafka(options).admin();
   await admin.connect();
@@ -69,7 +70,7 @@ async function createTopics(bootstrap, names) {
   await admin.createTopics({ topics, waitForLeaders: false }).finally(() => admin.disconnect());
 }
 
-async function call(client, what, action, options) {
+async function call(client, what: string, action: string, options) {
   return client.call(action, options).catch((error) => {
     throw withDetails(error, `${client.name}, ${what}\n${client.output()}`);
   });
@@ -92,7 +93,7 @@ async function readAll(client, formats, writes) {
 }
 
 /** `milena consume` decodes every record, also those that the other clients cannot read. */
-async function readWithCli(cluster, writes) {
+async function readWithCli(cluster: Cluster, writes) {
   const topics = new Set(writes.map(({ topic }) => topic));
   const env = {
     MILENA_BOOTSTRAP_SERVER: cluster.bootstrap,
@@ -109,7 +110,7 @@ async function readWithCli(cluster, writes) {
 
 /** Some clients send `.proto` source and some a descriptor. Both must get the same id. */
 async function checkProtobufIds(registry, writes) {
-  const get = async (path) => (await registry('GET', path)).body;
+  const get = async (path: string) => (await registry('GET', path)).body;
   for (const name of ['protobuf', 'indirect-protobuf', 'nested-protobuf']) {
     const ids = new Set();
     for (const topic of new Set(writes.filter((write) => write.name === name).map((write) => write.topic))) {
@@ -123,7 +124,7 @@ async function checkProtobufIds(registry, writes) {
   }
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const set = ['group.initial.rebalance.delay.ms=0'];
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1, registries: 2, set });
   const urls = registryUrls(cluster);

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import type { Note } from '../harness/case-context.ts';
 import { startIssuer } from '../harness/secured/issuer.ts';
 import {
   aclsByBothTools,
@@ -64,7 +65,7 @@ async function start(fixture, collector) {
   fixture.ways = await waysIn(fixture);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = await makeSecurityDirectory();
   const issuer = await startIssuer();
   const canaries = [];
@@ -80,7 +81,7 @@ export async function run(note) {
     audit,
     loginMs,
     password: canary(),
-    node: /** @type {Awaited<ReturnType<typeof startSecuredNode>> | undefined} */ (undefined),
+    node: undefined as Awaited<ReturnType<typeof startSecuredNode>> | undefined,
     ways: undefined,
   };
   const collector = createServer((request, response) =>

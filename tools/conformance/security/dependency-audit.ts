@@ -1,10 +1,12 @@
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
+import type { Note } from '../harness/case-context.ts';
 import { root } from '../harness/cluster.ts';
 import { capture, expect, run as runCommand } from '../harness/process.ts';
 
@@ -15,11 +17,14 @@ export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['tools/check/audit.ts', 'tools/check/sbom.ts', 'package-lock.json'];
 
-/** Comes with @grpc/grpc-js; nothing of ours names it. */
+/**
+ * Comes with
+ * @grpc/grpc-js; nothing of ours names it.
+ */
 const indirect = 'lodash.camelcase';
 
 /** Runs the audit against a fake registry that returns `advisories`, or 405 if there are none to serve. */
-async function audit(advisories, ...args) {
+async function audit(advisories, ...args: string[]) {
   let audited = [];
   async function serve(request, response) {
     if (!request.url.endsWith('/advisories/bulk')) return response.writeHead(404).end('{}');
@@ -32,7 +37,7 @@ async function audit(advisories, ...args) {
   const cache = mkdtempSync(join(tmpdir(), 'milena-audit-'));
   const env = {
     npm_config_cache: cache,
-    npm_config_registry: `http://127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (registry.address()).port}/`,
+    npm_config_registry: `http://127.0.0.1:${(registry.address() as AddressInfo).port}/`,
     npm_config_noproxy: '127.0.0.1',
   };
   const outcome = await runCommand(process.execPath, ['tools/check/audit.ts', ...args], {
@@ -46,18 +51,18 @@ async function audit(advisories, ...args) {
   return { ...outcome, audited };
 }
 
-const advisory = (severity) => ({
+const advisory = (severity: string) => ({
   [indirect]: [{ id: 1, title: 'planted', url: 'https://example.org/1', severity, vulnerable_versions: '*' }],
 });
 
-function expectOutcome({ code, stdout, stderr }, expectedCode, output) {
+function expectOutcome({ code, stdout, stderr }, expectedCode: number, output: string) {
   expect(
     code === expectedCode && stdout.includes(output),
     `not ${expectedCode} and «${output}»: ${code}, ${stdout}${stderr}`,
   );
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const clean = await audit({});
   expectOutcome(clean, 0, 'audit: 0 advisories');
   expect(clean.audited.includes(indirect), `the registry was queried for ${clean.audited}`);

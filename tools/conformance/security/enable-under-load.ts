@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:tls';
+import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { milena } from '../harness/cluster.ts';
@@ -24,7 +25,7 @@ export const covers = [
 
 const topic = 'steady';
 const partitions = 6;
-const command = async (words, options) =>
+const command = async (words: string, options) =>
   (await runCommand(process.execPath, [milena, ...words.split(' ')], options)).stdout.trim();
 const withoutPlaintext = (listeners) => listeners.replace(/PLAINTEXT:[^,]*,/, '');
 
@@ -53,7 +54,7 @@ async function roll({ cluster, directory, addresses }, set) {
 }
 
 async function rotate({ directory, addresses }, load) {
-  const acknowledges = (count, from = load.rows().length) =>
+  const acknowledges = (count: number, from = load.rows().length) =>
     until('records', 30_000, () => load.rows().length > from + count);
   await acknowledges(400);
   const output = load.output().length;
@@ -106,7 +107,7 @@ async function secure(fixture, begin) {
   return [...rows, ...(await after.stop())];
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = await makeSecurityDirectory();
   const cluster = await startCombinedNodes();
   const addresses = [];

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { loadSource } from '../../generate/load-source.ts';
+import type { Note } from '../harness/case-context.ts';
 import { startCluster } from '../harness/cluster.ts';
 import { createStallMeter, slowdown, stallLimitMs, stallTable } from '../harness/event-loop-stalls.ts';
 import { adminMethods, grpcRequests } from '../harness/expensive-requests/grpc-requests.ts';
@@ -57,7 +58,7 @@ async function measureAll({ meter, cluster, note }, apis, requests) {
     .map(({ api, request, stallMs, limitMs }) => `${api} (${request}): ${Math.ceil(stallMs)} ms, limit ${limitMs} ms`);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const { OPERATION_IDS } = await loadSource('libs/core/zookeeper/src/protocol/operation.ts');
   const { SUPPORTED_WORDS } = await loadSource('libs/core/zookeeper/src/protocol/four-letter-word.ts');
   const methods = await adminMethods();

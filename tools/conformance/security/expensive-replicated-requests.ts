@@ -1,4 +1,5 @@
 import { loadSource } from '../../generate/load-source.ts';
+import type { Note } from '../harness/case-context.ts';
 import { startCluster } from '../harness/cluster.ts';
 import { createStallMeter, slowdown, stallTable } from '../harness/event-loop-stalls.ts';
 import { replicatedRequests } from '../harness/expensive-requests/replicated-requests.ts';
@@ -24,7 +25,7 @@ const set = [
   'super.users=User:ANONYMOUS',
 ];
 
-export async function run(note) {
+export async function run(note: Note) {
   const protocol = await loadSource('libs/format/kafka-protocol/src/index.ts');
   const meter = createStallMeter();
   const cluster = await startCluster({ controllers: 1, brokers: 2, set, env: meter.env });

@@ -1,4 +1,5 @@
 import { loadSource } from '../../generate/load-source.ts';
+import type { Note } from '../harness/case-context.ts';
 import { startCluster } from '../harness/cluster.ts';
 import { createStallMeter, stallLimitMs } from '../harness/event-loop-stalls.ts';
 import { expect, until } from '../harness/process.ts';
@@ -22,7 +23,7 @@ const TRIES = 6;
 const NAME = 'costs';
 
 /** Creates what the requests refer to: a topic, the coordinators' topics, transactional ids and ACLs. */
-async function prepare(protocol, address) {
+async function prepare(protocol, address: string) {
   const connection = await kafkaConnection(address);
   const call = (api, values) => {
     const existing = { name: NAME, topicId: 'A'.repeat(22) };
@@ -93,7 +94,7 @@ function slowdown() {
   return Math.max(1, (user + system) / 1000 / REFERENCE_MS);
 }
 
-async function measure(api, { title, frame }, fixture, address) {
+async function measure(api, { title, frame }, fixture, address: string) {
   const boundMs = ACCEPTED_STALLS_MS[api.name] ?? stallLimitMs;
   let stallMs = Infinity;
   for (let attempt = 0; attempt < TRIES; attempt += 1) {
@@ -111,7 +112,7 @@ async function measure(api, { title, frame }, fixture, address) {
 }
 
 /** The most expensive request of each API that a listener advertises, out of the first `requestsMax` of that API. */
-async function measureListener(fixture, address, requestsMax) {
+async function measureListener(fixture, address: string, requestsMax: number) {
   const { apiVersions, getTelemetrySubscriptions, pushTelemetry, KAFKA_APIS } = fixture.protocol;
   const connection = await kafkaConnection(address);
   const { apiKeys } = await connection.call(apiVersions, { clientSoftwareName: NAME, clientSoftwareVersion: '1' });
@@ -133,7 +134,7 @@ async function measureListener(fixture, address, requestsMax) {
   return rows;
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const protocol = await loadSource('libs/format/kafka-protocol/src/index.ts');
   const meter = createStallMeter();
   const cluster = await startCluster({

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { python } from '../harness/prerequisites.ts';
 import { expect, run as runProgram } from '../harness/process.ts';
 import { startIssuer } from '../harness/secured/issuer.ts';
@@ -35,7 +36,7 @@ async function prepareLogins({ node, directory, issuer }) {
   return logins;
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const directory = await makeSecurityDirectory();
   const issuer = await startIssuer();
   let node;

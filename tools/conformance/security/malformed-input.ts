@@ -1,6 +1,8 @@
 import { randomInt } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { milenaJson, startCluster } from '../harness/cluster.ts';
+import type { Note } from '../harness/case-context.ts';
+import type { AdminCall } from '../harness/clients/admin-messages.ts';
+import { milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import { watchCommitted } from '../harness/clients/committed-offsets.ts';
 import { attack } from '../harness/clients/hostile.ts';
@@ -42,7 +44,7 @@ const BROKERS_WITHOUT_OPTIMIZERS = `--import=data:text/javascript,${encodeURICom
 `)}`;
 
 /** Every port of the cluster, with its protocol. */
-function targets(cluster) {
+function targets(cluster: Cluster) {
   const kinds = { PLAINTEXT: 'kafka', ZOOKEEPER: 'zookeeper', HTTP: 'http', monitor: 'http' };
   return cluster.ready.processes.flatMap(({ listeners }) =>
     Object.entries(listeners).map(([name, address]) => {
@@ -52,7 +54,7 @@ function targets(cluster) {
   );
 }
 
-const footprints = (cluster) =>
+const footprints = (cluster: Cluster) =>
   cluster.ready.processes.map(({ role, id }) => ({ name: `${role} ${id}`, ...footprint(cluster.pid(role, id)) }));
 
 /**
@@ -74,7 +76,7 @@ function above(baseline, now) {
 }
 
 /** Makes admin calls in sequence until stopped. `stop` returns the longest duration. */
-function keepCalling(call) {
+function keepCalling(call: AdminCall) {
   let isStopped = false;
   let worstMs = 0;
   const calling = (async () => {
@@ -95,14 +97,14 @@ function keepCalling(call) {
  * Creates __consumer_offsets before the baseline is taken. A random request can be a valid FindCoordinator, and the 50
  * partitions that it creates would look like a leak.
  */
-async function makeOffsetsTopic(cluster) {
+async function makeOffsetsTopic(cluster: Cluster) {
   const watched = watchCommitted({ bootstrap: cluster.bootstrap, topic, group: 'nobody' });
   await watched.fresh();
   await watched.stop();
   for (const broker of cluster.ids('broker')) await cluster.inEveryIsr('__consumer_offsets', broker, 15_000);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const cluster = await startCluster({
     gateways: 1,
     shims: 2,

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { foundLeaks, watchedEnvironment } from '../harness/canaries/canaries.ts';
 import { canaryKeys } from '../harness/canaries/canary-keys.cts';
+import type { Note } from '../harness/case-context.ts';
 import { milenaJson, startCluster } from '../harness/cluster.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
 
@@ -39,7 +40,7 @@ async function serversHaveThem() {
   }
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   await plantedLeaksAreFound();
   await serversHaveThem();
   note(`${canaryKeys.size} canaries`);

@@ -4,11 +4,13 @@ import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { commitNumber } from '../../ci/commit.ts';
 import { batchesIn, flip, HEADER_BYTES, logBytes } from '../harness/bit-rot/segment-bytes.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { metadataOf } from '../harness/clients/kcat.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
-import { milena, milenaJson } from '../harness/cluster.ts';
+import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { python } from '../harness/prerequisites.ts';
 import { expect, run as runTool, until, withDetails } from '../harness/process.ts';
+import type { SeededRandom } from '../harness/seeded-random.ts';
 
 export const title =
   '100 flipped bytes in closed segments are repaired, no consumer or new replica gets one, and the last copy is retained';
@@ -28,47 +30,51 @@ const BROKERS = [1, 2, 3];
 const TOPICS = ['plain', 'compressed', 'transactional', 'compacted'];
 
 /** Returns a function that gives the integers below a bound, in an order that the seed determines. */
-function seededRandom(seed) {
+function seededRandom(seed: string) {
   let calls = 0;
   return (bound) => createHash('sha256').update(`${seed} ${calls++}`).digest().readUInt32BE() % bound;
 }
 
-const directoryOf = (cluster, id, topic) => join(cluster.data, `broker-${id}`, `${topic}-0`);
-const closedBatches = (cluster, id, topic) =>
+const directoryOf = (cluster: Cluster, id, topic: string) => join(cluster.data, `broker-${id}`, `${topic}-0`);
+const closedBatches = (cluster: Cluster, id: number, topic: string) =>
   batchesIn(directoryOf(cluster, id, topic)).filter((each) => each.isClosed);
-const partitionOf = async (cluster, topic) => (await metadataOf(cluster.bootstrap, topic)).topics[0].partitions[0];
-const gatewayOf = (cluster) => ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC')];
-const setScrubber = (cluster, isOn) =>
+const partitionOf = async (cluster: Cluster, topic: string) =>
+  (await metadataOf(cluster.bootstrap, topic)).topics[0].partitions[0];
+const gatewayOf = (cluster: Cluster) => [
+  '--admin-server',
+  cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC'),
+];
+const setScrubber = (cluster: Cluster, isOn: boolean) =>
   milenaJson('config', 'set', 'broker', 'default', `log.scrubber.enable=${isOn}`, '-b', cluster.bootstrap);
-const verify = (cluster, topic, ...flags) =>
+const verify = (cluster: Cluster, topic: string, ...flags: string[]) =>
   runTool(process.execPath, [milena, 'topic', 'verify', topic, ...gatewayOf(cluster), ...flags], { anyExit: true });
 
-async function expectIntact(cluster, topic) {
+async function expectIntact(cluster: Cluster, topic: string) {
   const { code, stdout, stderr } = await verify(cluster, topic);
   expect(code === 0 && stdout.includes('intact (checked 3 of 3 replicas'), `verify ${topic}: ${stdout}${stderr}`);
 }
 
 /** Reads a topic to its end. The client checks no CRC, so only the broker stands between the disk and the output. */
-async function consume(cluster, topic, { timeoutMs = 90_000, anyExit = false } = {}) {
+async function consume(cluster: Cluster, topic: string, { timeoutMs = 90_000, anyExit = false } = {}) {
   const args = ['-b', cluster.bootstrap, '-C', '-t', topic, '-o', 'beginning', '-e', '-q', '-u', '-E'];
   const settings = ['check.crcs=false', 'isolation.level=read_committed', 'fetch.wait.max.ms=50'];
   const format = ['-f', '%o %T %k %s\n', ...settings.flatMap((each) => ['-X', each])];
   return (await runTool('kcat', [...args, ...format], { timeoutMs, anyExit })).stdout;
 }
 
-async function sumOfMetric(cluster, name) {
+async function sumOfMetric(cluster: Cluster, name: string) {
   const pages = await Promise.all(BROKERS.map((id) => monitorPage(cluster.monitor('broker', id), '/metrics')));
   return pages.reduce((sum, { text }) => sum + (valueOf(text, name) ?? 0), 0);
 }
 
-async function corruptionFindings(cluster) {
+async function corruptionFindings(cluster: Cluster) {
   const args = [milena, 'cluster', 'health', ...gatewayOf(cluster), '-o', 'json'];
   const { stdout } = await runTool(process.execPath, args, { anyExit: true });
   return JSON.parse(stdout).findings.filter(({ code }) => code.startsWith('REPLICA_'));
 }
 
-async function fill(cluster) {
-  const create = (topic, ...flags) =>
+async function fill(cluster: Cluster) {
+  const create = (topic: string, ...flags: string[]) =>
     milenaJson('topic', 'create', topic, '--config=segment.ms=20000', '-b', cluster.bootstrap, ...flags);
   for (const topic of TOPICS) {
     await create(topic, '--partitions=1', '--replication-factor=3');
@@ -100,7 +106,7 @@ function unlessReplaced(read) {
  * Whether a flip moves a batch within an offset gap that compaction left. No CRC covers the base offset, so a broker
  * cannot detect that (docs/operate/data-corruption.md).
  */
-function movesWithinGap(batches, index, at, mask) {
+function movesWithinGap(batches, index: number, at, mask) {
   if (at >= 8) return false;
   const { baseOffset, nextOffset } = batches[index];
   const moved = Number(BigInt(baseOffset) ^ (BigInt(mask) << BigInt(8 * (7 - at))));
@@ -109,12 +115,12 @@ function movesWithinGap(batches, index, at, mask) {
 }
 
 /** Flips bytes, half of them in batch headers, and leaves one intact copy of each batch. Returns what it flipped. */
-function flipAtRandom(cluster, random) {
+function flipAtRandom(cluster: Cluster, random: SeededRandom) {
   const logs = new Map(
     TOPICS.flatMap((topic) => BROKERS.map((id) => [`${topic} ${id}`, closedBatches(cluster, id, topic)])),
   );
   const flips = [];
-  const tryFlip = (topic, id, index) => {
+  const tryFlip = (topic, id, index?: number) => {
     const batches = logs.get(`${topic} ${id}`) ?? [];
     const batch = batches[index ?? random(batches.length)];
     const at = random(flips.length % 2 === 0 ? HEADER_BYTES : batch.bytes.length);
@@ -134,7 +140,7 @@ function flipAtRandom(cluster, random) {
 }
 
 /** Remembers the files of all replicas. The result lists the replicas that differ from them. */
-function snapshot(cluster) {
+function snapshot(cluster: Cluster) {
   const paths = TOPICS.flatMap((topic) => BROKERS.map((id) => directoryOf(cluster, id, topic)));
   const before = paths.map((path) => logBytes(path));
   return () => paths.filter((path, index) => !unlessReplaced(() => logBytes(path).equals(before[index])));
@@ -146,7 +152,7 @@ function repaired(differing) {
   });
 }
 
-async function checkRandomFlips(cluster, random, note) {
+async function checkRandomFlips(cluster: Cluster, random, note: Note) {
   const expected = await Promise.all(TOPICS.map((topic) => consume(cluster, topic)));
   deepStrictEqual(
     expected.slice(0, 3).map((text) => text.split('\n').length - 1),
@@ -184,7 +190,7 @@ async function checkRandomFlips(cluster, random, note) {
   deepStrictEqual(await Promise.all(TOPICS.map((topic) => consume(cluster, topic))), expected);
 }
 
-async function checkVerify(cluster) {
+async function checkVerify(cluster: Cluster) {
   await setScrubber(cluster, false);
   await Promise.all(TOPICS.map((topic) => expectIntact(cluster, topic)));
   const differing = snapshot(cluster);
@@ -196,7 +202,7 @@ async function checkVerify(cluster) {
   await repaired(differing);
 }
 
-async function checkStoppedBroker(cluster) {
+async function checkStoppedBroker(cluster: Cluster) {
   const differing = snapshot(cluster);
   cluster.signal('broker', 3, 'SIGTERM');
   await cluster.exited('broker', 3, 30_000);
@@ -211,7 +217,7 @@ async function checkStoppedBroker(cluster) {
   await repaired(differing);
 }
 
-async function checkLastCopy(cluster) {
+async function checkLastCopy(cluster: Cluster) {
   const topic = 'two-copies';
   const holders = (await partitionOf(cluster, topic)).replicas.map(({ id }) => id);
   const newcomer = BROKERS.find((id) => !holders.includes(id));
@@ -249,7 +255,7 @@ async function checkLastCopy(cluster) {
   await expectIntact(cluster, topic);
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const seed = process.env.BIT_ROT_SEED ?? `${commitNumber()}`;
   note(`BIT_ROT_SEED=${seed}`);
   const cluster = await startCluster({

@@ -1,5 +1,6 @@
 import { statSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { checkPartitionDirectory } from '../harness/clients/check-partition-directory.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
@@ -22,10 +23,10 @@ export const covers = [
 const topic = 'table';
 const producers = 8;
 /** Every tenth key is deleted in the end. */
-const isDeleted = (key) => key % 10 === 0;
+const isDeleted = (key: number) => key % 10 === 0;
 
 /** Writes a producer's share of the table; see table.py. */
-function write(bootstrap, producer, keys, rounds) {
+function write(bootstrap: string, producer: number, keys: number, rounds: number) {
   const codec = ['none', 'lz4', 'zstd', 'gzip'][producer % 4];
   const options = { bootstrap, topic, producer, producers, keys, rounds, codec };
   const args = Object.entries(options).flatMap(([name, value]) => [`--${name}`, `${value}`]);
@@ -35,13 +36,13 @@ function write(bootstrap, producer, keys, rounds) {
 }
 
 /** Bytes of the log files of a partition on a broker. */
-function sizeOf(directory) {
+function sizeOf(directory: string) {
   const logs = readdirSync(directory).filter((name) => name.endsWith('.log'));
   return logs.reduce((sum, name) => sum + (statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0), 0);
 }
 
 /** Checks that every key has its last value, or none if it was deleted, and that offsets increase. */
-function checkTable(rows, keys, rounds) {
+function checkTable(rows, keys: number, rounds: number) {
   const table = new Map();
   let previous = -1;
   for (const [offset, key, value] of rows) {
@@ -57,7 +58,7 @@ function checkTable(rows, keys, rounds) {
 }
 
 /** Checks that the Java consumer and kafkajs also read past the offset gaps. */
-async function checkOtherReaders(bootstrap, rows) {
+async function checkOtherReaders(bootstrap: string, rows) {
   const java = await kafkaTool(
     'kafka-console-consumer',
     bootstrap,
@@ -77,7 +78,7 @@ async function checkOtherReaders(bootstrap, rows) {
   expect(kafkajs.stdout === rows.map(([offset]) => `${offset}\n`).join(''), 'kafkajs reads other offsets');
 }
 
-export async function run(note, { startCluster, rounds }) {
+export async function run(note: Note, { startCluster, rounds }: CaseContext) {
   // With --rounds 20 a million keys are written twenty times, and read by kcat and dump-log only.
   const isLarge = rounds !== undefined;
   const [keys, times] = isLarge ? [1_000_000, rounds] : [5_000, 40];

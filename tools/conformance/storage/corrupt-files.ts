@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { cpSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { createRecords } from '../harness/clients/every-partition.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect, until } from '../harness/process.ts';
 
@@ -20,25 +22,25 @@ const startWithinMs = 60_000;
 const readWithinMs = 8_000;
 
 const corruptions = {
-  removed: (path) => rmSync(path),
-  emptied: (path) => truncateSync(path, 0),
-  'cut in half': (path) => truncateSync(path, statSync(path).size >>> 1),
-  'filled with noise': (path) => writeFileSync(path, randomBytes(statSync(path).size)),
+  removed: (path: string) => rmSync(path),
+  emptied: (path: string) => truncateSync(path, 0),
+  'cut in half': (path: string) => truncateSync(path, statSync(path).size >>> 1),
+  'filled with noise': (path: string) => writeFileSync(path, randomBytes(statSync(path).size)),
 };
 
-const filesBelow = (directory) =>
+const filesBelow = (directory: string) =>
   readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name));
 
 /** The corruptions for a file: all of them with --rounds, otherwise one that varies from file to file. */
-function corruptionsOf(file, index, isThorough) {
+function corruptionsOf(file: string, index: number, isThorough: boolean) {
   const possible = Object.entries(corruptions).filter(([what]) => what === 'removed' || statSync(file).size > 0);
   return isThorough ? possible : [possible[index % possible.length]];
 }
 
 /** Restarts the node. Returns the records read (`undefined` if the node exits) and its log output. */
-async function startAgain(cluster, records) {
+async function startAgain(cluster: Cluster, records) {
   const output = [];
   const child = cluster.restart('broker', 1);
   child.stderr.on('data', (chunk) => output.push(chunk));
@@ -54,7 +56,7 @@ async function startAgain(cluster, records) {
   return { count, output: Buffer.concat(output).toString() };
 }
 
-export async function run(note, { rounds: requestedRounds }) {
+export async function run(note: Note, { rounds: requestedRounds }: CaseContext) {
   const cluster = await startCombinedNodes({ count: 1 });
   const data = join(cluster.data, 'node-1', 'data');
   const intact = `${data}-intact`;

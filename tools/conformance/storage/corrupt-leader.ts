@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { batchesIn, flip } from '../harness/bit-rot/segment-bytes.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, run as execute, until } from '../harness/process.ts';
 
 export const title = 'a corrupt leader hands over its leadership only after a paused follower has its acks=1 records';
@@ -17,9 +18,9 @@ const topic = 'corrupt-leader';
 const withinMs = 60_000;
 const segmentMs = 500;
 
-const leaderOf = async (bootstrap) => (await metadataOf(bootstrap, topic)).topics[0].partitions[0].leader;
+const leaderOf = async (bootstrap: string) => (await metadataOf(bootstrap, topic)).topics[0].partitions[0].leader;
 
-async function loseNothing(cluster) {
+async function loseNothing(cluster: Cluster) {
   const shape = ['--partitions=1', '--replication-factor=2', `--config=segment.ms=${segmentMs}`];
   await milenaJson('topic', 'create', topic, ...shape, '-b', cluster.bootstrap);
   await produceLines(cluster.bootstrap, topic, 'closed segment\n');
@@ -48,7 +49,7 @@ async function loseNothing(cluster) {
   expect(values === 'closed segment,next segment,first,second,last', `the topic has only: ${values}`);
 }
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({
     controllers: 1,
     brokers: 2,

@@ -2,7 +2,8 @@ import { deepStrictEqual } from 'node:assert';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { batchesIn, flip, HEADER_BYTES } from '../harness/bit-rot/segment-bytes.ts';
-import { milena, milenaJson } from '../harness/cluster.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { RecordingKafkaClient } from '../harness/differential/kafka-protocol/recording-kafka-client.ts';
 import { expect, run as runTool, until } from '../harness/process.ts';
 
@@ -26,7 +27,7 @@ const set = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.
   (prefix) => `${prefix}.num.partitions=1`,
 );
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1, set });
   try {
     const [id] = cluster.ids('broker');
@@ -53,12 +54,12 @@ export async function run(note, { startCluster }) {
   }
 }
 
-function admin(cluster, ...args) {
+function admin(cluster: Cluster, ...args: string[]) {
   const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
   return runTool(process.execPath, [milena, ...args, '--admin-server', gateway], { anyExit: true });
 }
 
-async function request(cluster, api, version, body) {
+async function request(cluster: Cluster, api: string, version: number, body) {
   const client = new RecordingKafkaClient(cluster.bootstrap, '');
   try {
     return await client.request(api, version, body);
@@ -67,11 +68,11 @@ async function request(cluster, api, version, body) {
   }
 }
 
-const produce = (cluster, value, ...settings) =>
+const produce = (cluster: Cluster, value: string, ...settings: string[]) =>
   runTool('kcat', ['-b', cluster.bootstrap, '-P', '-t', 'orders', ...settings], { input: `${value}\n` });
 
 /** Writes at least two records for each key of the internal topics, so that the first one is overwritten. */
-async function fill(cluster) {
+async function fill(cluster: Cluster) {
   await milenaJson('topic', 'create', 'orders', '--partitions=1', '-b', cluster.bootstrap);
   await produce(cluster, 'lost');
   await produce(cluster, 'before', '-X', 'transactional.id=shop');
@@ -85,7 +86,7 @@ async function fill(cluster) {
 }
 
 /** Follows the steps of docs/operate/data-corruption.md. */
-async function discard(cluster, topic) {
+async function discard(cluster: Cluster, topic: string) {
   const verify = async () => (await admin(cluster, 'topic', 'verify', topic, '--partition', '0')).code;
   expect((await verify()) === 4, `verify did not find the corruption in ${topic}`);
   for (const flags of [['--dry-run'], []]) {
@@ -98,7 +99,7 @@ async function discard(cluster, topic) {
   expect((await verify()) === 0, `${topic} is still corrupt`);
 }
 
-async function expectService(cluster) {
+async function expectService(cluster: Cluster) {
   for (const group of ['billing', 'jobs']) {
     await until(`group ${group} to have its latest offset`, 30_000, async () => {
       const described = await milenaJson('group', 'describe', group, '-b', cluster.bootstrap).catch(() => []);

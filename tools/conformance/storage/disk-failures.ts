@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { untilQuorum } from '../harness/clients/controllers.ts';
 import { codeOf, FailingDisk, forget } from '../harness/clients/failing-disk.ts';
 import { metadataOf, readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { disksAgree } from '../harness/clients/metadata-on-disks.ts';
 import { startWriters } from '../harness/clients/metadata-writers.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, until } from '../harness/process.ts';
 import { fetchFrom } from '../harness/secured/client-security.ts';
 
@@ -33,11 +34,11 @@ const endsWithinMs = 20_000;
 const goesOnWithinMs = 15_000;
 const comesBackWithinMs = 40_000;
 
-const directoryOf = (cluster, { role, id }) => join(cluster.data, `${role}-${id}`);
-const metadataLog = (cluster, node) => join(directoryOf(cluster, node), '__cluster_metadata-0');
+const directoryOf = (cluster: Cluster, { role, id }) => join(cluster.data, `${role}-${id}`);
+const metadataLog = (cluster: Cluster, node) => join(directoryOf(cluster, node), '__cluster_metadata-0');
 
 /** Waits until every voter has caught up, and returns the active controller. */
-async function activeController(cluster) {
+async function activeController(cluster: Cluster) {
   const ids = cluster.ids('controller');
   const level = ({ voters, leaderId }) =>
     leaderId >= 0 && voters.length === ids.length && voters.every(({ lag }) => lag >= 0 && lag < 50);
@@ -45,7 +46,7 @@ async function activeController(cluster) {
 }
 
 /** Leader of the first partition that clients write to. */
-async function leadingBroker(cluster) {
+async function leadingBroker(cluster: Cluster) {
   const metadata = await metadataOf(cluster.bootstrap, topic);
   return metadata.topics[0].partitions.find(({ partition }) => partition === 0).leader;
 }
@@ -53,22 +54,22 @@ async function leadingBroker(cluster) {
 const leaderOf = { controller: activeController, broker: leadingBroker };
 
 /** The process whose disk is to fail: the one that leads, or another. */
-async function victimOf(cluster, { role, leads }) {
+async function victimOf(cluster: Cluster, { role, leads }) {
   const leader = await leaderOf[role](cluster);
   return { role, id: leads ? leader : cluster.ids(role).find((id) => id !== leader) };
 }
 
 /** Ends the active controller, so that the others must vote, and starts it again. */
-async function election(cluster) {
+async function election(cluster: Cluster) {
   const id = await activeController(cluster);
   await cluster.kill9('controller', id);
   return () => cluster.restart('controller', id);
 }
 
-const everything = (cluster, node) => `${directoryOf(cluster, node)}/`;
-const metadataSegments = (cluster, node) => `${metadataLog(cluster, node)}/0000`;
-const quorumState = (cluster, node) => `${metadataLog(cluster, node)}/quorum-state`;
-const partitionFiles = (cluster, node) => `${directoryOf(cluster, node)}/${topic}-0/`;
+const everything = (cluster: Cluster, node) => `${directoryOf(cluster, node)}/`;
+const metadataSegments = (cluster: Cluster, node) => `${metadataLog(cluster, node)}/0000`;
+const quorumState = (cluster: Cluster, node) => `${metadataLog(cluster, node)}/quorum-state`;
+const partitionFiles = (cluster: Cluster, node) => `${directoryOf(cluster, node)}/${topic}-0/`;
 
 /**
  * The fault matrix: which node, which files, which fault and any extra action. Controllers and brokers alternate, so
@@ -104,7 +105,7 @@ const cells = [
   },
 ];
 
-async function isReady(cluster, { role, id }) {
+async function isReady(cluster: Cluster, { role, id }) {
   const monitor = cluster.monitor(role, id);
   return (
     (await fetchFrom(monitor, '/readyz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200
@@ -124,14 +125,14 @@ async function goesOn(load) {
 }
 
 /** Waits for the log line that gives a process's exit reason. It may arrive after the exit. */
-function lastWords(what, output, accepts) {
+function lastWords(what: string, output, accepts) {
   return until(what, 5_000, () => output().trim().split('\n').findLast(accepts)).catch((error) => {
     throw new Error(`${error.message}:\n${output().slice(-3000)}`);
   });
 }
 
 /** Checks that a start on a completely full disk also exits with the disk error. */
-async function refusesToStart(cluster, { role, id }, disk) {
+async function refusesToStart(cluster: Cluster, { role, id }, disk) {
   const directory = directoryOf(cluster, { role, id });
   disk.fail('full', `${directory}/`);
   const child = cluster.restart(role, id);
@@ -139,30 +140,30 @@ async function refusesToStart(cluster, { role, id }, disk) {
   child.stderr.on('data', (chunk) => output.push(chunk));
   const code = await cluster.exited(role, id, endsWithinMs);
   expect(code === 1, `${role} ${id} ended with code ${code} on a full disk`);
-  const names = (line) => line.endsWith(': ENOSPC') && line.includes(directory);
+  const names = (line: string) => line.endsWith(': ENOSPC') && line.includes(directory);
   await lastWords('a path and ENOSPC', () => Buffer.concat(output).toString(), names);
 }
 
 /** Waits until the process exits with code 1 and a last line that names the path and the error. Returns that line. */
-async function endsByItsDisk(cluster, { node: { role, id }, kind, disk, outputSince }) {
+async function endsByItsDisk(cluster: Cluster, { node: { role, id }, kind, disk, outputSince }) {
   const pid = cluster.pid(role, id);
   const facts = () => JSON.stringify(disk.calls().slice(0, 5));
   const code = await cluster.exited(role, id, endsWithinMs).catch((error) => {
     throw new Error(`${error.message}; its disk: ${facts()}\n${outputSince().slice(-3000)}`);
   });
-  const isReportedByDev = (line) => line.includes(`(pid ${pid}) exited (code 1)`);
+  const isReportedByDev = (line: string) => line.includes(`(pid ${pid}) exited (code 1)`);
   if (code === undefined) await lastWords(`code 1 of ${role} ${id}`, outputSince, isReportedByDev);
   else expect(code === 1, `${role} ${id} ended with code ${code}`);
   const own = disk.calls().filter((call) => call.pid === pid);
   const failed = own.filter((call) => call.hasFailed);
   const again = own.find(({ path, hasFailed }) => !hasFailed && failed.some((call) => call.path === path));
   expect(again === undefined, `${again?.path} was synced again after its sync had failed`);
-  const names = (line) =>
+  const names = (line: string) =>
     line.includes(' fatal error: ') && failed.some(({ path }) => line.endsWith(` ${path}: ${codeOf[kind]}`));
   return { failed, words: await lastWords(`${codeOf[kind]} and one of ${facts()}`, outputSince, names) };
 }
 
-async function comesBack(cluster, node) {
+async function comesBack(cluster: Cluster, node) {
   const started = performance.now();
   cluster.restart(node.role, node.id);
   await until(`${node.role} ${node.id} to be ready`, comesBackWithinMs, () => isReady(cluster, node));
@@ -170,12 +171,12 @@ async function comesBack(cluster, node) {
   return performance.now() - started;
 }
 
-const seconds = (ms) => `${(ms / 1000).toFixed(1)} s`;
+const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
 
 /**
  * Injects a disk fault, and clears it once the process has exited and writes have resumed. `back` settles on recovery.
  */
-async function oneCell(cluster, { cell, disk, load, output }) {
+async function oneCell(cluster: Cluster, { cell, disk, load, output }) {
   const node = await victimOf(cluster, cell);
   const before = output.length;
   const outputSince = () => Buffer.concat(output.slice(before)).toString();
@@ -197,7 +198,7 @@ async function oneCell(cluster, { cell, disk, load, output }) {
 }
 
 /** Runs the faults in turn, each once the previous victim of the same role has recovered. */
-async function everyCell(cluster, { note, disk, load, output }) {
+async function everyCell(cluster: Cluster, { note, disk, load, output }) {
   const backs = new Map();
   for (const cell of cells) {
     await backs.get(cell.role);
@@ -214,7 +215,7 @@ async function everyCell(cluster, { note, disk, load, output }) {
 }
 
 /** Bytes of a partition on a broker's disk. */
-function digestOf(cluster, id, partition) {
+function digestOf(cluster: Cluster, id: number, partition: number) {
   const directory = join(directoryOf(cluster, { role: 'broker', id }), `${topic}-${partition}`);
   const hash = createHash('sha256');
   for (const name of readdirSync(directory).sort())
@@ -222,7 +223,7 @@ function digestOf(cluster, id, partition) {
   return hash.digest('hex');
 }
 
-async function replicasAgree(cluster) {
+async function replicasAgree(cluster: Cluster) {
   for (let partition = 0; partition < partitions; partition += 1)
     await until(`the replicas of partition ${partition} to be alike`, 20_000, () => {
       const digests = cluster.ids('broker').map((id) => digestOf(cluster, id, partition));
@@ -231,7 +232,7 @@ async function replicasAgree(cluster) {
 }
 
 /** Topics made, changed and deleted by two kinds of clients, and records that are synced before they are acknowledged. */
-async function startEveryLoad(cluster) {
+async function startEveryLoad(cluster: Cluster) {
   const address = ['--bootstrap-server', cluster.bootstrap];
   const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
   const configs = ['--config', 'flush.messages=1', '--config', 'min.insync.replicas=2'];
@@ -252,7 +253,7 @@ async function startEveryLoad(cluster) {
   };
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const disk = new FailingDisk();
   const output = [];
   const cluster = await startCluster({

@@ -1,4 +1,5 @@
 import { readdirSync } from 'node:fs';
+import type { Note } from '../harness/case-context.ts';
 import { createRecords } from '../harness/clients/every-partition.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect } from '../harness/process.ts';
@@ -13,7 +14,7 @@ const topics = 6;
 const partitionsPerTopic = 500;
 const descriptors = 1024;
 
-export async function run(note) {
+export async function run(note: Note) {
   const limited = ['sh', '-c', `ulimit -n ${descriptors} && exec "$@"`, 'sh'];
   const cluster = await startCombinedNodes({ count: 1, startedBy: limited });
   const open = () => readdirSync(`/proc/${cluster.pid('broker', 1)}/fd`).length;

@@ -1,9 +1,10 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect, run as execute, spread, until } from '../harness/process.ts';
 import { mountSmallDisk } from '../harness/small-disk.ts';
@@ -25,7 +26,7 @@ const writesAgainWithinMs = 15_000;
 const readWithinMs = 10_000;
 
 /** Reads the first record repeatedly. `stop` returns the duration of each read, and throws if one failed. */
-function keepReading(bootstrap) {
+function keepReading(bootstrap: string) {
   const args = ['-b', bootstrap, '-C', '-t', topic, '-p', '0', '-o', 'beginning', '-c', '1', '-q', '-f', '%s'];
   const took = [];
   let isStopped = false;
@@ -48,11 +49,12 @@ function keepReading(bootstrap) {
   };
 }
 
-const diskOf = async (cluster) => (await milenaJson('broker', 'list', '--bootstrap-server', cluster.bootstrap))[0].disk;
+const diskOf = async (cluster: Cluster) =>
+  (await milenaJson('broker', 'list', '--bootstrap-server', cluster.bootstrap))[0].disk;
 
 const countOf = (load) => load.rows().filter(({ error }) => error === undefined).length;
 
-async function untilFull(cluster, load) {
+async function untilFull(cluster: Cluster, load) {
   await until('the disk to be full', fullWithinMs, async () => (await diskOf(cluster)) === 'full');
   const before = countOf(load);
   await delay(1_500);
@@ -69,7 +71,7 @@ async function writesAgain(load, makeRoom) {
 }
 
 /** Checks what must work on a full disk: a group consumes and commits, and a topic is created and deleted. */
-async function othersGoOn(cluster, group) {
+async function othersGoOn(cluster: Cluster, group: string) {
   const at = ['--bootstrap-server', cluster.bootstrap];
   const member = ['-b', cluster.bootstrap, '-G', group, '-q', '-c', '100', '-X', 'auto.offset.reset=earliest', topic];
   await execute('kcat', member, { timeoutMs: 30_000 });
@@ -80,7 +82,7 @@ async function othersGoOn(cluster, group) {
   await milenaJson('topic', 'delete', `made-by-${group}`, ...at);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const disk = await mountSmallDisk(diskMiB);
   let cluster;
   let load;

@@ -1,10 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { FailingDisk } from '../harness/clients/failing-disk.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { metadataOf, readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, until } from '../harness/process.ts';
 
 export const title =
@@ -19,10 +20,11 @@ const topic = 'spread';
 const partitions = 6;
 const boundMs = 45_000;
 
-const directoriesOf = (cluster, id) => ['', '-b', '-c'].map((suffix) => join(cluster.data, `broker-${id}${suffix}`));
+const directoriesOf = (cluster: Cluster, id) =>
+  ['', '-b', '-c'].map((suffix) => join(cluster.data, `broker-${id}${suffix}`));
 
 /** Every broker is given two more log directories, and starts again. */
-async function addDirectories(cluster) {
+async function addDirectories(cluster: Cluster) {
   const ids = cluster.ids('broker');
   for (const id of ids) {
     const file = join(cluster.data, `broker-${id}.properties`);
@@ -36,7 +38,7 @@ async function addDirectories(cluster) {
 }
 
 /** The replicas and the error of each log directory by broker, according to `kafka-log-dirs`. */
-async function describe(cluster) {
+async function describe(cluster: Cluster) {
   const output = await kafkaTool('kafka-log-dirs', cluster.bootstrap, '--describe', '--topic-list', topic);
   const { brokers } = JSON.parse(output.slice(output.indexOf('{')));
   return new Map(
@@ -45,7 +47,7 @@ async function describe(cluster) {
 }
 
 /** Moves partition 0 to the last log directory of each broker, and kills one broker during the move. */
-async function moves(cluster) {
+async function moves(cluster: Cluster) {
   const ids = cluster.ids('broker');
   const plan = {
     topic,
@@ -55,7 +57,7 @@ async function moves(cluster) {
   };
   const file = join(cluster.data, 'plan.json');
   writeFileSync(file, JSON.stringify({ version: 1, partitions: [plan] }));
-  const tool = (...args) =>
+  const tool = (...args: string[]) =>
     kafkaTool('kafka-reassign-partitions', cluster.bootstrap, '--reassignment-json-file', file, ...args);
   const executed = await tool('--execute', '--replica-alter-log-dirs-throttle', '20000');
   expect(executed.includes('Successfully started moving log directory'), `execute printed:\n${executed}`);
@@ -72,7 +74,7 @@ async function moves(cluster) {
 }
 
 /** Fails a log directory whose loss the broker must survive. */
-async function fails(cluster, disk) {
+async function fails(cluster: Cluster, disk: FailingDisk) {
   const [, id] = cluster.ids('broker');
   const [, failing] = directoriesOf(cluster, id);
   const ofBroker = (await describe(cluster)).get(id);
@@ -99,7 +101,7 @@ async function fails(cluster, disk) {
   return inIt.length;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const disk = new FailingDisk();
   const cluster = await startCluster({ controllers: 1, brokers: 3, env: disk.environment });
   let load;

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { checkPartitionDirectory } from '../harness/clients/check-partition-directory.ts';
 import { metadataOf, produceLines } from '../harness/clients/kcat.ts';
@@ -14,7 +15,7 @@ export const covers = ['libs/engine/log-store/', 'libs/format/record-batch/'];
 const topic = 'dumped';
 const records = 20_000;
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({
     controllers: 1,
     brokers: 1,

@@ -1,5 +1,6 @@
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { run as runTool, until } from '../harness/process.ts';
@@ -13,10 +14,10 @@ export const covers = ['libs/engine/log-store/src/compaction/compaction-run.ts']
 
 const topic = 'large';
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, set: ['log.cleaner.backoff.ms=200'] });
   const { bootstrap } = cluster;
-  const produce = (value) => {
+  const produce = (value: string) => {
     // kcat sends a file as one record. It takes minutes to split a line of this size from stdin.
     const file = join(cluster.data, 'value');
     writeFileSync(file, value);
@@ -31,7 +32,7 @@ export async function run(_note, { startCluster }) {
     const lower = ['--alter', '--topic', topic, '--add-config', 'max.message.bytes=1000,min.cleanable.dirty.ratio=0'];
     await kafkaTool('kafka-configs', bootstrap, ...lower);
     const directory = join(cluster.data, 'broker-1', `${topic}-0`);
-    const sizeOf = (name) => statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? Infinity;
+    const sizeOf = (name: string) => statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? Infinity;
     await until('the large batch to be compacted', 60_000, async () => {
       await produce('small');
       return readdirSync(directory).every((name) => !name.endsWith('.log') || sizeOf(name) < 20_000);

@@ -1,8 +1,9 @@
 import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, until } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
 import { mountXfsVolume } from '../harness/xfs-volume.ts';
@@ -22,7 +23,7 @@ const wrongElectionMs = 2_000;
 
 /** Three brokers, of which broker 1 has its log directory on the volume. */
 class Fixture {
-  constructor(cluster, volume) {
+  constructor(cluster: Cluster, volume) {
     this.cluster = cluster;
     this.volume = volume;
     this.logDir = join(volume.directory, 'data');
@@ -38,32 +39,32 @@ class Fixture {
     await this.start(1);
   }
 
-  async start(...ids) {
+  async start(...ids: number[]) {
     for (const id of ids) this.cluster.restart('broker', id);
     for (const id of ids) await this.cluster.isReady('broker', id, withinMs);
   }
 
   /** Signals a broker, unless it has exited by itself, and waits for its end. */
-  async stop(id, signal = 'SIGTERM') {
+  async stop(id: number, signal = 'SIGTERM') {
     if (this.cluster.isAlive('broker', id)) this.cluster.signal('broker', id, signal);
     await this.cluster.exited('broker', id, withinMs);
   }
 
   /** Creates a topic of one partition with three replicas in sync, of which two must acknowledge. */
-  async createTopic(topic, ...configs) {
+  async createTopic(topic: string, ...configs) {
     const settings = ['min.insync.replicas=2', ...configs].flatMap((config) => ['--config', config]);
     const shape = ['--partitions', '1', '--replication-factor', '3'];
     await milenaJson('topic', 'create', topic, ...shape, ...settings, '--bootstrap-server', this.cluster.bootstrap);
     await this.untilIsr(topic, [1, 2, 3]);
   }
 
-  async partition(topic) {
+  async partition(topic: string) {
     const running = this.cluster.ids('broker').filter((id) => this.cluster.isAlive('broker', id));
     const bootstrap = running.map((id) => this.cluster.listener('broker', id, 'PLAINTEXT')).join(',');
     return (await metadataOf(bootstrap, topic)).topics[0].partitions[0];
   }
 
-  untilIsr(topic, ids) {
+  untilIsr(topic: string, ids: number[]) {
     return until(`ISR ${ids} of ${topic}`, withinMs, async () => {
       const isr = (await this.partition(topic).catch(() => undefined))?.isrs.map(({ id }) => id);
       return isr?.toSorted().join() === ids.join();
@@ -71,15 +72,15 @@ class Fixture {
   }
 
   /** Produces all records with acks=all. The kernel writes the first half back to the volume. */
-  async produce(topic) {
-    const half = (from) => Array.from({ length: records / 2 }, (_, index) => `${from + index}\n`).join('');
+  async produce(topic: string) {
+    const half = (from: number) => Array.from({ length: records / 2 }, (_, index) => `${from + index}\n`).join('');
     await produceLines(this.cluster.bootstrap, topic, half(0), { batchRecords: 500 });
     await this.volume.sync();
     await produceLines(this.cluster.bootstrap, topic, half(records / 2), { batchRecords: 500 });
   }
 
   /** The segment files of broker 1's replica. */
-  segments(topic) {
+  segments(topic: string) {
     const dir = join(this.logDir, `${topic}-0`);
     return readdirSync(dir)
       .filter((name) => name.endsWith('.log'))
@@ -87,7 +88,7 @@ class Fixture {
   }
 
   /** Fails the volume, ends broker 1 with `signal`, and mounts the volume again. Returns the bytes that the log lost. */
-  async failVolume(topic, fault, signal) {
+  async failVolume(topic: string, fault, signal) {
     const bytes = () => this.segments(topic).reduce((sum, path) => sum + statSync(path).size, 0);
     const before = bytes();
     await this.volume[fault]();
@@ -96,13 +97,13 @@ class Fixture {
     return before - bytes();
   }
 
-  async expectAllRecords(topic) {
+  async expectAllRecords(topic: string) {
     const read = new Set((await readAll(this.cluster.bootstrap, topic, { timeoutMs: withinMs })).map((row) => row[2]));
     expect(read.size === records, `${topic}: ${records - read.size} of ${records} acknowledged records are lost`);
   }
 
   /** Starts `first`, which lack records, well before `last`. No record may be lost. */
-  async expectToWait(topic, { first, last }) {
+  async expectToWait(topic: string, { first, last }) {
     await this.start(...first);
     await pause(wrongElectionMs);
     await this.start(...last);
@@ -112,7 +113,7 @@ class Fixture {
 }
 
 /** Broker 1 loses writes while it is one of the last two ISR members. A SIGTERM must not make that a clean shutdown. */
-async function eligibleReplicaLosesWrites(fixture, fault, signal) {
+async function eligibleReplicaLosesWrites(fixture, fault: string, signal: string) {
   const topic = `${fault}-${signal}`;
   await fixture.createTopic(topic);
   await fixture.stop(3);
@@ -185,7 +186,7 @@ async function uncleanElection(fixture) {
   await fixture.expectAllRecords(topic);
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const volume = await mountXfsVolume();
   let cluster;
   try {

@@ -1,7 +1,8 @@
 import { readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { capture, expect, run as runProgram, until } from '../harness/process.ts';
 import {
   bytesReadFromDisk,
@@ -28,26 +29,26 @@ export const covers = [
 /** One topic for each reader, so that none finds its records in the page cache. */
 const topics = ['consumed', 'replicated', 'searched'];
 const records = 12_000;
-const valueOf = (index) => `${index}`.padEnd(1_000, '.');
+const valueOf = (index: number) => `${index}`.padEnd(1_000, '.');
 /** At this rate the first read of each reader takes minutes. */
 const stalledBytesPerSecond = 64;
 const slowBytesPerSecond = 10e6;
 const boundMs = 30_000;
 
-function produce(bootstrap, topic, from, upTo) {
+function produce(bootstrap, topic: string, from: number, upTo: number) {
   const lines = Array.from({ length: upTo - from }, (_, index) => `${valueOf(from + index)}\n`).join('');
   return produceLines(bootstrap, topic, lines, { batchRecords: 16, timeoutMs: boundMs });
 }
 
 /** Returns the segment and index files of the closed segments of a topic with one partition. */
-function closedSegmentFiles(logDir, topic) {
+function closedSegmentFiles(logDir: string, topic: string) {
   const directory = join(logDir, `${topic}-0`);
   const names = readdirSync(directory).filter((name) => /\.(log|index|timeindex)$/.test(name));
   const active = names.toSorted().at(-1)?.split('.')[0] ?? '';
   return names.filter((name) => !name.startsWith(active)).map((name) => join(directory, name));
 }
 
-async function pendingReads(cluster, id) {
+async function pendingReads(cluster: Cluster, id) {
   const response = await fetchFrom(cluster.monitor('broker', id), '/metrics', {
     signal: AbortSignal.timeout(boundMs),
   }).catch((error) =>
@@ -57,8 +58,8 @@ async function pendingReads(cluster, id) {
 }
 
 /** Fills the topics while the follower is down. Returns a time between the two halves of `searched`. */
-async function prepare(cluster, { follower, bootstrap }) {
-  const create = (topic, replicas) =>
+async function prepare(cluster: Cluster, { follower, bootstrap }) {
+  const create = (topic: string, replicas: number) =>
     milenaJson(
       ...['topic', 'create', topic, '--partitions', '1', '--replication-factor', `${replicas}`],
       ...['--config', 'segment.bytes=4194304', '--config', 'min.insync.replicas=1', '--bootstrap-server', bootstrap],
@@ -80,7 +81,7 @@ async function prepare(cluster, { follower, bootstrap }) {
   return middleMs;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 2 });
   let disk;
   let trace;

@@ -1,8 +1,9 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { FailingDisk } from '../harness/clients/failing-disk.ts';
 import { metadataOf, readAll } from '../harness/clients/kcat.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, median, run as runProgram, until } from '../harness/process.ts';
 
 export const title =
@@ -23,7 +24,7 @@ const stalledMs = 10_000;
 const fastFencedMs = 6_000;
 
 /** Restarts a broker with a second log directory. */
-async function addDirectory(cluster, id, directory) {
+async function addDirectory(cluster: Cluster, id, directory: string) {
   const file = join(cluster.data, `broker-${id}.properties`);
   const without = readFileSync(file, 'utf8').replace(/^log\.dirs=.*$/m, '');
   writeFileSync(file, `${without}\nlog.dirs=${join(cluster.data, `broker-${id}`)},${directory}\n`);
@@ -34,13 +35,13 @@ async function addDirectory(cluster, id, directory) {
 }
 
 /** Produces `count` records with different keys and acks=all; resolves when all are acknowledged. */
-function produce(cluster, count, ...options) {
+function produce(cluster: Cluster, count: number, ...options: string[]) {
   const lines = Array.from({ length: count }, (_, index) => `${index}:value\n`).join('');
   const args = ['-b', cluster.bootstrap, '-P', '-t', topic, '-K', ':', '-X', 'enable.idempotence=true', ...options];
   return runProgram('kcat', args, { input: lines, timeoutMs: boundMs * 2 });
 }
 
-async function ledBy(cluster, id) {
+async function ledBy(cluster: Cluster, id) {
   const { topics } = await metadataOf(cluster.bootstrap, topic);
   return topics[0].partitions.filter(({ leader }) => leader === id).map(({ partition }) => partition);
 }
@@ -95,7 +96,7 @@ async function stallWrites({ cluster, disk, id, slow, note }) {
   return 400;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const disk = new FailingDisk();
   // The broker isolates devices from each other, so the second directory must be on another file system.
   const slow = mkdtempSync('/dev/shm/milena-conformance-');

@@ -1,8 +1,9 @@
 import { deepStrictEqual } from 'node:assert';
 import { readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
-import { milena, milenaJson } from '../harness/cluster.ts';
+import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { fetchFrom } from '../harness/secured/client-security.ts';
 
@@ -17,10 +18,10 @@ const WAIT_MS = 60_000;
 const RECORDS = 1_000;
 const LINK = `live-0.${'a'.repeat(32)}-stray`;
 
-const cli = (...args) => runCommand(process.execPath, [milena, ...args], { anyExit: true });
+const cli = (...args: string[]) => runCommand(process.execPath, [milena, ...args], { anyExit: true });
 
 /** Waits until the health report has exactly these findings, and returns them. */
-function untilFindings(gateway, codes) {
+function untilFindings(gateway: string[], codes) {
   return until(`the findings [${codes}]`, WAIT_MS, async () => {
     const { stdout } = await cli('cluster', 'health', ...gateway, '-o', 'json');
     const findings = stdout === '' ? undefined : JSON.parse(stdout).findings;
@@ -29,7 +30,7 @@ function untilFindings(gateway, codes) {
 }
 
 /** Leaves broker 1 with a stray of the topic `gone`, and with a symbolic link to a live replica that looks like one. */
-async function makeStrays(cluster, logDirectory) {
+async function makeStrays(cluster: Cluster, logDirectory) {
   for (const topic of ['gone', 'live']) {
     await milenaJson('topic', 'create', topic, '--partitions=1', '--replication-factor=2', '-b', cluster.bootstrap);
     await produceLines(cluster.bootstrap, topic, `${'x'.repeat(99)}\n`.repeat(RECORDS));
@@ -42,7 +43,7 @@ async function makeStrays(cluster, logDirectory) {
   await cluster.isReady('broker', 1, WAIT_MS);
 }
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1, readyWithinMs: 2 * WAIT_MS });
   const gateway = ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC')];
   try {

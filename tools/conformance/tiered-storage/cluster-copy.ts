@@ -1,4 +1,5 @@
 import { deepStrictEqual, equal, match } from 'node:assert/strict';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { label, OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
 import { administer } from '../harness/tiered-storage/restore.ts';
 import { takeColdBackup, untilStoreState } from '../harness/tiered-storage/store-operator.ts';
@@ -28,7 +29,7 @@ const BACKUP_END = 3_000;
 /** So many uploads follow the backup that the original deletes the manifest which the backup refers to. */
 const ORIGINAL_END = 9_000;
 
-async function appendTiered({ cluster }, topic, { from, end }) {
+async function appendTiered({ cluster }, topic: string, { from, end }) {
   await appendNumbered(cluster, topic, { from, count: end - from });
   await untilTiered(cluster, topic);
 }
@@ -44,20 +45,20 @@ async function expectRetained(store, keys) {
 }
 
 /** Lets all records of one topic expire, and deletes the other. */
-async function discardRecords(operated) {
+async function discardRecords(operated: OperatedCluster) {
   await operated.milena(['config', 'set', 'topic', EXPIRED, 'retention.ms=1']);
   await operated.milena(['topic', 'delete', DELETED]);
   await waitForDeletions();
 }
 
-async function expectRejected({ cluster }, args, reason) {
+async function expectRejected({ cluster }, args: string[], reason: RegExp) {
   const { code, stderr } = await administer(cluster, args, { anyExit: true });
   equal(code, 1, `milena ${args.join(' ')} exited with ${code}: ${stderr}`);
   match(stderr, reason);
 }
 
 /** The copy replaces the stopped original, and continues from the end of the backup. */
-async function takeOver(copy, store) {
+async function takeOver(copy: OperatedCluster, store) {
   const before = await segmentKeys(store);
   match(await copy.milena(['cluster', 'take-over-store', '--dry-run']), /nothing was changed/);
   await untilStoreState(copy, 'DIVERGED');
@@ -80,7 +81,7 @@ async function takeOver(copy, store) {
   await expectRetained(store, before);
 }
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const store = startDirectoryStore();
   const clusters = [];
   const start = async (options) => {

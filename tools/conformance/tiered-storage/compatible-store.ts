@@ -2,6 +2,7 @@ import { deepStrictEqual, match } from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadSource } from '../../generate/load-source.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
 import { until } from '../harness/process.ts';
 import { untilStoreState } from '../harness/tiered-storage/store-operator.ts';
@@ -38,14 +39,13 @@ function removeFeatures(proxy) {
   return tried;
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const { createCertificateAuthority, issueCertificate } = await loadSource('libs/adapter/tls/src/certificates.ts');
   const ca = await createCertificateAuthority({ name: 'private CA', days: 1 });
   const { key, certificate } = await issueCertificate(ca, { name: 's3', days: 1, hosts: ['127.0.0.1'] });
   const store = await startS3Store({ proxyTls: { key, cert: certificate } });
   const tried = removeFeatures(store.proxy);
-  /** @type {any} */
-  let cluster;
+  let cluster: any;
   const start = async (set) => {
     cluster = await startCluster(store.clusterOptions({ controllers: 1, brokers: 1, gateways: 1, set }));
     return new OperatedCluster(cluster);

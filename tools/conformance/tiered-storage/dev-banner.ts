@@ -32,8 +32,7 @@ export async function run() {
   }
 }
 
-/** @param {string[]} commands */
-async function readBack(commands) {
+async function readBack(commands: string[]) {
   const last = commands.at(-1) ?? '';
   const { stdout } = await runCommand('sh', ['-c', last], { cwd: root });
   const expected = Array.from({ length: 1_000 }, (_, index) => `${index + 1}\n`).join('');

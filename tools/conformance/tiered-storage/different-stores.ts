@@ -1,4 +1,5 @@
 import { match } from 'node:assert/strict';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
 import { expect } from '../harness/process.ts';
 import { electFirst, untilStoreState } from '../harness/tiered-storage/store-operator.ts';
@@ -22,7 +23,7 @@ export const covers = ['libs/server/remote-log-manager/src/store/'];
 const topic = 'orders';
 const RECORDS = 3_000;
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const store = startDirectoryStore();
   // This directory stands for the empty mount point of a volume that is not mounted.
   const unmounted = startDirectoryStore();

@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { label, OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
 import { until } from '../harness/process.ts';
 import { electFirst } from '../harness/tiered-storage/store-operator.ts';
@@ -17,7 +18,7 @@ const LATER_RECORDS = 10;
 const DISABLED = ['remote.storage.enable=false', 'remote.log.delete.on.disable=true'];
 
 /** Broker 1 has all records on its disk. Broker 2 becomes a replica after their upload, and is then elected. */
-async function disableAndElect(operated, topic) {
+async function disableAndElect(operated: OperatedCluster, topic: string) {
   const { cluster } = operated;
   const configs = { 'remote.storage.enable': 'true', 'segment.bytes': `${MIB}`, 'min.insync.replicas': '1' };
   await operated.createTopic(topic, [[1]], configs);
@@ -31,7 +32,7 @@ async function disableAndElect(operated, topic) {
   await expectNumbered(cluster, topic, { from: 0, end: RECORDS + LATER_RECORDS });
 }
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const store = startDirectoryStore();
   let cluster;
   try {

@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { restoreAfterLoss } from '../harness/tiered-storage/restore-after-loss.ts';
 import { BACKUP_KEY } from '../harness/tiered-storage/restore.ts';
 import { startS3Store } from '../harness/tiered-storage/test-store.ts';
@@ -19,7 +20,7 @@ export const covers = [
 
 const SMALL = { megabytes: 80, localMegabytes: 4, seconds: 22, storeKills: 1 };
 
-export async function run(note, { startCluster }, size = SMALL) {
+export async function run(note: Note, { startCluster }: CaseContext, size = SMALL) {
   const store = await startS3Store({ isProxied: false });
   let cluster;
   try {

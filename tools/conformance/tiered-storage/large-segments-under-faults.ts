@@ -1,8 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { expect, until } from '../harness/process.ts';
 import { seededRandom } from '../harness/seeded-random.ts';
 import { startS3Store } from '../harness/tiered-storage/test-store.ts';
@@ -24,7 +26,7 @@ const SEGMENT_MIB = 1024;
 const MIB_PER_SECOND = 8;
 const RECORD_BYTES = 16 * 1024;
 const FAILING_PERCENT = 2;
-const FAULTS = /** @type {const} */ (['throttled', 'reset', 'reset-in-body']);
+const FAULTS = ['throttled', 'reset', 'reset-in-body'] as const;
 const SENT_RATIO_MAX = 1.5;
 /** One closed segment is being uploaded. A second may close while a failed upload is repeated. */
 const LAG_SEGMENTS_MAX = 2;
@@ -59,9 +61,9 @@ async function* pacedLines() {
   }
 }
 
-async function uploadsOf(cluster) {
+async function uploadsOf(cluster: Cluster) {
   const { text } = await monitorPage(cluster.monitor('broker', 1), '/metrics');
-  const ofTopic = (name) => valueOf(text, `kafka_server_brokertopicmetrics_${name}`, { topic }) ?? 0;
+  const ofTopic = (name: string) => valueOf(text, `kafka_server_brokertopicmetrics_${name}`, { topic }) ?? 0;
   return {
     segments: ofTopic('remotelogmetadatacount'),
     bytes: ofTopic('remotelogsizebytes'),
@@ -71,7 +73,7 @@ async function uploadsOf(cluster) {
   };
 }
 
-async function measure(note, cluster, proxy) {
+async function measure(note: Note, cluster: Cluster, proxy) {
   await createTieredTopic(cluster, topic, { configs: { 'segment.bytes': SEGMENT_MIB * MIB } });
   const injected = injectFaults(proxy);
   const samples = [];
@@ -89,7 +91,7 @@ async function measure(note, cluster, proxy) {
   const [seconds] = await Promise.all([producing, until(`${SEGMENTS} uploads`, timeoutMs / 2, isUploaded)]);
 
   const { bytes, retries } = samples.at(-1);
-  const largest = (name) => Math.round(Math.max(...samples.map((sample) => sample[name])));
+  const largest = (name: string) => Math.round(Math.max(...samples.map((sample) => sample[name])));
   const requests = Object.values(proxy.requests).reduce((sum, count) => sum + count);
   const ratio = proxy.receivedBytes / bytes;
   note(`produced ${Math.round((SEGMENTS * SEGMENT_MIB) / seconds)} MiB/s for ${Math.round(seconds)} s`);
@@ -102,7 +104,7 @@ async function measure(note, cluster, proxy) {
   expect(ratio <= SENT_RATIO_MAX, `the broker sent ${ratio.toFixed(2)} times the bytes of the segments`);
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const store = await startS3Store();
   let cluster;
   try {

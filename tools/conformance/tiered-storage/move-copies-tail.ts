@@ -1,8 +1,10 @@
 import { globSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { metadataOf } from '../harness/clients/kcat.ts';
 import { startLineProducer } from '../harness/clients/line-producer.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { python } from '../harness/prerequisites.ts';
 import { expect, until } from '../harness/process.ts';
 import { readCommitted } from '../harness/tiered-storage/read-committed.ts';
@@ -26,33 +28,33 @@ const boundMs = 60_000;
 /** About 0.7 MB each, so that most transactions span two segments. Every third one is aborted. */
 const RECORDS = 700;
 const TRANSACTIONS_BEFORE_MOVE = 15;
-const isAborted = (number) => number % 3 === 1;
+const isAborted = (number: number) => number % 3 === 1;
 
-async function transact(writer, number) {
+async function transact(writer, number: number) {
   const outcome = await writer.send(number, RECORDS, isAborted(number) ? 'abort' : 'commit');
   expect(outcome === (isAborted(number) ? 'aborted' : 'committed'), `transaction ${number} is ${outcome}`);
 }
 
-async function partitionOf(cluster) {
+async function partitionOf(cluster: Cluster) {
   const { topics } = await metadataOf(cluster.bootstrap, topic);
   const [{ leader, replicas }] = topics[0].partitions;
   return { leader, replicas: replicas.map(({ id }) => id) };
 }
 
 /** The sizes of a broker's segments, oldest first. */
-function segmentSizes(cluster, id) {
+function segmentSizes(cluster: Cluster, id) {
   const paths = globSync(join(cluster.data, `broker-${id}`, `${topic}-0`, '*.log'));
   return paths.sort().map((path) => statSync(path).size);
 }
 
 /** Adds the fourth broker as a replica, checks what it has copied, and returns its id. */
-async function addReplica(note, cluster) {
+async function addReplica(note: Note, cluster: Cluster) {
   const { leader, replicas } = await partitionOf(cluster);
   const added = cluster.ids('broker').find((id) => !replicas.includes(id));
   const sizes = segmentSizes(cluster, leader);
   const tail = sizes.at(-1);
   expect(sizes.length > 8, `the leader has only ${sizes.length} segments`);
-  const setReplicationFactor = (validateOnly) =>
+  const setReplicationFactor = (validateOnly: boolean) =>
     gatewayCaller(cluster)('TopicService/SetReplicationFactor', {
       name: `topics/${topic}`,
       replicationFactor: 4,
@@ -69,13 +71,13 @@ async function addReplica(note, cluster) {
 }
 
 /** Moves the leadership to a broker by putting the others into maintenance mode. */
-async function makeLeader(cluster, id) {
+async function makeLeader(cluster: Cluster, id) {
   const nodeIds = cluster.ids('broker').filter((each) => each !== id);
   await gatewayCaller(cluster)('BrokerService/StartBrokerMaintenance', { nodeIds });
   await until(`broker ${id} to lead`, boundMs, async () => (await partitionOf(cluster)).leader === id);
 }
 
-async function expectCommitted(cluster, count) {
+async function expectCommitted(cluster: Cluster, count: number) {
   const numbers = Array.from({ length: count }, (_, number) => number).filter((number) => !isAborted(number));
   const expected = numbers.flatMap((number) => Array.from({ length: RECORDS }, (_, index) => `${number}:${index}`));
   let keys = [];
@@ -91,7 +93,7 @@ async function expectCommitted(cluster, count) {
   );
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const store = startDirectoryStore();
   let cluster, writer;
   try {

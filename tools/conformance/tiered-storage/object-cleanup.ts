@@ -1,4 +1,5 @@
-import { milenaJson } from '../harness/cluster.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { expect, until } from '../harness/process.ts';
 import { startS3Store } from '../harness/tiered-storage/test-store.ts';
@@ -34,11 +35,11 @@ function loseResponses(proxy) {
   return lost;
 }
 
-const untilRemoteBytes = (store, what, bytesMax) =>
+const untilRemoteBytes = (store, what: string, bytesMax: number) =>
   until(`the removal of ${what}`, 90_000, async () => (await remoteBytes(store)) <= bytesMax);
 
-async function removeInSteps(cluster, store) {
-  const milena = (...args) => milenaJson(...args, '-b', cluster.bootstrap);
+async function removeInSteps(cluster: Cluster, store) {
+  const milena = (...args: string[]) => milenaJson(...args, '-b', cluster.bootstrap);
   await createTieredTopic(cluster, topic);
   const lost = loseResponses(store.proxy);
   await appendNumbered(cluster, topic, { from: 0, count: RECORDS });
@@ -67,7 +68,7 @@ async function removeInSteps(cluster, store) {
   await until('the removal of the topic', 90_000, async () => (await store.objects('topics/')).length === 0);
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const store = await startS3Store();
   let cluster;
   try {

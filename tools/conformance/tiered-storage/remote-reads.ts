@@ -1,9 +1,11 @@
 import { deepStrictEqual } from 'node:assert';
 import { join } from 'node:path';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { startLineProducer } from '../harness/clients/line-producer.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { python } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { CONSUMER_NAMES, readCommitted } from '../harness/tiered-storage/read-committed.ts';
@@ -30,8 +32,9 @@ const COMMITTED_KEYS = TRANSACTIONS.flatMap((ending, number) =>
   ending === 'commit' ? Array.from({ length: RECORDS }, (_, index) => `${number}:${index}`) : [],
 );
 
-const linesOf = (text) => text.trim().split('\n');
-const kcat = async (bootstrap, ...args) => linesOf((await runCommand('kcat', ['-b', bootstrap, ...args])).stdout);
+const linesOf = (text: string) => text.trim().split('\n');
+const kcat = async (bootstrap: string, ...args: string[]) =>
+  linesOf((await runCommand('kcat', ['-b', bootstrap, ...args])).stdout);
 
 async function writeTransactions({ bootstrap }) {
   const program = join(import.meta.dirname, '../harness/tiered-storage/transaction_writer.py');
@@ -47,7 +50,7 @@ async function writeTransactions({ bootstrap }) {
 }
 
 /** Starts a `read_committed` consumer. `done` rejects unless it has read exactly the committed records. */
-function startConsumer(name, { bootstrap }) {
+function startConsumer(name: string, { bootstrap }) {
   const keys = [];
   const reading = readCommitted(name, { bootstrap, topic }, ({ key }) => keys.push(key));
   return { keys, done: reading.then(() => deepStrictEqual(keys, COMMITTED_KEYS)) };
@@ -110,7 +113,7 @@ async function listKeys(call, request) {
 }
 
 /** Corrupts one segment and deletes a later one. A consumer must wait at each until the object is back. */
-async function loseObjects(cluster, store, log) {
+async function loseObjects(cluster: Cluster, store, log) {
   const objects = store.open();
   const { signal } = new AbortController();
   const [corrupt, , missing] = (await store.objects('topics/')).filter(({ key }) => key.endsWith('.log'));
@@ -149,7 +152,7 @@ async function readLocalWhileStoreHangs({ bootstrap }, { proxy }, call) {
   proxy.heal();
 }
 
-export async function run(_note, { startCluster }) {
+export async function run(_note: Note, { startCluster }: CaseContext) {
   const store = await startS3Store();
   const set = [
     // The cache has space for one chunk, so every step downloads what it reads.

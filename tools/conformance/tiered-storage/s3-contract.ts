@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { root } from '../harness/cluster.ts';
 import { capture, run as runCommand } from '../harness/process.ts';
 import { BUCKET } from '../harness/tiered-storage/seaweedfs.ts';
@@ -9,7 +10,7 @@ export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/adapter/object-store/', 'libs/foundation/platform/src/testing/object-store/'];
 
-export async function run(note) {
+export async function run(note: Note) {
   const store = await startS3Store();
   try {
     const jest = ['node_modules/jest/bin/jest.js', '--runInBand', 'libs/adapter/object-store/test/s3-contract'];

@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { expect } from '../harness/process.ts';
 import { startS3Store } from '../harness/tiered-storage/test-store.ts';
 import {
@@ -17,7 +18,7 @@ export const covers = ['libs/server/remote-log-manager/', 'libs/process/broker-p
 const topic = 'first';
 const RECORDS = 3_000;
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const store = await startS3Store();
   const clusters = [];
   const start = async (options) => {

@@ -1,12 +1,7 @@
 import { deepStrictEqual, equal, match } from 'node:assert/strict';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { expect, until } from '../harness/process.ts';
-import {
-  administer,
-  BACKUP_KEY,
-  populateAndBackUp,
-  restore,
-  restoredEnds,
-} from '../harness/tiered-storage/restore.ts';
+import { administer, BACKUP_KEY, populateAndBackUp, restore, restoredEnds } from '../harness/tiered-storage/restore.ts';
 import { startS3Store } from '../harness/tiered-storage/test-store.ts';
 import {
   appendNumbered,
@@ -32,7 +27,7 @@ export const covers = [
 const TOPIC = 'orders';
 const SHAPE = { controllers: 1, gateways: 1, registries: 1 };
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const store = await startS3Store({ isProxied: false });
   let source, staging;
   try {

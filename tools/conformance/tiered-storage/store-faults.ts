@@ -1,3 +1,5 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { run as runCommand, expect, until } from '../harness/process.ts';
 import { S3_CREDENTIALS } from '../harness/tiered-storage/seaweedfs.ts';
 import { startS3Store } from '../harness/tiered-storage/test-store.ts';
@@ -20,9 +22,9 @@ export const covers = ['libs/adapter/object-store/', 'libs/engine/remote-log/', 
 const topic = 'faults';
 /** Three segments. */
 const RECORDS_PER_FAULT = 3_000;
-const FAULTS = /** @type {const} */ (['reset', 'hang', 'throttled', 'denied', 'lost-response']);
+const FAULTS = ['reset', 'hang', 'throttled', 'denied', 'lost-response'] as const;
 
-async function expectLocalRead(cluster, from) {
+async function expectLocalRead(cluster: Cluster, from: number) {
   const args = ['-C', '-b', cluster.bootstrap, '-t', topic, '-o', `${from}`, '-e', '-q', '-f', '%o\n'];
   const { stdout } = await runCommand('kcat', args, { timeoutMs: 30_000 });
   const offsets = stdout.trim().split('\n');
@@ -30,7 +32,7 @@ async function expectLocalRead(cluster, from) {
 }
 
 /** Writes during a fault. Nothing that was written may leave the disks until the fault has ended. */
-async function writeDuringFault(cluster, proxy, { fault, from }) {
+async function writeDuringFault(cluster: Cluster, proxy, { fault, from }) {
   let failed = 0;
   proxy.fault = () => ((failed += 1), fault);
   await appendNumbered(cluster, topic, { from, count: RECORDS_PER_FAULT });
@@ -42,7 +44,7 @@ async function writeDuringFault(cluster, proxy, { fault, from }) {
 }
 
 /** A restarted broker has no cache, so the consumer must wait for the store, and must not skip to the local records. */
-async function restartDuringOutage(cluster, proxy, end) {
+async function restartDuringOutage(cluster: Cluster, proxy, end: number) {
   proxy.fault = 'reset';
   for (const id of cluster.ids('broker')) {
     await cluster.kill9('broker', id);
@@ -63,7 +65,7 @@ async function restartDuringOutage(cluster, proxy, end) {
   await Promise.all([expectNumbered(cluster, topic, { from: 0, end: end + RECORDS_PER_FAULT }), endOutage()]);
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const store = await startS3Store();
   const { proxy } = store;
   const set = ['remote.log.storage.timeout.ms=2000', 'broker.session.timeout.ms=3000'];

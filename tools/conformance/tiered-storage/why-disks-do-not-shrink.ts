@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { runRows } from '../harness/health-findings/run-rows.ts';
 import { tieringRows } from '../harness/health-findings/tiering-rows.ts';
 
@@ -17,7 +18,7 @@ export const covers = [
 /** The case admin/health-findings runs the other rows too. */
 const CODES = ['OBJECT_STORE_UNAVAILABLE', 'UPLOADS_DELAYED'];
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const rows = tieringRows.rows.filter(({ code }) => CODES.includes(code));
   await runRows([{ ...tieringRows, rows }], { startCluster, note });
 }

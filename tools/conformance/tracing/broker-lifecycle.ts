@@ -1,3 +1,5 @@
+import type { ProcessRole } from '@milena/model';
+import type { Note } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
 
@@ -17,7 +19,8 @@ const broker = 'broker';
 const controller = 'controller';
 const ofBroker3 = { 'milena.broker.id': '3' };
 
-const has = (spans, role, pattern) => spans.some((span) => span.role === role && pattern.test(span.operation));
+const has = (spans, role: ProcessRole, pattern: RegExp) =>
+  spans.some((span) => span.role === role && pattern.test(span.operation));
 
 /** The expectations that all traces share. Brokers 1 and 2 run throughout. */
 function committedAndApplied(spans) {
@@ -60,13 +63,13 @@ const shutdown = (spans) => ({
   'the fencing': has(spans, controller, /^fence broker 3$/),
 });
 
-export const run = (note, { startCluster }) =>
+export const run = (note: Note, { startCluster }) =>
   withTracedCluster({ startCluster, controllers: 1 }, async ({ cluster, jaeger }) => {
-    async function check(role, operation, tags, expectations) {
+    async function check(role: ProcessRole, operation: string, tags, expectations) {
       const all = (spans) => ({ ...committedAndApplied(spans), ...expectations(spans) });
       note(`\n${outline(await expectTrace(jaeger, { role, operation, tags }, all))}`);
     }
-    const shape = (replicas) => ['--partitions', '3', '--replication-factor', `${replicas}`];
+    const shape = (replicas: number) => ['--partitions', '3', '--replication-factor', `${replicas}`];
     await milenaJson('topic', 'create', topic, ...shape(3), '--bootstrap-server', cluster.bootstrap);
     // One partition of this topic is offline while broker 3 is down.
     await milenaJson('topic', 'create', 'unreplicated', ...shape(1), '--bootstrap-server', cluster.bootstrap);

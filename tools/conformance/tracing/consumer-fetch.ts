@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../harness/case-context.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
@@ -16,7 +17,7 @@ const topic = 'orders';
 const parkedMs = 3_000;
 const options = { controllers: 1, brokers: 1, set: ['tracing.consumer.fetch.enable=true'] };
 
-export const run = (note, { startCluster }) =>
+export const run = (note: Note, { startCluster }) =>
   withTracedCluster({ startCluster, ...options }, async ({ cluster, jaeger }) => {
     const { bootstrap } = cluster;
     await milenaJson(
@@ -30,7 +31,7 @@ export const run = (note, { startCluster }) =>
       '--bootstrap-server',
       bootstrap,
     );
-    const consume = (...args) =>
+    const consume = (...args: string[]) =>
       runCommand('kcat', ['-b', bootstrap, '-C', '-t', topic, '-o', 'beginning', ...args], { timeoutMs: 60_000 });
     await consume('-e'); // an empty fetch
     await Promise.all([

@@ -1,3 +1,5 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { readPage } from '../harness/page-commands.ts';
 import { expect } from '../harness/process.ts';
 import { hasRaftFetch } from '../harness/tracing/raft-fetch.ts';
@@ -13,7 +15,7 @@ export const covers = ['libs/server/raft-driver/src/tracing/', 'docs/concepts/kr
 const search = { role: 'controller', operation: 'controller election' };
 
 /** Whether the trace has a client span with this name, and below it the server span of the same RPC on another node. */
-function hasCall(spans, name, isWanted = (_span) => true) {
+function hasCall(spans, name: string, isWanted = (_span) => true) {
   const isServed = (client) =>
     spans.some(
       ({ parent, service, tags }) =>
@@ -32,10 +34,10 @@ function hasCall(spans, name, isWanted = (_span) => true) {
 const isGranted = ({ tags }) => tags['milena.raft.vote.granted'] === true;
 
 /** The expectations of every won election. `former` is the previous leader. */
-function wonElection(cluster, spans, former) {
+function wonElection(cluster: Cluster, spans, former) {
   const won = spans.find(({ tags }) => tags['milena.election.outcome'] === 'elected');
   const voter = cluster.ids('controller').find((id) => id !== former && `${id}` !== won?.instance);
-  const has = (name) => spans.some(({ service, operation }) => service === won?.service && operation === name);
+  const has = (name: string) => spans.some(({ service, operation }) => service === won?.service && operation === name);
   return {
     'a winner': won !== undefined && won.tags.error === undefined,
     'a granted vote': hasCall(spans, 'Vote', isGranted),
@@ -55,7 +57,7 @@ function documentedSpans(spans) {
   return Object.fromEntries(names.map((name) => [`the span ${name} of concepts/kraft.md`, has(name)]));
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   await withTracedCluster({ startCluster, brokers: 2 }, async ({ cluster, jaeger }) => {
     const killed = await cluster.activeController();
     await cluster.kill9('controller', killed);

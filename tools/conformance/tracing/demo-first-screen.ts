@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { jaegerV1 } from '../harness/prerequisites.ts';
 import { capture, expect, until } from '../harness/process.ts';
 import { withDemo } from '../harness/tracing/jaeger-demo.ts';
@@ -30,7 +31,7 @@ async function traceFailover(banner) {
   return `${url}/trace/${traceID}`;
 }
 
-export const run = (note) =>
+export const run = (note: Note) =>
   withDemo(jaegerV1(), async ({ banner }) => {
     const { rows, externalUrls } = await firstScreen(await traceFailover(banner));
     note(`the first screen: ${rows.join(', ')}`);

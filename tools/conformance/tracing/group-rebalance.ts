@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startMember } from '../harness/clients/group-member.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
@@ -34,7 +35,7 @@ const protocols = {
 };
 
 /** Waits for the trace of the rebalance that leaves the group stable with `count` members. */
-function stableWith(jaeger, protocol, count) {
+function stableWith(jaeger, protocol, count: number) {
   const { phases, memberSpan } = protocols[protocol];
   const tags = { 'messaging.consumer.group.name': `${protocol}-group` };
   return expectTrace(jaeger, { role: 'broker', operation, tags, withinMs: 60_000 }, (spans) => {
@@ -53,7 +54,7 @@ function stableWith(jaeger, protocol, count) {
   });
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   await withTracedCluster(
     { startCluster, controllers: 1, brokers: 1, set },
     async ({ cluster: { bootstrap }, jaeger }) => {

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withBrowser } from '../harness/browser.ts';
+import type { Note } from '../harness/case-context.ts';
 import { startMember } from '../harness/clients/group-member.ts';
 import { startKazoo } from '../harness/clients/kazoo.ts';
 import { milenaJson } from '../harness/cluster.ts';
@@ -25,13 +26,13 @@ const windowMs = { brief: 12_000, long: 60_000 };
 const quietMs = 2_000;
 
 /** The spans of all services that started at `sinceMs`, a wall-clock time, or later. */
-async function spansSince(jaeger, sinceMs) {
+async function spansSince(jaeger, sinceMs: number) {
   const traces = await Promise.all(ROLES.map((role) => jaeger.find(role)));
   const spans = new Map(traces.flat(2).map((span) => [span.id, span]));
   return [...spans.values()].filter(({ startMs }) => startMs >= sinceMs);
 }
 
-async function expectSilence(jaeger, durationMs, note) {
+async function expectSilence(jaeger, durationMs: number, note: Note) {
   const ofSetup = await spansSince(jaeger, 0);
   expect(ofSetup.length > 0, 'Jaeger has no spans of the setup, so the nodes export nothing');
   // A cluster that never becomes quiet fails below, with a list of its spans.
@@ -59,7 +60,7 @@ function withOpenConsole(cluster, work) {
   });
 }
 
-export const run = (note, { rounds }) =>
+export const run = (note: Note, { rounds }) =>
   withTracedCluster(
     { gateways: 1, shims: 1, registries: 1, set: ['group.initial.rebalance.delay.ms=0'] },
     async ({ cluster, jaeger }) => {

@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
 import { hasRaftFetch } from '../harness/tracing/raft-fetch.ts';
@@ -11,7 +12,7 @@ export const timeoutMs = 180_000;
 export const covers = ['libs/server/raft-driver/src/tracing/', 'libs/server/raft-driver/src/delivery/apply-span.ts'];
 
 /** Creates a topic, and returns a trace other than `earlier` in which all of `nodes` fetch and apply a topic. */
-async function createTopic({ cluster, jaeger, nodes }, topic, earlier = []) {
+async function createTopic({ cluster, jaeger, nodes }, topic: string, earlier = []) {
   await milenaJson('topic', 'create', topic, '--partitions', '1', '--bootstrap-server', cluster.bootstrap);
   return expectTrace(jaeger, { role: 'broker', operation: 'kafka CreateTopics' }, (spans) => ({
     'a new trace': spans[0].traceId !== earlier[0]?.traceId,
@@ -25,12 +26,12 @@ async function createTopic({ cluster, jaeger, nodes }, topic, earlier = []) {
   }));
 }
 
-async function checkArrows(jaeger, nodes, leader) {
+async function checkArrows(jaeger, nodes, leader: string) {
   const arrows = (await jaeger.dependencies()).map(({ parent, child }) => `${parent} -> ${child}`);
   for (const node of nodes) expect(arrows.includes(`${node} -> ${leader}`), `no arrow from ${node}: ${arrows}`);
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   await withTracedCluster({ startCluster, brokers: 2, gateways: 1, shims: 1 }, async ({ cluster, jaeger }) => {
     const active = await cluster.activeController();
     const standbys = cluster.ids('controller').filter((id) => id !== active);

@@ -1,3 +1,5 @@
+import type { ProcessRole } from '@milena/model';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milena, startCluster as startPlaintextCluster } from '../harness/cluster.ts';
 import { run as runCommand, until } from '../harness/process.ts';
 import { administer } from '../harness/tiered-storage/restore.ts';
@@ -20,16 +22,16 @@ const STEPS = [
   'make writable',
 ];
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const source = await startPlaintextCluster({ controllers: 1, brokers: 1 });
   try {
-    const atSource = (args, input) =>
+    const atSource = (args: string[], input?: string) =>
       runCommand(process.execPath, [milena, ...args, '-b', source.bootstrap], { input });
     await atSource(['topic', 'create', 'orders']);
     await atSource(['produce', 'orders'], 'a\nb\n');
     await atSource(['consume', 'orders', '--group', 'billing', '-o', 'start', '-e']);
     await withTracedCluster({ startCluster, controllers: 1, brokers: 2, gateways: 1 }, async ({ cluster, jaeger }) => {
-      const mirror = (...args) => administer(cluster, ['mirror', ...args]);
+      const mirror = (...args: string[]) => administer(cluster, ['mirror', ...args]);
       await mirror('create', 'prod', '--source', source.bootstrap, '--topics', 'orders');
       await until('the mirror', 30_000, async () =>
         /^orders +mirroring/m.test((await mirror('describe', 'prod')).stdout),
@@ -38,7 +40,7 @@ export async function run(note, { startCluster }) {
       const search = { role: 'broker', operation: 'mirror promotion', tags: { 'milena.mirror.link': 'prod' } };
       const trace = await expectTrace(jaeger, search, (spans) => {
         const promotion = spans.find(({ operation }) => operation === 'mirror promotion');
-        const has = (role, name) =>
+        const has = (role: ProcessRole, name: string) =>
           spans.some(({ service, operation }) => service.startsWith(role) && operation === name);
         return {
           'the request as the first span': spans[0].service.startsWith('gateway'),

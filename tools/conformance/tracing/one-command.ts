@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Note } from '../harness/case-context.ts';
 import { milenaJson, root } from '../harness/cluster.ts';
 import { jaeger } from '../harness/prerequisites.ts';
 import { capture, expect, run as runCommand } from '../harness/process.ts';
@@ -21,12 +22,12 @@ async function expectLeader(banner) {
   expect(named === `${leaderId}`, `the demo names controller ${named} as the leader, but ${leaderId} leads`);
 }
 
-async function expectFailure(args, message) {
+async function expectFailure(args, message: string) {
   const { code, stderr } = await runCommand(process.execPath, [demo, ...args], { anyExit: true });
   expect(code === 1 && stderr.includes(message), `expected exit code 1 and "${message}", got ${code}: ${stderr}`);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const missing = ['--ui-port', `${await reservePort()}`, '--jaeger', join(root, 'missing')];
   await expectFailure(missing, 'failed to run Jaeger at');
   await withDemo(jaeger(), async ({ banner, port }) => {

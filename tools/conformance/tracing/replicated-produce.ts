@@ -1,3 +1,4 @@
+import type { Note } from '../harness/case-context.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
@@ -14,7 +15,8 @@ export const covers = ['libs/server/replica-manager/src/tracing/', 'libs/server/
 const topic = 'orders';
 
 function expectations(spans, brokers) {
-  const child = (parent, name) => parent && spans.find((span) => span.parent === parent.id && span.operation === name);
+  const child = (parent, name: string) =>
+    parent && spans.find((span) => span.parent === parent.id && span.operation === name);
   const root = spans.find(({ operation }) => operation === 'kafka Produce');
   const wait = child(root, 'wait for replication');
   const ofFollower = (id) => {
@@ -41,7 +43,7 @@ function expectations(spans, brokers) {
   };
 }
 
-export const run = (note, { startCluster }) =>
+export const run = (note: Note, { startCluster }) =>
   withTracedCluster({ startCluster, controllers: 1 }, async ({ cluster, jaeger }) => {
     const at = ['--bootstrap-server', cluster.bootstrap];
     await milenaJson('topic', 'create', topic, '--partitions', '1', '--replication-factor', '3', ...at);

@@ -1,3 +1,4 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
 import { expect, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
@@ -12,7 +13,7 @@ export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/server/schema-registry-server/', 'libs/server/kafka-apis/src/request-span.ts'];
 
-const expectations = (operation) => (spans) => {
+const expectations = (operation: string) => (spans) => {
   const root = spans.find((span) => span.operation === operation);
   const produce = spans.find((span) => span.operation === 'kafka Produce');
   const isOfFollower = (span) => span.role === 'broker' && span.service !== produce?.service;
@@ -22,7 +23,7 @@ const expectations = (operation) => (spans) => {
   };
 };
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const options = { startCluster, controllers: 1, brokers: 2, gateways: 1, registries: 1 };
   await withTracedCluster(options, async ({ cluster, jaeger }) => {
     const response = await registryCalls(cluster)('POST', '/subjects/traced-value/versions', { schema: '"string"' });

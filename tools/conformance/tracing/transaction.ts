@@ -1,4 +1,5 @@
 import kafkajs from 'kafkajs';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
 import { kafkajsSecurity } from '../harness/secured/client-security.ts';
@@ -21,11 +22,11 @@ const set = [
 const ROUNDING_MS = 0.01;
 
 /** Waits for the trace of the transaction whose transactional id is named after its outcome. */
-function traceOf({ cluster, jaeger }, outcome) {
+function traceOf({ cluster, jaeger }, outcome: string) {
   const tags = { 'milena.transactional.id': outcome };
   const decision = outcome === 'commit' ? 'commit' : 'abort';
   return expectTrace(jaeger, { role: 'broker', operation, tags }, (spans) => {
-    const named = (name) => spans.filter((span) => span.operation === name);
+    const named = (name: string) => spans.filter((span) => span.operation === name);
     const [root] = named(operation);
     const markers = [...named('WriteMarkers'), ...named('append markers')];
     // The coordinator appends to its own partitions. On any other broker, the server span shows the append.
@@ -55,7 +56,7 @@ function traceOf({ cluster, jaeger }, outcome) {
   });
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   await withTracedCluster({ startCluster, controllers: 1, set }, async (traced) => {
     const { bootstrap } = traced.cluster;
     await milenaJson('topic', 'create', topic, '--partitions', '3', '--bootstrap-server', bootstrap);
@@ -67,7 +68,7 @@ export async function run(note, { startCluster }) {
       retry,
     });
     const producers = [];
-    async function connect(transactionalId, transactionTimeout = 60_000) {
+    async function connect(transactionalId: string, transactionTimeout = 60_000) {
       const createPartitioner = kafkajs.Partitioners.DefaultPartitioner;
       const producer = kafka.producer({
         transactionalId,
@@ -80,7 +81,7 @@ export async function run(note, { startCluster }) {
       await producer.connect();
       return producer.transaction();
     }
-    async function write(transactionalId, transactionTimeout) {
+    async function write(transactionalId: string, transactionTimeout?: number) {
       const transaction = await connect(transactionalId, transactionTimeout);
       await transaction.send({ topic, messages: [0, 1, 2].map((partition) => ({ partition, value: 'order' })) });
       return transaction;

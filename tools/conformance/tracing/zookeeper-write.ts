@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../harness/case-context.ts';
 import { ZookeeperSession } from '../harness/clients/zookeeper/session.ts';
 import { expect, until } from '../harness/process.ts';
 import { descendsFrom } from '../harness/tracing/jaeger.ts';
@@ -29,7 +30,7 @@ function expectations(spans) {
   const server = spans.find(({ operation, role }) => operation === rpc && role === 'controller');
   const client = spans.find(({ id }) => id === server?.parent);
   const watches = spans.find(({ operation }) => operation === 'fire watches');
-  const onController = (step) =>
+  const onController = (step: string) =>
     spans.some((span) => span.operation.includes(step) && descendsFrom(spans, span, server));
   return {
     'a root of kind server with the session id':
@@ -43,7 +44,7 @@ function expectations(spans) {
   };
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   await withTracedCluster({ controllers: 1, brokers: 1, shims: 2 }, async ({ cluster, jaeger }) => {
     const [writer, watcher] = await Promise.all(cluster.ids('zookeeper').map((id) => connect(cluster, id)));
     try {

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { milenaJson, startCluster } from '../harness/cluster.ts';
+import type { Note } from '../harness/case-context.ts';
+import { milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
 import { kafkaTool, messageCopier, table } from '../harness/clients/kafka-tools.ts';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
 import { startPipeline } from '../harness/clients/pipeline.ts';
@@ -25,7 +26,7 @@ const backWithinMs = 30_000;
 const throughWithinMs = 300_000;
 
 /** Checks that the output has every input value exactly once, and no aborted record. */
-function checkOutput(output, count) {
+function checkOutput(output, count: number) {
   const seen = new Map();
   for (const [partition, offset, value] of output) {
     expect(value !== 'aborted', `${partition}@${offset} was aborted and is read`);
@@ -36,7 +37,7 @@ function checkOutput(output, count) {
   expect(missing.length === 0, `${missing.length} of ${count} records are missing: ${missing.slice(0, 5)}`);
 }
 
-async function killsUnderPipelines(cluster, rounds, perRound) {
+async function killsUnderPipelines(cluster: Cluster, rounds: number, perRound: number) {
   const { bootstrap } = cluster;
   const pipelines = [];
   const count = rounds * perRound;
@@ -60,7 +61,7 @@ async function killsUnderPipelines(cluster, rounds, perRound) {
     });
     const counts = await Promise.all(pipelines.map((pipeline) => pipeline.stop()));
     checkOutput(await readAll(bootstrap, 'output'), count);
-    const sum = (name) => counts.reduce((total, each) => total + each[name], 0);
+    const sum = (name: string) => counts.reduce((total, each) => total + each[name], 0);
     return `librdkafka: ${count} records, ${sum('committed')} transactions, ${sum('aborted')} aborted, ${rounds} kills`;
   } catch (error) {
     throw withDetails(error, pipelines.map((pipeline) => pipeline.describe()).join('\n'));
@@ -70,7 +71,7 @@ async function killsUnderPipelines(cluster, rounds, perRound) {
 }
 
 /** Kills brokers in turn, each after the previous one is back, until `isOver` or `most` kills. Returns the count. */
-async function killInTurn(cluster, topic, { most, isOver }) {
+async function killInTurn(cluster: Cluster, topic: string, { most, isOver }) {
   const brokers = cluster.ids('broker');
   let kills = 0;
   while (kills < most && !isOver()) {
@@ -84,7 +85,7 @@ async function killInTurn(cluster, topic, { most, isOver }) {
 }
 
 /** Copies each partition with a Java client, which bumps the epoch with every transaction, while brokers are killed. */
-async function javaCopies(cluster, rounds) {
+async function javaCopies(cluster: Cluster, rounds: number) {
   const { bootstrap } = cluster;
   const records = await readAll(bootstrap, 'input');
   let isOver = false;
@@ -115,7 +116,7 @@ async function javaCopies(cluster, rounds) {
   return `Java: ${records.length} records copied, ${kills} kills`;
 }
 
-export async function run(note, /** @type {{ rounds?: number }} */ { rounds: requestedRounds } = {}) {
+export async function run(note: Note, { rounds: requestedRounds }: { rounds?: number } = {}) {
   const [rounds, records] =
     requestedRounds === undefined ? [2, recordsPerRound] : [requestedRounds, recordsPerLongRound];
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000'] });

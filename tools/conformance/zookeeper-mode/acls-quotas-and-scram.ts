@@ -20,13 +20,13 @@ const set = [
 const SLOW_CLIENT = 'slow client*';
 
 /** Runs a tool of Kafka 3.9 that reads and writes the znodes itself, and returns its output. */
-async function kafka3Tool(mainClass, ...args) {
+async function kafka3Tool(mainClass: string, ...args: string[]) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafka3ClassPath(), mainClass];
   return (await runCommand('java', [...java, ...args], { timeoutMs: 90_000 })).stdout;
 }
-const kafka3Acls = ({ address }, ...args) =>
+const kafka3Acls = ({ address }, ...args: string[]) =>
   kafka3Tool('kafka.admin.AclCommand', '--authorizer-properties', `zookeeper.connect=${address}`, ...args);
-const kafka3Configs = ({ address }, ...args) =>
+const kafka3Configs = ({ address }, ...args: string[]) =>
   kafka3Tool('kafka.admin.ConfigCommand', '--zookeeper', address, ...args);
 
 /** Produces one record of 50 kB. Returns what kcat printed, after `ok` or `failed`. */
@@ -47,7 +47,7 @@ function produce(cluster, { user, topic, password = `${user}-secret`, clientId =
   );
 }
 
-async function checkEnforced(cluster, user) {
+async function checkEnforced(cluster, user: string) {
   const attempt = (options) => produce(cluster, { user, topic: 'app-events', ...options });
   await until(`${user} to produce`, 60_000, async () => (await attempt({})).startsWith('ok'));
   for (const topic of ['app-secret', 'other']) {
@@ -64,8 +64,8 @@ async function createAlice({ bootstrap }) {
   const topics = ['app-events', 'app-secret', 'other'];
   const options = ['--partitions', '1', '--replication-factor', '2', '--bootstrap-server', bootstrap];
   for (const topic of topics) await milenaJson('topic', 'create', topic, ...options);
-  const acls = (...args) => kafkaTool('kafka-acls', bootstrap, '--add', '--operation', 'Write', ...args);
-  const configs = (...args) => kafkaTool('kafka-configs', bootstrap, '--alter', '--add-config', ...args);
+  const acls = (...args: string[]) => kafkaTool('kafka-acls', bootstrap, '--add', '--operation', 'Write', ...args);
+  const configs = (...args: string[]) => kafkaTool('kafka-configs', bootstrap, '--alter', '--add-config', ...args);
   await Promise.all([
     acls('--allow-principal', 'User:alice', '--topic', 'app-', '--resource-pattern-type', 'prefixed'),
     acls('--deny-principal', 'User:*', '--topic', 'app-secret'),

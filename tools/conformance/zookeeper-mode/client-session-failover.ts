@@ -1,5 +1,6 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
+import type { Note } from '../harness/case-context.ts';
 import { loadMilenaClient } from '../harness/clients/milena-zookeeper.ts';
 import { expect, until } from '../harness/process.ts';
 
@@ -12,16 +13,16 @@ export const covers = ['libs/adapter/packet-sockets/'];
 
 const partitions = 50_000;
 const steps = 500;
-const state = (partition) => `/partitions/${partition}/state`;
+const state = (partition: number) => `/partitions/${partition}/state`;
 const stateData = Buffer.from(
   JSON.stringify({ controller_epoch: 1, leader: 1, version: 1, leader_epoch: 0, isr: [1, 2, 3] }),
 );
 
-function same(what, found, expected) {
+function same(what: string, found, expected) {
   expect(isDeepStrictEqual(found, expected), `${what}: ${inspect(found)}, not ${inspect(expected)}`);
 }
 
-async function checkRequests({ open, callTo, CREATOR_ACL }, address) {
+async function checkRequests({ open, callTo, CREATOR_ACL }, address: string) {
   const ann = open(address, { digest: 'ann:secret' });
   const eve = open(address);
   const { value: made } = await ann.request(
@@ -31,7 +32,8 @@ async function checkRequests({ open, callTo, CREATOR_ACL }, address) {
   same('an unauthorized client reads', await eve.request(callTo.getData(made.path)), { ok: false, error: 'NoAuth' });
   const { value: read } = await ann.request(callTo.getData(made.path));
   same('its maker reads', read, { data: Buffer.from('x'), stat: made.stat });
-  const multi = (version) => callTo.multi([callTo.create('/both'), callTo.setData(made.path, undefined, version)]);
+  const multi = (version: number) =>
+    callTo.multi([callTo.create('/both'), callTo.setData(made.path, undefined, version)]);
   same('half a multi', await ann.request(multi(3)), { ok: false, error: 'BadVersion', step: 1 });
   const both = await ann.request(multi(0));
   same('a whole one', [both.value[0].path, both.value[1].version], ['/both', 1]);
@@ -56,7 +58,7 @@ async function fill({ callTo }, { request }) {
   for (const { ok, error } of await Promise.all(written)) expect(ok, `creating partitions: ${error}`);
 }
 
-async function readAll({ open, callTo, pipelineCalls }, address, inFlightMax) {
+async function readAll({ open, callTo, pipelineCalls }, address: string, inFlightMax: number) {
   const { session } = open(address, { inFlightMax });
   const { value } = await session.request(callTo.getChildren('/partitions'));
   same('partitions', value.names.length, partitions);
@@ -91,7 +93,7 @@ async function outliveServers({ callTo }, { servers }, [watching, writing]) {
   );
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const client = await loadMilenaClient();
   const { callTo } = client;
   const ensemble = await startApacheZookeeper({ servers: 3 });

@@ -1,8 +1,9 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { zkCli } from '../harness/clients/zkcli.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { killsUnderLoad } from '../harness/kills-under-load.ts';
 import { expect, until } from '../harness/process.ts';
 
@@ -23,7 +24,7 @@ const lines = ['a', 'b', 'c'];
 
 /** Apache Kafka's own tools make, extend and delete a topic; ZooKeeper shows it as Kafka 3.x would. */
 async function checkTopics({ bootstrap, address }) {
-  const topics = (...args) => kafkaTool('kafka-topics', bootstrap, ...args);
+  const topics = (...args: string[]) => kafkaTool('kafka-topics', bootstrap, ...args);
   await topics('--create', '--topic', topic, '--partitions', '2', '--replication-factor', '3');
   await produceLines(bootstrap, topic, (input) => input.end(lines.join('\n')));
   const read = await readAll(bootstrap, topic);
@@ -44,7 +45,7 @@ async function checkTopics({ bootstrap, address }) {
 }
 
 /** Pauses the controller for longer than its session under load. After it resumes, it must be fenced. */
-async function checkSleeper(cluster) {
+async function checkSleeper(cluster: Cluster) {
   const { bootstrap, data: directory } = cluster;
   const name = 'sleeper';
   const address = ['--bootstrap-server', bootstrap];
@@ -63,7 +64,7 @@ async function checkSleeper(cluster) {
   }
 }
 
-export async function run(note, { startCluster, rounds = 4 }) {
+export async function run(note: Note, { startCluster, rounds = 4 }: CaseContext) {
   const cluster = await startCluster();
   try {
     await checkTopics(cluster);

@@ -1,7 +1,8 @@
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { runGrpcurl } from '../harness/clients/admin-callers.ts';
 import { descendsFrom, startJaeger } from '../harness/tracing/jaeger.ts';
 import { expectTrace, exportTo, outline } from '../harness/tracing/traced-cluster.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
 
 export const title =
@@ -22,7 +23,7 @@ const root = 'controller failover';
 /** Tolerance for comparing the times of spans from different processes. */
 const clockSkewMs = 5;
 
-async function checkReflection(cluster) {
+async function checkReflection(cluster: Cluster) {
   for (const id of cluster.ids('broker')) {
     const address = cluster.listener('broker', id, 'INTERNAL');
     const { stdout: listed, stderr } = await runGrpcurl(address, 'list', service);
@@ -35,14 +36,14 @@ async function checkReflection(cluster) {
 }
 
 /** What the trace of a failover must show, as descriptions and whether each holds. */
-function expectationsOf(spans, successor, others) {
-  const of = (id, pattern) =>
+function expectationsOf(spans, successor: number, others: number[]) {
+  const of = (id: number, pattern: RegExp) =>
     spans.filter(({ instance, operation }) => instance === `${id}` && pattern.test(operation));
   const [first] = of(successor, new RegExp(`^${root}$`));
   const [elections] = of(successor, /^elect partition leaders$/);
   const endMs = ({ startMs, durationMs }) => startMs + durationMs;
   /** The server spans of `method` on a broker, below a client span of the controller. */
-  const pushes = (method, id) =>
+  const pushes = (method: string, id) =>
     of(id, new RegExp(`^${method}$`)).filter(
       ({ parent, tags }) =>
         tags['rpc.method'] === `${service}/${method}` &&
@@ -68,7 +69,7 @@ function expectationsOf(spans, successor, others) {
 }
 
 /** Kills the controller, which leads partitions too, and looks for the trace of its successor. */
-async function checkTrace(cluster, jaeger, note) {
+async function checkTrace(cluster: Cluster, jaeger, note: Note) {
   const at = ['--bootstrap-server', cluster.bootstrap];
   await milenaJson('topic', 'create', 'led', '--partitions', '6', '--replication-factor', '3', ...at);
   const killed = await cluster.killController();
@@ -79,7 +80,7 @@ async function checkTrace(cluster, jaeger, note) {
   note(`a failover from ${killed} to ${successor}:\n${outline(spans)}`);
 }
 
-export async function run(note, { startCluster }) {
+export async function run(note: Note, { startCluster }: CaseContext) {
   const jaeger = await startJaeger();
   let cluster;
   try {

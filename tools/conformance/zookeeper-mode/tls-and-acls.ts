@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
+import type { Note } from '../harness/case-context.ts';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
 import { zkCli } from '../harness/clients/zkcli.ts';
 import { milenaJson, root } from '../harness/cluster.ts';
@@ -30,7 +31,7 @@ const startSecured = (securePort) => () =>
     },
   });
 
-const settings = (connect) => ({
+const settings = (connect: string) => ({
   'zookeeper.connect': connect,
   'zookeeper.ssl.client.enable': 'true',
   'zookeeper.clientCnxnSocket': 'org.apache.zookeeper.ClientCnxnSocketNetty',
@@ -48,7 +49,7 @@ const idsOf = async ({ bootstrap }) =>
 
 /** Checks what a client without a certificate may do. */
 async function checkUnauthenticated({ address }) {
-  const outputOf = async (...command) => (await zkCli(address, ...command)).text;
+  const outputOf = async (...command: string[]) => (await zkCli(address, ...command)).text;
   const read = await outputOf('get', '/controller');
   expect(/"brokerid":100[12]/.test(read), `unauthenticated read of /controller: ${read}`);
   for (const command of [
@@ -65,7 +66,7 @@ async function checkUnauthenticated({ address }) {
 }
 
 /** Starts broker 1 with another `zookeeper.connect`. It must exit with an error that matches `expected`. */
-async function checkRejected(cluster, connect, expected) {
+async function checkRejected(cluster, connect: string, expected: RegExp) {
   const { argv, cwd } = cluster.process('broker', 1);
   const config = argv[argv.indexOf('--config') + 1];
   writeProperties(config, { ...readProperties(config), 'zookeeper.connect': connect });
@@ -78,7 +79,7 @@ async function checkRejected(cluster, connect, expected) {
  * A broker rejects a log directory of another cluster, as Kafka does. If that cluster has been migrated to KRaft, the
  * broker fails for that reason, because it reads /migration before it looks at its log directories.
  */
-async function checkOtherCluster(cluster, connect) {
+async function checkOtherCluster(cluster, connect: string) {
   await checkRejected(cluster, `${connect}/other`, /belongs to cluster \S+, but this node is configured for cluster/);
   const progress = { kraft_controller_epoch: 1, kraft_metadata_offset: 9, kraft_metadata_epoch: 1 };
   const migration = JSON.stringify({ kraft_controller_id: 3000, ...progress, migration_id: 'a', finalized: true });
@@ -87,7 +88,7 @@ async function checkOtherCluster(cluster, connect) {
   await checkRejected(cluster, `${connect}/migrated`, /has been migrated to KRaft/);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const securePort = await reservePort();
   const connect = `127.0.0.1:${securePort}`;
   const set = Object.entries(settings(`${connect}/clusters/kafka`)).map((setting) => setting.join('='));

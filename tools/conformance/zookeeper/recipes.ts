@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { startCluster } from '../harness/cluster.ts';
+import type { Note } from '../harness/case-context.ts';
+import { startCluster, type Cluster } from '../harness/cluster.ts';
 import { startCuratorRecipes, startKazooRecipes } from '../harness/clients/zookeeper-recipes.ts';
 import { expect } from '../harness/process.ts';
 
@@ -18,7 +19,7 @@ const togetherMs = 4_000;
 const stepWithinMs = 30_000;
 
 /** Kills each shim and the active controller in turn until the time is over. Returns the number of kills. */
-async function tearAt(cluster, minutes) {
+async function tearAt(cluster: Cluster, minutes: number) {
   const endsAt = performance.now() + minutes * minuteMs;
   const shims = cluster.ids('zookeeper');
   let kills = 0;
@@ -35,7 +36,7 @@ async function tearAt(cluster, minutes) {
   return kills;
 }
 
-function checkOutcome(name, { done, complaints, longestMs }, note) {
+function checkOutcome(name: string, { done, complaints, longestMs }, note: Note) {
   expect(complaints.length === 0, `${name}: ${complaints.join(', ')}`);
   for (const [recipe, times] of Object.entries(done)) {
     expect(longestMs[recipe] < stepWithinMs, `${name}: a client waited ${longestMs[recipe]} ms in ${recipe}`);
@@ -43,7 +44,7 @@ function checkOutcome(name, { done, complaints, longestMs }, note) {
   }
 }
 
-export async function run(note, { rounds: minutes = 1 } = {}) {
+export async function run(note: Note, { rounds: minutes = 1 } = {}) {
   const cluster = await startCluster({ controllers: 3, brokers: 1, shims: 3 });
   const hosts = cluster.ids('zookeeper').map((id) => cluster.listener('zookeeper', id, 'ZOOKEEPER'));
   const programs = { kazoo: startKazooRecipes(hosts.join()), Curator: startCuratorRecipes(hosts.join()) };

@@ -1,4 +1,5 @@
-import { startCluster } from '../harness/cluster.ts';
+import type { Note } from '../harness/case-context.ts';
+import { startCluster, type Cluster } from '../harness/cluster.ts';
 import { startKazoo } from '../harness/clients/kazoo.ts';
 import { fourLetters, startZkCli, zkCli } from '../harness/clients/zkcli.ts';
 import { untilFastFencingAllowed } from '../harness/hung-brokers.ts';
@@ -20,10 +21,11 @@ const childrenChanged = `NodeChildrenChanged ${ids}`;
 /** What `ls` prints, as it ends. */
 const listed = /\[[\d, ]*\]/;
 
-const shims = (cluster) => cluster.ids('zookeeper').map((id) => cluster.listener('zookeeper', id, 'ZOOKEEPER'));
-const count = (list, wanted) => list.filter((each) => each === wanted).length;
+const shims = (cluster: Cluster) =>
+  cluster.ids('zookeeper').map((id) => cluster.listener('zookeeper', id, 'ZOOKEEPER'));
+const count = (list, wanted: string) => list.filter((each) => each === wanted).length;
 
-async function brokersSeen(cluster) {
+async function brokersSeen(cluster: Cluster) {
   for (const shim of shims(cluster)) {
     const { code, text } = await zkCli(shim, 'ls', ids);
     expect(code === 0 && text.includes('[1, 2, 3]'), `zkCli ls ${ids} on ${shim}: exit ${code}\n${text}`);
@@ -31,14 +33,14 @@ async function brokersSeen(cluster) {
 }
 
 /** Watches of all sessions fire once when broker 3 dies and once when it is back. */
-async function killAndReturn(cluster, kazoos, cli, note) {
+async function killAndReturn(cluster: Cluster, kazoos, cli, note: Note) {
   const arm = async () => {
     for (const session of kazoos) await session.result('children', ids, { watch: true });
     await cli.command(`ls -w ${ids}`, listed);
   };
-  const fired = (times) =>
+  const fired = (times: number) =>
     kazoos.every(({ events }) => events.length >= times) && count(cli.events, childrenChanged) >= times;
-  const exactly = async (times, children) => {
+  const exactly = async (times: number, children: number[]) => {
     for (const session of kazoos) {
       await session.result('sync', ids);
       const seen = await session.result('children', ids);
@@ -81,7 +83,7 @@ async function controllerSeen(sessions) {
   return views[0];
 }
 
-async function controllerFailover(cluster, kazoos, cli, note) {
+async function controllerFailover(cluster: Cluster, kazoos, cli, note: Note) {
   const before = await controllerSeen(kazoos);
   const active = await cluster.activeController();
   expect(before.id === active, `/controller says ${before.id}, the quorum is led by ${active}`);
@@ -115,7 +117,7 @@ async function clientsOf(shim) {
 }
 
 /** Starts a zkCli with both shims in its connect string, and reports which one it connected to. */
-async function zkCliSomewhere(cluster) {
+async function zkCliSomewhere(cluster: Cluster) {
   const addresses = shims(cluster);
   const before = new Set((await Promise.all(addresses.map(clientsOf))).flat());
   const cli = await startZkCli(addresses.join(','));
@@ -130,7 +132,7 @@ async function zkCliSomewhere(cluster) {
 }
 
 /** The shim a client is on dies together with a broker: the client moves, and sees that broker's death exactly once. */
-async function shimDies(cluster, note) {
+async function shimDies(cluster: Cluster, note: Note) {
   const { cli, at } = await zkCliSomewhere(cluster);
   const victim = cluster.ids('zookeeper')[at];
   const addresses = shims(cluster);
@@ -168,7 +170,7 @@ async function shimDies(cluster, note) {
 }
 
 /** Checks on every shim that Kafka's znodes are read-only and all others are writable. */
-async function writes(cluster, kazoos) {
+async function writes(cluster: Cluster, kazoos) {
   const denied = [
     ['create', '/brokers/ids/9'],
     ['set', '/controller'],
@@ -192,7 +194,7 @@ async function writes(cluster, kazoos) {
   });
 }
 
-async function fourLetterWords(cluster) {
+async function fourLetterWords(cluster: Cluster) {
   const shapes = {
     ruok: /^imok$/,
     isro: /^r[wo]$/,
@@ -222,7 +224,7 @@ async function tree(session, path = '/', into = new Map()) {
 }
 
 /** Both shims show the same tree: same data, zxids, versions, times. */
-async function shimsAgree(kazoos, note) {
+async function shimsAgree(kazoos, note: Note) {
   const differences = await until('both shims to show the same tree', 10_000, async () => {
     const one = await tree(kazoos[0]);
     const other = await tree(kazoos[1]);
@@ -233,7 +235,7 @@ async function shimsAgree(kazoos, note) {
   note(`${differences.size} znodes with equal data and stats on both shims`);
 }
 
-export async function run(note) {
+export async function run(note: Note) {
   const cluster = await startCluster({
     shims: 2,
     set: [`broker.session.timeout.ms=${sessionTimeoutMs}`, 'zookeeper.4lw.commands.whitelist=*'],

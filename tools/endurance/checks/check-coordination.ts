@@ -1,12 +1,8 @@
 // No committed offset goes back, no accepted record is delivered again, and no write under the lock is lost.
 import { CLIENTS, SHARE_GROUP } from '../clients/workload.ts';
-import { partitionOf } from '../history.ts';
+import { partitionOf, type History } from '../history.ts';
+import type { Period } from '../run-step.ts';
 import { findingOf } from './finding.ts';
-
-/**
- * @typedef {import('../history.ts').History} History
- * @typedef {import('../run-step.ts').Period} Period
- */
 
 const groupPartitionOf = (entry) => `${entry.group} ${partitionOf(entry)}`;
 
@@ -14,9 +10,8 @@ const groupPartitionOf = (entry) => `${entry.group} ${partitionOf(entry)}`;
  * Whether the broker of `fetch` may be a deposed coordinator without an uncommitted write, which returns stale offsets in
  * Kafka too. Consumers that stay connected move to its successor only after such a write has timed out. A pipeline's
  * new producer may go there directly.
- * @param {Period} period
  */
-function mayBeStale(fetch, period) {
+function mayBeStale(fetch, period: Period) {
   const { from, until, isolatedBrokerIds, keepsClients } = period;
   if (keepsClients && CLIENTS.some(({ kind, group }) => kind === 'consumer' && group === fetch.group)) return false;
   return isolatedBrokerIds?.includes(fetch.brokerId) && fetch.sentAt >= from && fetch.sentAt <= until;
@@ -25,9 +20,8 @@ function mayBeStale(fetch, period) {
 /**
  * The fetches that returned less than a commit or a fetch that had completed before they were sent. A broker that may be
  * stale need only return what had completed before its fault.
- * @param {Period[]} timeline
  */
-function staleFetches(entries, timeline) {
+function staleFetches(entries, timeline: Period[]) {
   const completed = entries.toSorted((a, b) => a.at - b.at);
   /** The highest offset up to each entry of `completed`. */
   const highest = [];
@@ -41,8 +35,7 @@ function staleFetches(entries, timeline) {
   });
 }
 
-/** @param {History} history @param {Period[]} timeline */
-function checkOffsets(history, timeline) {
+function checkOffsets(history: History, timeline: Period[]) {
   const entries = [...history.of('commit'), ...history.of('offset-fetch')];
   const byPartition = Map.groupBy(entries, groupPartitionOf);
   return findingOf(
@@ -56,9 +49,8 @@ function checkOffsets(history, timeline) {
 /**
  * What the members of consumer groups see. A member may receive a record again, but none that it has committed, and a
  * group receives the records of a partition for the first time in the order of their offsets.
- * @param {History} history
  */
-function checkPositions(history) {
+function checkPositions(history: History) {
   const reads = history.of('read').filter(({ group }) => group !== SHARE_GROUP);
   const entries = [...reads, ...history.of('commit')].sort((a, b) => a.at - b.at);
   const rewound = [];
@@ -87,7 +79,7 @@ function checkPositions(history) {
 }
 
 /** A member may still hold a record whose lock has expired, and process it after another member has accepted it. */
-function checkShareGroup(history) {
+function checkShareGroup(history: History) {
   const positionOf = (entry) => `offset ${entry.offset} of ${partitionOf(entry)}`;
   const accepted = new Set();
   const again = history.of('accept').filter((entry) => accepted.size === accepted.add(positionOf(entry)).size);
@@ -95,14 +87,13 @@ function checkShareGroup(history) {
 }
 
 /** A lost write shows as a version that is written twice. */
-function checkLock(history) {
+function checkLock(history: History) {
   const versions = new Set();
   const again = history.of('lock-write').filter(({ version }) => versions.size === versions.add(version).size);
   return findingOf('writes under the lock repeat an acknowledged version', again, ({ version }) => `${version}`);
 }
 
-/** @param {History} history @param {Period[]} timeline */
-export const checkCoordination = (history, timeline) => [
+export const checkCoordination = (history: History, timeline: Period[]) => [
   ...checkOffsets(history, timeline),
   ...checkPositions(history),
   ...checkShareGroup(history),

@@ -1,4 +1,5 @@
 // Replicas are on different machines, a killed machine is replaced in time, and no broker outlives its supervisor.
+import type { History } from '../history.ts';
 import { findingOf } from './finding.ts';
 
 const REPLICATION_FACTOR = 3;
@@ -14,8 +15,7 @@ const isSlow = ({ ms, hasAcks1 }) => ms > (hasAcks1 ? ACKS_1_FAILOVER_MS_MAX : F
 /** Only a supervisor that is killed cannot wait for its brokers. */
 const hasOutlived = ({ ms, wasKilled }) => !wasKilled || ms > ORPHAN_MS_MAX;
 
-/** @param {import('../history.ts').History} history */
-export function checkMachines(history) {
+export function checkMachines(history: History) {
   const longest = (entries) => (entries.length === 0 ? '-' : `${Math.max(...entries.map(({ ms }) => ms))} ms`);
   const failovers = history.of('failover');
   return {

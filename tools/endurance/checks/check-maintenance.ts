@@ -2,17 +2,14 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { COMPACTED_TOPIC, LARGE_TOPIC } from '../clients/workload.ts';
+import type { History } from '../history.ts';
 
 /** In a shorter run, the logs may not have grown enough. */
 const RUN_MS_MIN = 8 * 60_000;
 const SNAPSHOT_AFTER_BOOTSTRAP = /^0*[1-9]\d*-\d+\.checkpoint$/;
 
-/**
- * Call it after the audit.
- * @param {{ name: string, logDirectory: string }[]} controllers
- * @param {import('../history.ts').History} history
- */
-export function checkMaintenance(controllers, history) {
+/** Call it after the audit. */
+export function checkMaintenance(controllers: { name: string; logDirectory: string }[], history: History) {
   const acks = history.of('ack');
   if (acks.at(-1).at - acks[0].at < RUN_MS_MIN) return [];
   const isCompacted = ({ topic }) => topic === COMPACTED_TOPIC;

@@ -1,5 +1,6 @@
 // In a quiet period nothing happens, and from one to the next the use of resources levels off.
-import { DISTURBANCES } from '../history.ts';
+import { DISTURBANCES, type History } from '../history.ts';
+import type { Period } from '../run-step.ts';
 import { findingOf } from './finding.ts';
 
 const MiB = 1024 * 1024;
@@ -9,7 +10,7 @@ const WARM_UP_MS = 4 * 60_000;
 const MARGINS_PER_PROCESS = { memoryBytes: 64 * MiB, descriptors: 50, diskBytes: 32 * MiB };
 
 /** Compares the sum over the nodes of each role, because a balance moves the load between them. */
-function checkResources(samples, periods, startedAt) {
+function checkResources(samples, periods: Period[], startedAt) {
   const settled = periods.filter(({ until }) => until > startedAt + WARM_UP_MS);
   if (settled.length < 2) return [];
   const during = ({ from, until }, entries) => entries.filter(({ at }) => at >= from && at <= until);
@@ -25,11 +26,7 @@ function checkResources(samples, periods, startedAt) {
   );
 }
 
-/**
- * @param {import('../history.ts').History} history
- * @param {import('../run-step.ts').Period[]} timeline
- */
-export function checkQuietPeriods(history, timeline) {
+export function checkQuietPeriods(history: History, timeline: Period[]) {
   const periods = timeline.filter(({ type }) => type === 'quiet');
   const disturbances = DISTURBANCES.flatMap((type) => history.of(type)).filter(({ at }) =>
     periods.some(({ from, until }) => at >= from && at <= until),

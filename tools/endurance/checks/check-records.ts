@@ -1,9 +1,8 @@
 // No acknowledged record is lost, duplicated or reordered, and no aborted record is read.
 import { ACKS_1_TOPIC, CLIENTS, COMPACTED_TOPIC, ORDERS_TOPIC } from '../clients/workload.ts';
-import { partitionOf } from '../history.ts';
+import { partitionOf, type History } from '../history.ts';
+import type { Period } from '../run-step.ts';
 import { findingOf } from './finding.ts';
-
-/** @typedef {import('../history.ts').History} History */
 
 /** A fault also loses the records that were acknowledged just before it, and that no follower had fetched yet. */
 const REPLICATION_LAG_MS = 2_000;
@@ -53,9 +52,8 @@ function checkCompacted(acks, audited) {
 
 /**
  * The acknowledged records that a group has not received yet, as findings. The output of a pipeline must have all orders.
- * @param {History} history
  */
-export function checkDelivery(history) {
+export function checkDelivery(history: History) {
   const acks = Map.groupBy(history.of('ack'), ({ topic }) => topic);
   const reads = Map.groupBy(history.of('read'), ({ group, topic }) => `${group} ${topic}`);
   const subscriptions = new Map(
@@ -75,10 +73,8 @@ export function checkDelivery(history) {
 /**
  * Checks the records. Before the final audit, only an offset that was used again shows a loss. Records with `acks=1` may be duplicated and reordered by retries, and be
  * lost in the periods that allow it.
- * @param {History} history
- * @param {import('../run-step.ts').Period[]} timeline
  */
-export function checkRecords(history, timeline) {
+export function checkRecords(history: History, timeline: Period[]) {
   const logStarts = new Map(history.of('log-start').map((entry) => [partitionOf(entry), entry.offset]));
   const aborted = history.of('read').filter(({ producer }) => producer === 'aborted');
   const seen = [...history.of('ack'), ...history.of('read').filter(({ producer }) => producer !== 'aborted')];
@@ -91,7 +87,7 @@ export function checkRecords(history, timeline) {
   const results = [...Map.groupBy([...others, ...audited], partitionOf)].map(([partition, entries]) =>
     checkPartition(entries, logStarts.get(partition) ?? Infinity),
   );
-  const all = (problem, isAcks1) =>
+  const all = (problem: string, isAcks1: boolean) =>
     results.flatMap((result) => result[problem]).filter(({ topic }) => (topic === ACKS_1_TOPIC) === isAcks1);
   // `distinct` keeps the last entry of a record, which is a read if a consumer has received it.
   const isExcused = (entry) =>

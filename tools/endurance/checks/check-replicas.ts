@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { batchesIn, HEADER_BYTES, localStartOffset } from '../../conformance/harness/bit-rot/segment-bytes.ts';
 import { COMPACTED_TOPIC, TIERED_TOPICS, TOPICS } from '../clients/workload.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 
 /** The offset of the last record of each key that is not deleted. The batches must be uncompressed. */
 function liveKeys(batches) {
@@ -34,14 +35,14 @@ function liveKeys(batches) {
 }
 
 /** What must be equal in the replicas: the live keys of a compacted topic, or else the batches from `fromOffset` on. */
-const contentOf = (topic, batches, fromOffset) =>
+const contentOf = (topic: string, batches, fromOffset: number) =>
   topic === COMPACTED_TOPIC
     ? liveKeys(batches)
     : batches
         .filter(({ baseOffset }) => baseOffset >= fromOffset)
         .map(({ baseOffset, bytes }) => ({ offset: baseOffset, bytes }));
 
-function checkPartition(topic, partition, brokers, isTiered) {
+function checkPartition(topic: string, partition: string, brokers, isTiered: boolean) {
   const logs = brokers.map(({ logDirectory }) => batchesIn(join(logDirectory, partition)));
   // Each replica deletes its old segments by itself.
   const startOf = ({ logDirectory }, at) => logs[at][0]?.baseOffset ?? localStartOffset(join(logDirectory, partition));
@@ -62,11 +63,8 @@ function checkPartition(topic, partition, brokers, isTiered) {
   return problems.map((message) => ({ message }));
 }
 
-/**
- * The brokers must not be writing.
- * @param {import('../cluster/cluster.ts').Cluster} cluster
- */
-export function checkReplicas(cluster) {
+/** The brokers must not be writing. */
+export function checkReplicas(cluster: Cluster) {
   return Object.entries(TOPICS).flatMap(([topic, { partitions }]) =>
     Array.from({ length: partitions }, (_, index) => `${topic}-${index}`).flatMap((partition) => {
       const brokers = cluster.partitions[partition].replicas.map((id) => ({

@@ -14,7 +14,7 @@ function findings({ logStart = 0, segment = '00000000000000000100.log', keys = [
   const history = new History(() => {});
   history.add({ type: 'log-start', topic, partition: 0, offset: logStart });
   const partitions = { [`${topic}-0`]: { replicas: [1] } };
-  const cluster = /** @type {any} */ ({ partitions, withId: () => ({ logDirectoryOf: () => directory }) });
+  const cluster = { partitions, withId: () => ({ logDirectoryOf: () => directory }) } as any;
   const heartbeatKeys = Array.from({ length: heartbeats }, (_, index) => `clusters/id/heartbeats/${index}`);
   const objects = [...keys, ...heartbeatKeys].map((key) => ({ key }));
   try {

@@ -3,18 +3,17 @@
 import { join } from 'node:path';
 import { localStartOffset } from '../../conformance/harness/bit-rot/segment-bytes.ts';
 import { TIERED_TOPICS } from '../clients/workload.ts';
-import { partitionOf } from '../history.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { partitionOf, type History } from '../history.ts';
 
 /** The store has two heartbeats, and one more for each deletion in a row that has failed or is still to come. */
 const HEARTBEATS_MAX = 5;
 
 /**
  * Call it after the audit.
- * @param {import('../cluster/cluster.ts').Cluster} cluster
- * @param {import('../history.ts').History} history
- * @param {{ key: string }[]} objects Everything below the cluster's prefix.
+ * @param objects Everything below the cluster's prefix.
  */
-export function checkTiering(cluster, history, objects) {
+export function checkTiering(cluster: Cluster, history: History, objects: { key: string }[]) {
   const problems = [];
   for (const start of history.of('log-start').filter(({ topic }) => TIERED_TOPICS.includes(topic))) {
     const partition = partitionOf(start);

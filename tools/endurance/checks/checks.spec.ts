@@ -6,6 +6,7 @@ import { checkCoordination } from './check-coordination.ts';
 import { checkMachines } from './check-machines.ts';
 import { checkQuietPeriods } from './check-quiet-periods.ts';
 import { checkDelivery, checkRecords } from './check-records.ts';
+import type { Finding } from './finding.ts';
 import { longestPauses } from './longest-pauses.ts';
 
 const MINUTE = 60_000;
@@ -17,15 +18,15 @@ function historyOf(entries) {
   return history;
 }
 
-const messagesOf = (findings) => findings.map(({ message }) => message);
+const messagesOf = (findings: Finding[]) => findings.map(({ message }) => message);
 const period = (fields) => ({ type: 'fault', title: '', mayLoseAcks1In: [], notes: [], ...fields });
 
 /** The entries of one partition. A record is named by its sequence number. */
-function partition(topic) {
-  const record = (sequence, offset) => ({ topic, partition: 0, offset, producer: 'p', sequence });
+function partition(topic: string) {
+  const record = (sequence: number, offset: number) => ({ topic, partition: 0, offset, producer: 'p', sequence });
   return {
-    ack: (sequence, offset, more = {}) => ({ type: 'ack', ...record(sequence, offset), ...more }),
-    read: (group, sequence, offset) => ({ type: 'read', group, ...record(sequence, offset) }),
+    ack: (sequence: number, offset: number, more = {}) => ({ type: 'ack', ...record(sequence, offset), ...more }),
+    read: (group: string, sequence: number, offset: number) => ({ type: 'read', group, ...record(sequence, offset) }),
     /** The final log, from `start` on. */
     audit: (sequences, start = 0) => [
       ...sequences.map((sequence, index) => ({ type: 'read', group: 'audit', ...record(sequence, start + index) })),
@@ -132,11 +133,18 @@ it('requires each order to reach every group, also through the pipelines', () =>
 
 describe('coordination', () => {
   const position = { group: 'g', topic: 't', partition: 0 };
-  const commit = (offset, at) => ({ type: 'commit', ...position, offset, at });
-  const fetch = (offset, sentAt, at) => ({ type: 'offset-fetch', ...position, brokerId: 4, offset, sentAt, at });
-  const read = (offset, client = 'c') => ({ type: 'read', ...position, client, offset });
-  const accept = (offset) => ({ type: 'accept', ...position, offset });
-  const write = (version) => ({ type: 'lock-write', version });
+  const commit = (offset: number, at: number) => ({ type: 'commit', ...position, offset, at });
+  const fetch = (offset: number, sentAt: number, at: number) => ({
+    type: 'offset-fetch',
+    ...position,
+    brokerId: 4,
+    offset,
+    sentAt,
+    at,
+  });
+  const read = (offset: number, client = 'c') => ({ type: 'read', ...position, client, offset });
+  const accept = (offset: number) => ({ type: 'accept', ...position, offset });
+  const write = (version: number) => ({ type: 'lock-write', version });
   const findings = (entries, timeline = []) => checkCoordination(historyOf(entries), timeline);
 
   it('passes a fetch that overlaps a commit', () => {
@@ -151,7 +159,7 @@ describe('coordination', () => {
 
   it('lets an isolated broker that keeps its clients miss only the commits of a pipeline', () => {
     const timeline = [period({ from: 25, until: 50, isolatedBrokerIds: [4], keepsClients: true })];
-    const staleIn = (kind) => {
+    const staleIn = (kind: string) => {
       const group = CLIENTS.find((client) => client.kind === kind)?.group;
       return [commit(7, 30), fetch(5, 40, 41)].map((entry) => ({ ...entry, group }));
     };
@@ -179,11 +187,11 @@ describe('coordination', () => {
 });
 
 describe('machines', () => {
-  const assignment = (...ids) => {
+  const assignment = (...ids: number[]) => {
     return { type: 'assignment', name: 't-0', replicas: ids.map((id) => ({ id, machine: `machine-${id % 1000}` })) };
   };
-  const failover = (ms, hasAcks1 = false) => ({ type: 'failover', brokerId: 1, fencedMs: 200, ms, hasAcks1 });
-  const orphans = (ms, wasKilled) => ({ type: 'orphans', ms, wasKilled });
+  const failover = (ms: number, hasAcks1 = false) => ({ type: 'failover', brokerId: 1, fencedMs: 200, ms, hasAcks1 });
+  const orphans = (ms: number, wasKilled: boolean) => ({ type: 'orphans', ms, wasKilled });
 
   it('pass with a replica that moves within its machine, and report the slowest failover of each kind', () => {
     const entries = [assignment(1001, 2, 3, 1), failover(2000), failover(300), failover(9500, true), orphans(80, true)];
@@ -205,10 +213,10 @@ describe('machines', () => {
 });
 
 describe('quiet periods', () => {
-  const quiet = (minute) => period({ type: 'quiet', from: minute * MINUTE, until: (minute + 1) * MINUTE });
+  const quiet = (minute: number) => period({ type: 'quiet', from: minute * MINUTE, until: (minute + 1) * MINUTE });
   const timeline = [period({ from: 0, until: MINUTE }), quiet(1), quiet(6), quiet(12)];
   const findings = (entries) => messagesOf(checkQuietPeriods(historyOf(entries), timeline));
-  const samples = (...counts) =>
+  const samples = (...counts: number[]) =>
     [2, 7, 13].map((minute, index) => {
       const resources = { processCount: 1, memoryBytes: 1, diskBytes: 1, descriptors: counts[index] };
       return { type: 'sample', role: 'broker', at: minute * MINUTE, ...resources };
@@ -226,7 +234,7 @@ describe('quiet periods', () => {
 });
 
 it('measures pauses and progress for each partition', () => {
-  const ack = (number, at) => ({ type: 'ack', topic: 't', partition: number, at, sentAt: at - 1 });
+  const ack = (number: number, at: number) => ({ type: 'ack', topic: 't', partition: number, at, sentAt: at - 1 });
   const history = historyOf([ack(0, 10), ack(1, 10), ack(0, 20), ack(0, 30), ack(1, 30), ack(0, 40)]);
   expect(longestPauses(history)[0]).toMatchObject({ flow: 'c writes t-1', ms: 20 });
   expect(history.behind(['c writes t-0', 'c writes t-1', 'c writes t-2'], 35)).toEqual([

@@ -1,15 +1,18 @@
-/** @typedef {{ message: string, at?: number }} Finding A failed check. `at` places it on the timeline. */
+import type { Entry } from '../history.ts';
+
+/** A failed check. `at` places it on the timeline. */
+export interface Finding {
+  message: string;
+  at?: number;
+}
 
 const EXAMPLES = 3;
 
 /**
  * One finding for all entries that have the same problem, or none if there are no such entries.
- * @param {string} problem Completes "5 ...", such as "acknowledged records are lost".
- * @param {import('../history.ts').Entry[]} entries
- * @param {(entry: import('../history.ts').Entry) => string} describe
- * @returns {Finding[]}
+ * @param problem Completes "5 ...", such as "acknowledged records are lost".
  */
-export function findingOf(problem, entries, describe) {
+export function findingOf(problem: string, entries: Entry[], describe: (entry: Entry) => string): Finding[] {
   if (entries.length === 0) return [];
   const examples = entries.slice(0, EXAMPLES).map(describe).join('; ');
   return [{ message: `${entries.length} ${problem}: ${examples}`, at: entries[0].at }];

@@ -1,11 +1,10 @@
-import { flowOf } from '../history.ts';
+import { flowOf, type History } from '../history.ts';
 
 /**
  * The longest time without progress in each flow, longest first.
- * @param {import('../history.ts').History} history
- * @returns {{ flow: string, ms: number, at: number }[]} `at` is when the pause ended.
+ * @returns `at` is when the pause ended.
  */
-export function longestPauses(history) {
+export function longestPauses(history: History): { flow: string; ms: number; at: number }[] {
   const pauses = new Map();
   for (const type of ['ack', 'read', 'commit', 'accept', 'lock-write', 'call']) {
     for (const entry of history.of(type)) {

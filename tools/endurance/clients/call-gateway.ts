@@ -10,7 +10,7 @@ export const GATEWAY_FLOW = gatewayFlow(NAME);
 /** Calls the gateway until the returned function is called. A finding of the health check counts as a warning. */
 export function callGateway(cluster, history) {
   const agent = new Agent({ keepAlive: true });
-  const call = (method) => cluster.callGateway(method, agent);
+  const call = (method: string) => cluster.callGateway(method, agent);
   return repeatGatewayCalls(history, NAME, async () => {
     await call('TopicService/ListTopics');
     const { health } = await call('ClusterService/GetClusterHealth');

@@ -1,6 +1,8 @@
 // Writes through the gateway to a topic whose leaders validate schema ids: an id that was just registered, and a wrong one.
 import { Agent } from 'node:https';
 import { expect } from '../../conformance/harness/process.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { History } from '../history.ts';
 import { gatewayFlow, repeatGatewayCalls } from './repeat-gateway-calls.ts';
 import { VALIDATED_TOPIC } from './workload.ts';
 
@@ -10,16 +12,12 @@ const UNREGISTERED_ID = 2 ** 31 - 1;
 /** The flow of history.ts in which these writes are progress. */
 export const VALIDATED_FLOW = gatewayFlow(NAME);
 
-/**
- * Writes until the returned function is called.
- * @param {import('../cluster/cluster.ts').Cluster} cluster
- * @param {import('../history.ts').History} history
- */
-export function produceValidated(cluster, history) {
+/** Writes until the returned function is called. */
+export function produceValidated(cluster: Cluster, history: History) {
   const agent = new Agent({ keepAlive: true });
   const registries = cluster.withRole('registry');
 
-  async function register(round) {
+  async function register(round: number) {
     const { address } = registries[round % registries.length].host;
     const fields = [{ name: `field${round}`, type: 'int', default: 0 }];
     const json = { schema: JSON.stringify({ type: 'record', name: 'Validated', fields }) };
@@ -30,7 +28,7 @@ export function produceValidated(cluster, history) {
   }
 
   /** Returns whether the leader accepted the id. Throws if it gave no verdict. */
-  async function isAccepted(id) {
+  async function isAccepted(id: number) {
     const value = Buffer.alloc(6);
     value.writeInt32BE(id, 1);
     const request = { parent: `topics/${VALIDATED_TOPIC}`, records: [{ valueBytes: value.toString('base64') }] };

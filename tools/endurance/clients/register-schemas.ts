@@ -2,15 +2,15 @@
 import { Agent } from 'node:https';
 import { setTimeout as delay } from 'node:timers/promises';
 import { SchemaLedger } from '../../conformance/harness/schema-ledger.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { History } from '../history.ts';
 
 /**
  * Starts one client for each instance. `flows` are those of history.ts in which they make progress, and `audit` stops them
  * and checks all instances against all responses.
- * @param {import('../cluster/cluster.ts').Cluster} cluster
- * @param {import('../history.ts').History} history
- * @param {() => number} intervalMs The current time between the starts of two rounds.
+ * @param intervalMs The current time between the starts of two rounds.
  */
-export function registerSchemas(cluster, history, intervalMs) {
+export function registerSchemas(cluster: Cluster, history: History, intervalMs: () => number) {
   const agent = new Agent({ keepAlive: true });
   const nodes = cluster.withRole('registry');
   const instances = nodes.map(({ host }) => async (method, path, json) => {

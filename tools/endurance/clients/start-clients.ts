@@ -47,7 +47,7 @@ function startProgram({ name, argv, history, logs, onEntry }) {
   return child;
 }
 
-function writeWorkload(cluster, name, clients) {
+function writeWorkload(cluster, name: string, clients) {
   const path = join(cluster.directory, `${name}.json`);
   const [shim] = cluster.withRole('shim');
   const workload = {
@@ -79,7 +79,7 @@ export function startClients({ cluster, history, logs }) {
   const hasGateway = cluster.withRole('gateway').length > 0;
   const clients = CLIENTS.filter(({ kind }) => kind !== 'lock' || cluster.withRole('shim').length > 0);
   const workload = writeWorkload(cluster, 'clients', clients);
-  const start = (name, command) =>
+  const start = (name: string, command: string[]) =>
     startProgram({
       name,
       argv: onHost(cluster.clientHost, ...command, workload),
@@ -91,8 +91,8 @@ export function startClients({ cluster, history, logs }) {
   const stops = hasGateway ? [callGateway(cluster, history), produceValidated(cluster, history)] : [];
   let pauseMs = PAUSE_MS;
   const schemas = registerSchemas(cluster, history, () => 2 * pauseMs);
-  /** @param {`pause-ms ${number}` | 'stop-writing' | 'audit'} command */
-  const send = (command) => programs.forEach(({ stdin }) => stdin.write(`${command}\n`));
+  const send = (command: `pause-ms ${number}` | 'stop-writing' | 'audit') =>
+    programs.forEach(({ stdin }) => stdin.write(`${command}\n`));
   return {
     flows: [
       ...new Set(clients.flatMap(flowsOf)),
@@ -103,7 +103,7 @@ export function startClients({ cluster, history, logs }) {
     producerCount: clients.filter(({ kind }) => kind === 'producer').length,
     send,
     /** Sets the pause between two rounds of the client programs. The writers of schemas change their pace with it. */
-    setPause(ms) {
+    setPause(ms: number) {
       pauseMs = ms;
       send(`pause-ms ${ms}`);
     },

@@ -31,8 +31,7 @@ export const TIERED_CONFIG = {
   'file.delete.delay.ms': 5_000,
 };
 
-/** @type {Record<string, { partitions: number, config: Record<string, string | number> }>} */
-export const TOPICS = {
+export const TOPICS: Record<string, { partitions: number; config: Record<string, string | number> }> = {
   [LARGE_TOPIC]: { partitions: 4, config: { ...SMALL_SEGMENTS, 'retention.bytes': 16 * MiB } },
   [ORDERS_TOPIC]: { partitions: 2, config: FEW_SEGMENTS },
   'app.invoices-java': { partitions: 2, config: FEW_SEGMENTS },
@@ -49,27 +48,33 @@ export const TOPICS = {
   },
 };
 
-/**
- * @typedef {object} Client
- * @property {string} name
- * @property {'java' | 'librdkafka'} library
- * @property {'producer' | 'consumer' | 'pipeline' | 'share-consumer' | 'rereader' | 'lock'} kind
- * @property {string[]} [topics] What a consumer or a pipeline reads.
- * @property {string[]} [rereads] The topics whose old records a rereader reads again.
- * @property {string} [output] What a producer or a pipeline writes.
- * @property {string} [group]
- * @property {'classic' | 'consumer'} [protocol] `consumer` is KIP-848.
- * @property {string} [codec]
- * @property {'all' | '1'} [acks] With `all`, the producer is idempotent.
- * @property {boolean} [isLarge] Whether the records range from 10 bytes to 1 MB, instead of to 2 kB.
- * @property {number} [keys] How many keys the records have. A tenth of such records are tombstones.
- */
+export interface Client {
+  name: string;
+  library: 'java' | 'librdkafka';
+  kind: 'producer' | 'consumer' | 'pipeline' | 'share-consumer' | 'rereader' | 'lock';
+  /** What a consumer or a pipeline reads. */
+  topics?: string[];
+  /** The topics whose old records a rereader reads again. */
+  rereads?: string[];
+  /** What a producer or a pipeline writes. */
+  output?: string;
+  group?: string;
+  /** `consumer` is KIP-848. */
+  protocol?: 'classic' | 'consumer';
+  codec?: string;
+  /** With `all`, the producer is idempotent. */
+  acks?: 'all' | '1';
+  /** Whether the records range from 10 bytes to 1 MB, instead of to 2 kB. */
+  isLarge?: boolean;
+  /** How many keys the records have. A tenth of such records are tombstones. */
+  keys?: number;
+}
 
 const LIBRARIES = ['java', 'librdkafka'];
 /** The consumers of both libraries read all codecs. Ten producers would leave two cores no time for the cluster. */
 const CODECS = { java: ['none', 'snappy', 'zstd'], librdkafka: ['gzip', 'lz4'] };
-const otherLibrary = (library) => (library === 'java' ? 'librdkafka' : 'java');
-const producer = (name, library, output, options = {}) => ({
+const otherLibrary = (library: string) => (library === 'java' ? 'librdkafka' : 'java');
+const producer = (name: string, library: string, output: string, options = {}) => ({
   name,
   library,
   kind: 'producer',
@@ -78,7 +83,7 @@ const producer = (name, library, output, options = {}) => ({
   acks: 'all',
   ...options,
 });
-const consumer = (library, group, protocol, topics) => ({
+const consumer = (library: string, group: string, protocol: string, topics: string[]) => ({
   name: `${group.replace('app.', '')}-${library}`,
   library,
   kind: 'consumer',
@@ -87,8 +92,7 @@ const consumer = (library, group, protocol, topics) => ({
   topics,
 });
 
-/** @type {Client[]} */
-export const CLIENTS = /** @type {any} */ ([
+export const CLIENTS: Client[] = [
   ...LIBRARIES.flatMap((library) => [
     ...CODECS[library].map((codec) => producer(`${codec}-${library}`, library, LARGE_TOPIC, { codec, isLarge: true })),
     consumer(library, 'app.classic', 'classic', [LARGE_TOPIC]),
@@ -116,16 +120,16 @@ export const CLIENTS = /** @type {any} */ ([
   })),
   { name: 'rereader', library: 'java', kind: 'rereader', rereads: TIERED_TOPICS },
   ...[1, 2, 3].map((session) => ({ name: `lock-${session}`, library: 'java', kind: 'lock' })),
-]);
+] as any;
 
 /** The groups that commit offsets. */
 export const COMMITTING_GROUPS = [
   ...new Set(CLIENTS.filter(({ kind }) => kind === 'consumer' || kind === 'pipeline').map(({ group }) => group)),
 ];
 
-/** The flows of history.ts in which a client must make progress. @param {Client} client */
-export function flowsOf({ name, kind, group, topics = [], rereads = [], output = '' }) {
-  const each = (subject, verb, names) =>
+/** The flows of history.ts in which a client must make progress. */
+export function flowsOf({ name, kind, group, topics = [], rereads = [], output = '' }: Client) {
+  const each = (subject, verb: string, names: string[]) =>
     names.flatMap((topic) =>
       Array.from({ length: TOPICS[topic].partitions }, (_, index) => `${subject} ${verb} ${topic}-${index}`),
     );

@@ -3,15 +3,16 @@ import { join } from 'node:path';
 import { run } from '../../conformance/harness/process.ts';
 import { readProperties, writeProperties } from '../../conformance/harness/properties.ts';
 import { javaClassPath } from '../prerequisites.ts';
-import { CERTIFICATE_NAMES } from './cluster.ts';
+import { CERTIFICATE_NAMES, type System } from './cluster.ts';
+import type { Node } from './node.ts';
 
 const JAVA = ['java', '-Xmx512m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', javaClassPath];
 
-const configFileOf = (node) => join(node.directory, 'server.properties');
+const configFileOf = (node: Node) => join(node.directory, 'server.properties');
 
 /** Configures and formats a node with the files that `milena cluster init` wrote for it. */
 function install(node, option) {
-  const source = (name) => join(node.hostDirectory, node.service, name);
+  const source = (name: string) => join(node.hostDirectory, node.service, name);
   writeProperties(configFileOf(node), {
     ...readProperties(source('server.properties')),
     'ssl.keystore.location': source('node.pem'),
@@ -27,7 +28,7 @@ function install(node, option) {
     'controller.quorum.auto.join.enable': node.role === 'controller',
   });
   const variables = readProperties(source('storage.env'));
-  const variable = (name) => variables[name].slice(1, -1);
+  const variable = (name: string) => variables[name].slice(1, -1);
   const args = ['format', '--config', configFileOf(node), `--cluster-id=${variable('CLUSTER_ID')}`];
   if (node.role === 'controller' && option === '--new-cluster')
     args.push('--initial-controllers', variable('INITIAL_CONTROLLERS'), '--add-scram', variable('ADMIN_CREDENTIAL'));
@@ -35,8 +36,7 @@ function install(node, option) {
   return run(JAVA[0], [...JAVA.slice(1), 'kafka.tools.StorageTool', ...args]);
 }
 
-/** @type {import('./cluster.ts').System} */
-export const apacheKafkaSystem = {
+export const apacheKafkaSystem: System = {
   name: 'Apache Kafka 4.4',
   roles: ['controller', 'broker'],
   isMilena: false,

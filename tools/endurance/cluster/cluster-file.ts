@@ -1,4 +1,5 @@
 // The input of `milena cluster init`, for Milena and for Apache Kafka. All timeouts are the defaults.
+import type { Cluster } from './cluster.ts';
 
 const MiB = 1024 * 1024;
 
@@ -26,11 +27,8 @@ function tieredStorage(store) {
   };
 }
 
-/**
- * Returns the text of `cluster.yaml`. It is JSON, which is valid YAML.
- * @param {Pick<import('./cluster.ts').Cluster, 'nodes' | 'store'>} cluster
- */
-export function clusterFile({ nodes, store }) {
+/** Returns the text of `cluster.yaml`. It is JSON, which is valid YAML. */
+export function clusterFile({ nodes, store }: Pick<Cluster, 'nodes' | 'store'>) {
   const hosts = nodes.map(({ name, host, processRole, id, brokerCount, logDirectory }) => ({
     name,
     address: host.address,

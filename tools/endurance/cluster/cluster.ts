@@ -1,4 +1,6 @@
 // The nodes of a run, and what the observer last saw of their partitions.
+import type { Agent } from 'node:https';
+import type { ProcessRole } from '@milena/model';
 import { expect } from '../../conformance/harness/process.ts';
 import { mountXfsVolume } from '../../conformance/harness/xfs-volume.ts';
 import { createHosts, OPERATOR_ADDRESS } from '../../conformance/harness/hosts/network.ts';
@@ -8,22 +10,24 @@ import { clusterFile } from './cluster-file.ts';
 import { Node } from './node.ts';
 import { Operator } from './operator.ts';
 
-/**
- * What differs between Milena and Apache Kafka.
- * @typedef {object} System
- * @property {string} name
- * @property {string[]} roles
- * @property {boolean} isMilena
- * @property {number} brokersPerMachine
- * @property {(node: Node, option: string) => Promise<unknown>} install Installs the directory that `milena cluster init`
- *   wrote for the node, as its install.sh does with this option.
- * @property {(node: Node, operator: Operator) => Promise<unknown>} rejoinQuorum Makes a running controller whose disk was
- *   replaced a voter again.
- * @property {(node: Node) => { argv: string[], env: object }} commandOf
- * @property {(line: string) => { warning?: string, isReady?: boolean, isBrokerExit?: boolean }} readLogLine
- * @property {(node: Node, operator: Operator) => Promise<string | undefined>} whyNotReady
- * @property {(node: Node, operator: Operator) => Promise<string[]>} changeCounters Lines that a quiet period must not change.
- */
+/** What differs between Milena and Apache Kafka. */
+export interface System {
+  name: string;
+  roles: string[];
+  isMilena: boolean;
+  brokersPerMachine: number;
+  /**
+   * Installs the directory that `milena cluster init` wrote for the node, as its install.sh does with this option.
+   */
+  install: (node: Node, option: string) => Promise<unknown>;
+  /** Makes a running controller whose disk was replaced a voter again. */
+  rejoinQuorum: (node: Node, operator: Operator) => Promise<unknown>;
+  commandOf: (node: Node) => { argv: string[]; env: object };
+  readLogLine: (line: string) => { warning?: string; isReady?: boolean; isBrokerExit?: boolean };
+  whyNotReady: (node: Node, operator: Operator) => Promise<string | undefined>;
+  /** Lines that a quiet period must not change. */
+  changeCounters: (node: Node, operator: Operator) => Promise<string[]>;
+}
 
 /** Each machine has one replica of every partition. */
 const NODES = [
@@ -39,14 +43,29 @@ export const CERTIFICATE_NAMES = NODES.filter(({ id }) => id !== undefined).map(
 const VOLUME_MIB = { controller: 512, broker: 1024 };
 
 export class Cluster {
-  /** @type {Record<string, { leader: number, replicas: number[], isr: number[] }>} By `topic-partition`. */
-  partitions = {};
+  /** By `topic-partition`. */
+  partitions: Record<string, { leader: number; replicas: number[]; isr: number[] }> = {};
   /** When the observer requested `partitions`. */
   #observedAt = 0;
   #history;
 
-  /** @param {{ system: System, nodes: Node[], clientHost: any, operator: Operator, store: any, directory: string, history: any }} options */
-  constructor({ system, nodes, clientHost, operator, store, directory, history }) {
+  constructor({
+    system,
+    nodes,
+    clientHost,
+    operator,
+    store,
+    directory,
+    history,
+  }: {
+    system: System;
+    nodes: Node[];
+    clientHost: any;
+    operator: Operator;
+    store: any;
+    directory: string;
+    history: any;
+  }) {
     this.system = system;
     this.nodes = nodes;
     this.clientHost = clientHost;
@@ -57,12 +76,12 @@ export class Cluster {
     this.#history = history;
   }
 
-  withRole(role) {
+  withRole(role: ProcessRole) {
     return this.nodes.filter((node) => node.role === role);
   }
 
   /** The controller with this id, or the machine of the broker. */
-  withId(id) {
+  withId(id: number) {
     const found = this.nodes.find((node) => node.ids.includes(id));
     expect(found !== undefined, `the cluster has no node ${id}`);
     return found;
@@ -96,7 +115,7 @@ export class Cluster {
     });
   }
 
-  waitUntilReady(node) {
+  waitUntilReady(node: Node) {
     return waitFor(async () => {
       expect(node.isRunning, `${node.name} has exited`);
       const reason = await this.system.whyNotReady(node, this.operator);
@@ -105,7 +124,7 @@ export class Cluster {
   }
 
   /** Waits until every partition satisfies `isDone` in a new report of the observer. `problem` describes the others. */
-  waitForPartitions(problem, isDone) {
+  waitForPartitions(problem: string, isDone) {
     const since = Date.now();
     return waitFor(() => {
       if (this.#observedAt < since) return 'no broker responds to Metadata requests';
@@ -117,10 +136,9 @@ export class Cluster {
 
   /**
    * Calls a method of the admin API and returns the response.
-   * @param {string} method Such as `TopicService/ListTopics`.
-   * @param {import('node:https').Agent | false} agent
+   * @param method Such as `TopicService/ListTopics`.
    */
-  async callGateway(method, agent, json = {}) {
+  async callGateway(method: string, agent: Agent | false, json = {}) {
     const url = `https://${this.withRole('gateway')[0].host.address}:8080/milena.admin.v1.${method}`;
     const { status, text } = await this.operator.request(url, { agent, json });
     expect(status === 200, `${method} returned ${status}: ${text}`);
@@ -139,15 +157,24 @@ export class Cluster {
   }
 }
 
-/**
- * Creates the hosts and volumes, and deploys the cluster as docs/operate/production-deployment.md does.
- * @param {{ system: System, cliCommand: string, directory: string, history: any, logs: any }} options
- */
-export async function startCluster({ system, cliCommand, directory, history, logs }) {
+/** Creates the hosts and volumes, and deploys the cluster as docs/operate/production-deployment.md does. */
+export async function startCluster({
+  system,
+  cliCommand,
+  directory,
+  history,
+  logs,
+}: {
+  system: System;
+  cliCommand: string;
+  directory: string;
+  history: any;
+  logs: any;
+}) {
   const planned = NODES.filter(({ role }) => system.roles.includes(role));
   const wanted = planned.map(({ name, role }) => ({ name, roles: [role] }));
   const hosts = await createHosts([...wanted, { name: 'clients', roles: ['clients'] }], directory);
-  const createNode = async ({ id, role }, index) => {
+  const createNode = async ({ id, role }, index: number) => {
     const volume = id === undefined ? undefined : await mountXfsVolume(VOLUME_MIB[role]);
     return new Node({ host: hosts[index], id, volume, directory, system, history, logs });
   };

@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { run } from '../../conformance/harness/process.ts';
 import { OPERATOR_ADDRESS } from '../../conformance/harness/hosts/network.ts';
 import { waitFor } from '../wait-for.ts';
+import type { System } from './cluster.ts';
+import type { Node } from './node.ts';
 import { COLLECTOR_PORT } from './trace-collector.ts';
 
 /** Counters of changes that can be too brief for the observer to see, and whether each broker has reported its own. */
@@ -23,7 +25,7 @@ const storeCredentials = () =>
   Object.fromEntries(Object.entries(process.env).filter(([name]) => name.startsWith('AWS_')));
 
 /** All hosts share the unpacked archives, which saves two gigabytes. */
-function install(release, node, option) {
+function install(release, node: Node, option: string) {
   const links = join(node.directory, 'opt', 'milena');
   if (!existsSync(links)) {
     mkdirSync(links, { recursive: true });
@@ -41,7 +43,7 @@ function rejoinQuorum({ id }, operator) {
   });
 }
 
-function readLogLine(line) {
+function readLogLine(line: string) {
   try {
     const { time: _time, service: _service, node_id: _id, level, msg, ...fields } = JSON.parse(line);
     if (!['warn', 'error'].includes(level)) return {};
@@ -52,11 +54,8 @@ function readLogLine(line) {
   }
 }
 
-/**
- * @param {Record<string, { home: string, command: string }>} release The unpacked archives, by service.
- * @returns {import('./cluster.ts').System}
- */
-export const milenaSystem = (release) => ({
+/** @param release The unpacked archives, by service. */
+export const milenaSystem = (release: Record<string, { home: string; command: string }>): System => ({
   name: 'Milena',
   roles: ['controller', 'broker', 'gateway', 'shim', 'registry'],
   isMilena: true,

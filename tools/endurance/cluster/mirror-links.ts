@@ -10,7 +10,9 @@ import {
 } from '../../conformance/harness/mirror/distant-cluster.ts';
 import { failoverProblem } from '../../conformance/harness/mirror/failed-over-replica.ts';
 import { SHARE_GROUP, TIERED_TOPICS, TOPICS } from '../clients/workload.ts';
+import type { History } from '../history.ts';
 import { sleepSeconds, waitFor } from '../wait-for.ts';
+import type { Cluster } from './cluster.ts';
 
 const USER = 'mirror';
 const LATENCY_MS = 20;
@@ -41,7 +43,7 @@ async function createLinkUser({ operator, directory }) {
 }
 
 /** Polls the partitions of a link. One makes progress if it has reached the end that its source had at the last poll. */
-async function watchLink({ name, list }, history, isStopped) {
+async function watchLink({ name, list }, history: History, isStopped) {
   let before = { at: 0, partitions: [] };
   for (; !isStopped(); await sleepSeconds(2)) {
     const at = Date.now();
@@ -62,7 +64,7 @@ async function watchLink({ name, list }, history, isStopped) {
 }
 
 /** Leaves a transaction open, destroys the distant cluster, fails over, and checks every replica. */
-async function failOver(cluster, distant, load, list) {
+async function failOver(cluster: Cluster, distant, load, list) {
   const ends = await load.leaveTransactionOpen();
   await load.stop();
   await waitFor(async () => {
@@ -82,9 +84,8 @@ async function failOver(cluster, distant, load, list) {
 /**
  * Starts the links: `inbound` mirrors the distant cluster's topics to the cluster under test, and `outbound` its tiered
  * topics and its groups to the distant cluster. `audit` throws if a mirror differs, and ends both links.
- * @param {{ cluster: import('./cluster.ts').Cluster, history: import('../history.ts').History, logs: any }} options
  */
-export async function startMirrorLinks({ cluster, history, logs }) {
+export async function startMirrorLinks({ cluster, history, logs }: { cluster: Cluster; history: History; logs: any }) {
   const write = logs.open('distant-cluster');
   const log = (chunk) => write(`${chunk}`.trimEnd());
   const starting = startDistantCluster({ latencyMs: LATENCY_MS, host: OPERATOR_ADDRESS, log });
@@ -105,7 +106,7 @@ export async function startMirrorLinks({ cluster, history, logs }) {
   const outbound = {
     name: 'outbound',
     options: ['--source', operator.bootstrap, '--source-config', configFile, ...topics, ...groups, ...accept],
-    milena: (args) => distant.operated.milena(args),
+    milena: (args: string[]) => distant.operated.milena(args),
     list: (request) => distant.operated.call(method, request),
   };
   const load = await startLoad(distant.operated.cluster.bootstrap);

@@ -1,6 +1,6 @@
 // One service on its own host, with its own clock and, for brokers or a controller, its own volume. Milena's broker
 // service is a supervisor with several brokers.
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,8 +22,7 @@ const NODE_ID_STEP = 1000;
 const CONTROLLER_PRIORITY = ['nice', '-n', '-5'];
 
 export class Node {
-  /** @type {import('node:child_process').ChildProcess | undefined} */
-  #child;
+  #child: ChildProcess | undefined;
   /** Resolves when the last process of the service has ended. */
   #ended = Promise.resolve();
   #system;
@@ -102,30 +101,28 @@ export class Node {
     signalAll(orphans, 'SIGKILL');
   }
 
-  /** Signals every process of the service, and returns their ids. @param {NodeJS.Signals} signal */
-  signal(signal) {
+  /** Signals every process of the service, and returns their ids. */
+  signal(signal: NodeJS.Signals) {
     // The supervisor comes last, so that no broker begins a controlled shutdown because it is gone.
     const pids = processesIn(this.directory).sort((a, b) => +(a === this.#child?.pid) - +(b === this.#child?.pid));
     signalAll(pids, signal);
     return pids;
   }
 
-  /** @param {NodeJS.Signals} signal */
-  signalSupervisor(signal) {
+  signalSupervisor(signal: NodeJS.Signals) {
     this.#child?.kill(signal);
   }
 
-  /** Signals one running broker. @param {NodeJS.Signals} signal */
-  signalBroker(id, signal) {
+  /** Signals one running broker. */
+  signalBroker(id, signal: NodeJS.Signals) {
     process.kill(Number.parseInt(readFileSync(join(this.logDirectoryOf(id), '.lock.holder'), 'utf8')), signal);
   }
 
   /**
    * Ends the service, if it runs. SIGTERM goes to the process that was started, and SIGKILL to all of them. SIGKILL
    * follows a SIGTERM that has had no effect in time.
-   * @param {'SIGTERM' | 'SIGKILL'} signal
    */
-  async stop(signal) {
+  async stop(signal: 'SIGTERM' | 'SIGKILL') {
     if (!this.isRunning) return;
     const { mayExit } = this;
     this.mayExit = true;
@@ -157,7 +154,7 @@ export class Node {
       rmSync(join(this.volume.directory, name), { recursive: true });
   }
 
-  setClockOffset(seconds) {
+  setClockOffset(seconds: number) {
     const bytes = Buffer.from(BigInt64Array.of(BigInt(seconds)).buffer);
     // In place, because the process has mapped the file.
     writeFileSync(join(this.directory, 'clock'), bytes, { flag: 'r+' });
@@ -166,7 +163,7 @@ export class Node {
   /** The resources that all processes of the running service use. */
   measure() {
     const processes = processesIn(this.directory).map(resourcesOf);
-    const sum = (resource) => processes.reduce((total, each) => total + each[resource], 0);
+    const sum = (resource: string) => processes.reduce((total, each) => total + each[resource], 0);
     const disk = this.volume === undefined ? undefined : statfsSync(this.volume.directory);
     return {
       processCount: processes.length,

@@ -1,10 +1,11 @@
 // The operator's machine: the certificate authority, the credentials, and the `milena` command of the CLI's archive.
 // That command also administers Apache Kafka.
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { request } from 'node:https';
+import { request, type Agent } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { capture, run } from '../../conformance/harness/process.ts';
+import type { Host } from '../../conformance/harness/hosts/network.ts';
+import { capture, run, type RunOptions } from '../../conformance/harness/process.ts';
 import { SHARE_GROUP, TIERED_CONFIG, TIERED_TOPICS, TOPICS, VALIDATED_TOPIC } from '../clients/workload.ts';
 
 const USER = 'app';
@@ -17,8 +18,7 @@ export class Operator {
   #directory;
   #env;
 
-  /** @param {{ command: string, directory: string, hosts: import('../../conformance/harness/hosts/network.ts').Host[] }} options */
-  constructor({ command, directory, hosts }) {
+  constructor({ command, directory, hosts }: { command: string; directory: string; hosts: Host[] }) {
     const brokers = hosts.filter(({ roles }) => roles.includes('broker'));
     this.#command = command;
     this.#clusterFile = join(directory, 'cluster.yaml');
@@ -45,12 +45,8 @@ export class Operator {
     };
   }
 
-  /**
-   * Runs `milena` as the administrator.
-   * @param {string[]} args
-   * @param {import('../../conformance/harness/process.ts').RunOptions} [options]
-   */
-  milena(args, options = {}) {
+  /** Runs `milena` as the administrator. */
+  milena(args: string[], options: RunOptions = {}) {
     return run(this.#command, args, { env: this.#env, timeoutMs: COMMAND_TIMEOUT_MS, ...options });
   }
 
@@ -59,13 +55,15 @@ export class Operator {
     return JSON.parse((await this.milena(['quorum', 'describe', '-o', 'json'])).stdout);
   }
 
-  /**
-   * Sends an HTTPS request as the administrator. The default method is POST if `json` is given, else GET.
-   * @param {string} url
-   * @param {{ agent?: import('node:https').Agent | false, json?: object, method?: string }} [options]
-   * @returns {Promise<{ status: number | undefined, text: string }>}
-   */
-  async request(url, { agent = false, json, method = json === undefined ? 'GET' : 'POST' } = {}) {
+  /** Sends an HTTPS request as the administrator. The default method is POST if `json` is given, else GET. */
+  async request(
+    url: string,
+    {
+      agent = false,
+      json,
+      method = json === undefined ? 'GET' : 'POST',
+    }: { agent?: Agent | false; json?: object; method?: string } = {},
+  ): Promise<{ status: number | undefined; text: string }> {
     const { caFile, adminPassword } = this.credentials;
     const response = await new Promise((resolve, reject) => {
       const options = {
@@ -82,7 +80,7 @@ export class Operator {
   }
 
   /** Writes the directories of the hosts and of the operator, and the certificate of the application. */
-  async createCluster(clusterFile) {
+  async createCluster(clusterFile: string) {
     writeFileSync(this.#clusterFile, clusterFile);
     await this.milena(['cluster', 'init', this.#clusterFile]);
     await this.milena(['certificate', this.#directory, USER]);
@@ -112,7 +110,7 @@ export class Operator {
 
   /** Creates the user, the ACLs and the topics of the workload. */
   async setUpApplication({ isMilena }) {
-    const tieringOf = (topic) => (isMilena && TIERED_TOPICS.includes(topic) ? TIERED_CONFIG : {});
+    const tieringOf = (topic: string) => (isMilena && TIERED_TOPICS.includes(topic) ? TIERED_CONFIG : {});
     const commands = [
       ['acl', 'allow', USER, 'READ,WRITE', 'topic', 'app.*'],
       ['acl', 'allow', USER, 'READ', 'group', 'app.*'],

@@ -12,8 +12,8 @@ function unlessGone(action) {
 }
 
 /** The ids of the processes whose working directory is `directory`, without the shells that watch a supervisor. */
-export function processesIn(directory) {
-  const matches = (pid) =>
+export function processesIn(directory: string) {
+  const matches = (pid: string) =>
     readlinkSync(`/proc/${pid}/cwd`) === directory && readFileSync(`/proc/${pid}/comm`, 'utf8') !== 'sh\n';
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name) && unlessGone(() => matches(name)))
@@ -21,16 +21,15 @@ export function processesIn(directory) {
 }
 
 /** Whether a process may still have open files. The runner is process 1, and does not reap the orphans. */
-export const isAlive = (pid) =>
+export const isAlive = (pid: number) =>
   unlessGone(() => !/^State:\s+Z[^]*^Threads:\s+1$/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'))) ?? false;
 
-/** @param {NodeJS.Signals} signal */
-export function signalAll(pids, signal) {
+export function signalAll(pids: number[], signal: NodeJS.Signals) {
   for (const pid of pids) unlessGone(() => process.kill(pid, signal));
 }
 
 /** The memory and the file descriptors of a process. */
-export const resourcesOf = (pid) => ({
+export const resourcesOf = (pid: number) => ({
   memoryBytes: 1024 * Number(/RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]),
   descriptors: readdirSync(`/proc/${pid}/fd`).length,
 });

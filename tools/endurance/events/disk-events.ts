@@ -1,16 +1,14 @@
 // Faults of a volume.
 import { closeSync, fsyncSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { seededRandom } from '../../conformance/harness/seeded-random.ts';
+import { seededRandom, type SeededRandom } from '../../conformance/harness/seeded-random.ts';
 import { run } from '../../conformance/harness/process.ts';
+import type { Node } from '../cluster/node.ts';
 import { sleepSeconds, waitFor } from '../wait-for.ts';
 import { cutOff } from './network-events.ts';
 
-/**
- * Each of these makes a node fail, and returns the function that brings it back.
- * @type {Record<string, (node: import('../cluster/node.ts').Node, cluster: any) => Promise<() => unknown>>}
- */
-export const DISK_FAULTS = {
+/** Each of these makes a node fail, and returns the function that brings it back. */
+export const DISK_FAULTS: Record<string, (node: Node, cluster: any) => Promise<() => unknown>> = {
   /** The host falls silent, without closing a connection, and loses what it has not synced. */
   async 'power-failure'(node, cluster) {
     const reconnect = await cutOff({ cluster, node, how: 'drop', peers: 'nodes and clients' });
@@ -65,18 +63,18 @@ export const DISK_FAULTS = {
  * Chooses first a kind of file and then a file, so that the few files of most kinds are hit too. Consumers would
  * use a corrupt transaction index until Milena's scrubber finds it; Apache Kafka never finds it.
  */
-function chooseFile(directory, random) {
+function chooseFile(directory: string, random: SeededRandom) {
   const paths = readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && !entry.name.endsWith('.txnindex'))
     .map((entry) => join(entry.parentPath, entry.name))
     .sort();
-  const kindOf = (path) => `${path.includes('__cluster_metadata')} ${basename(path).replaceAll(/\d+/g, '')}`;
+  const kindOf = (path: string) => `${path.includes('__cluster_metadata')} ${basename(path).replaceAll(/\d+/g, '')}`;
   const kinds = Map.groupBy(paths, kindOf);
   return random.pick(random.pick([...kinds.values(), paths.filter((path) => path.endsWith('.log'))]));
 }
 
 /** Flips one bit of a file on disk, and returns the file's path. */
-function flipRandomBit(directory, random) {
+function flipRandomBit(directory: string, random) {
   for (;;) {
     const path = chooseFile(directory, random);
     const bytes = readFileSync(path);

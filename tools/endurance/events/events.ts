@@ -1,4 +1,6 @@
 // What each kind of event of the schedule does, and what Apache Kafka promises during it.
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Event } from '../schedule.ts';
 import { sleepSeconds } from '../wait-for.ts';
 import { DISK_FAULTS, flipBit } from './disk-events.ts';
 import { failover } from './failover.ts';
@@ -8,15 +10,21 @@ import * as operator from './operator-events.ts';
 import { jumpClock, killAll, killBroker, pauseBroker, PROCESS_FAULTS, SUPERVISOR_FAULTS } from './process-events.ts';
 import { killStore, storeFault } from './store-events.ts';
 
-/**
- * @typedef {object} EventKind
- * @property {(event: any) => Promise<unknown>} run Takes the parameters of the event with `cluster`, `history`, the
- *   target `node`, the `brokerIds` that it hits and `note(text)`. Resolves when the fault has ended.
- * @property {(event: any) => boolean} mayLoseAcks1 Whether Apache Kafka may lose records of a partition that were
- *   acknowledged with `acks=1`. It does whenever the partition gets another leader, even in a controlled shutdown, because
- *   the old leader acknowledges records until it learns of the change. `isLeader` says whether it hits the leader.
- * @property {boolean} [isMilenaOnly] Apache Kafka lacks the feature, or does not survive the fault.
- */
+export interface EventKind {
+  /**
+   * Takes the parameters of the event with `cluster`, `history`, the target `node`, the `brokerIds` that it hits and
+   * `note(text)`. Resolves when the fault has ended.
+   */
+  run: (event: any) => Promise<unknown>;
+  /**
+   * Whether Apache Kafka may lose records of a partition that were acknowledged with `acks=1`. It does whenever the
+   * partition gets another leader, even in a controlled shutdown, because the old leader acknowledges records until
+   * it learns of the change. `isLeader` says whether it hits the leader.
+   */
+  mayLoseAcks1: (event: any) => boolean;
+  /** Apache Kafka lacks the feature, or does not survive the fault. */
+  isMilenaOnly?: boolean;
+}
 
 /** A broker of Apache Kafka keeps its session of 9 s through such an outage: it sends a heartbeat every 2 s. */
 const HARMLESS_OUTAGE_SECONDS = 5;
@@ -34,10 +42,9 @@ const lasting =
     await sleepSeconds(seconds);
     await bringBack();
   };
-const cutBy = (how) => ({ run: (event) => cut({ ...event, how }), mayLoseAcks1: ifSessionEnds });
+const cutBy = (how: string) => ({ run: (event) => cut({ ...event, how }), mayLoseAcks1: ifSessionEnds });
 
-/** @type {Record<string, EventKind>} */
-export const EVENTS = {
+export const EVENTS: Record<string, EventKind> = {
   kill: { run: lasting(PROCESS_FAULTS.kill), mayLoseAcks1: onLeader },
   pause: { run: lasting(PROCESS_FAULTS.pause), mayLoseAcks1: ifSessionEnds },
   restart: { run: lasting(PROCESS_FAULTS.restart), mayLoseAcks1: onLeader },
@@ -75,7 +82,7 @@ export const EVENTS = {
  * The brokers that may lose their partitions in `event` without learning of it at once. Until they do, their
  * coordinators may return the offsets that they had.
  */
-export function isolatedBrokerIds(cluster, event) {
+export function isolatedBrokerIds(cluster: Cluster, event: Event) {
   if (event.kind === 'last-replica') {
     const { first, intact } = chooseMachines(cluster, event);
     return [...(event.firstFails === 'pause' ? first.ids : []), ...(event.intactFails === 'pause' ? intact.ids : [])];

@@ -1,6 +1,7 @@
 // Shrinks an ISR to its last member and then to none, with one machine that loses its newest writes. The configuration
 // promises to survive that, whichever machine returns first (KIP-966).
 import { ORDERS_TOPIC } from '../clients/workload.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { sleepSeconds } from '../wait-for.ts';
 import { DISK_FAULTS } from './disk-events.ts';
 import { PROCESS_FAULTS } from './process-events.ts';
@@ -12,7 +13,7 @@ const SESSION_SECONDS = 11;
 const TRAFFIC_SECONDS = 4;
 
 /** The machine that fails first, the one that loses writes, and the one that keeps all records. */
-export function chooseMachines(cluster, { isLossyLeader }) {
+export function chooseMachines(cluster: Cluster, { isLossyLeader }) {
   const [leader, follower, first] = cluster.partitions[PARTITION].replicas.map((id) => cluster.withId(id));
   return isLossyLeader ? { first, lossy: leader, intact: follower } : { first, lossy: follower, intact: leader };
 }

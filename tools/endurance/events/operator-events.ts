@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { globSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect } from '../../conformance/harness/process.ts';
 import { LARGE_TOPIC, TOPICS } from '../clients/workload.ts';
@@ -23,7 +24,7 @@ async function restartWithCli({ nodes, operator, directory }) {
     void restart(node).then(() => response.end());
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  const { port } = server.address() as AddressInfo;
   const exec = `"${process.execPath}" -e 'fetch("http://127.0.0.1:${port}/{host}")'`;
   const args = ['--exec', exec, '--timeout', '120s', '--state-file', join(directory, 'rolling-restart.json')];
   await operator
@@ -55,7 +56,7 @@ export const rotatePassword = ({ cluster }) => cluster.operator.setPassword();
 
 /** docs/operate/maintenance-mode.md. The restart must not give the machine a leadership. */
 export async function maintenance({ cluster, node }) {
-  const onMachine = (command, ...options) =>
+  const onMachine = (command: string, ...options: string[]) =>
     cluster.operator.milena(['broker', command, '--machine', node.name, ...options]);
   await onMachine('maintenance', '--wait');
   await onMachine('restart-check');
@@ -81,7 +82,7 @@ export async function balance({ cluster, brokerIndex }) {
 }
 
 /** "Change the number of brokers of a host" in docs/operate/production-deployment.md. */
-async function changeBrokerCount(cluster, node, count) {
+async function changeBrokerCount(cluster, node, count: number) {
   node.brokerCount = count;
   await cluster.operator.updateService(node, clusterFile(cluster));
   await cluster.system.install(node, '--overwrite');

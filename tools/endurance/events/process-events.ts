@@ -1,11 +1,9 @@
 // Faults of a node's processes and of its clock.
+import type { Node } from '../cluster/node.ts';
 import { sleepSeconds, waitFor } from '../wait-for.ts';
 
-/**
- * Each of these makes a node fail, and returns the function that brings it back.
- * @type {Record<string, (node: import('../cluster/node.ts').Node) => Promise<() => unknown>>}
- */
-export const PROCESS_FAULTS = {
+/** Each of these makes a node fail, and returns the function that brings it back. */
+export const PROCESS_FAULTS: Record<string, (node: Node) => Promise<() => unknown>> = {
   async kill(node) {
     await node.stop('SIGKILL');
     return () => node.start();

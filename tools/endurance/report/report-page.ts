@@ -1,5 +1,8 @@
 // The result of a run as one HTML page that needs no other file.
+import type { Finding } from '../checks/finding.ts';
 import { ACKS_1_TOPIC } from '../clients/workload.ts';
+import type { History } from '../history.ts';
+import type { Period } from '../run-step.ts';
 import { chart, clock, escape } from './chart.ts';
 
 /** A chart has at most this many points, and none for less than two seconds. */
@@ -19,13 +22,13 @@ svg text { font-size: 11px; fill: #56606a } polyline { fill: none; stroke-width:
 .election { fill: #e4e7ea; background: #e4e7ea } .quiet { fill: #d9f0df; background: #d9f0df }
 p span { padding: .1em .5em }`;
 
-const table = (headings, rows) =>
+const table = (headings: string[], rows) =>
   `<table><tr>${headings.map((heading) => `<th>${heading}</th>`).join('')}</tr>
 ${rows.map((row) => `<tr>${row.map((cell) => `<td>${escape(cell)}</td>`).join('')}</tr>`).join('\n')}</table>`;
 
-const seconds = (ms) => `${(ms / 1000).toFixed(1)} s`;
+const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
 
-function charts(history, time) {
+function charts(history: History, time) {
   const count = Math.min(POINTS_MAX, Math.ceil((time.until - time.from) / 2_000));
   const stepMs = (time.until - time.from) / count;
   const fold = (entries, combine) => {
@@ -41,8 +44,7 @@ function charts(history, time) {
   const slowest = (entries) => fold(entries, (ms, { at, sentAt }) => Math.max(ms, at - sentAt));
   const acks = history.of('ack');
   const reads = history.of('read').filter(({ group }) => group !== 'audit');
-  /** @type {{ title: string, isLogarithmic?: boolean, series: Record<string, number[]> }[]} */
-  const all = [
+  const all: { title: string; isLogarithmic?: boolean; series: Record<string, number[]> }[] = [
     { title: 'Records per second', series: { acknowledged: rate(acks), read: rate(reads) } },
     { title: 'Kilobytes per second', series: { acknowledged: rate(acks, ({ bytes }) => bytes / 1000) } },
     {
@@ -75,21 +77,29 @@ function commonMessages(entries) {
     .map(([pattern, { length }]) => [length, pattern]);
 }
 
-/**
- * @param {object} result
- * @param {string} result.systemName
- * @param {string} result.command Repeats the schedule.
- * @param {import('../checks/finding.ts').Finding[]} result.findings
- * @param {Record<string, string | number>} result.figures By label.
- * @param {{ flow: string, ms: number, at: number }[]} result.pauses
- * @param {import('../history.ts').History} result.history
- * @param {import('../run-step.ts').Period[]} result.timeline
- */
-export function reportPage({ systemName, command, findings, figures, pauses, history, timeline }) {
+export function reportPage({
+  systemName,
+  command,
+  findings,
+  figures,
+  pauses,
+  history,
+  timeline,
+}: {
+  systemName: string;
+  /** Repeats the schedule. */
+  command: string;
+  findings: Finding[];
+  /** By label. */
+  figures: Record<string, string | number>;
+  pauses: { flow: string; ms: number; at: number }[];
+  history: History;
+  timeline: Period[];
+}) {
   const from = timeline[0]?.from ?? Date.now();
   const until = Math.max(from + 1, timeline.at(-1)?.until ?? 0);
   const marks = findings.flatMap(({ at }) => (at !== undefined && at >= from && at <= until ? [at] : []));
-  const since = (at) => clock(Math.max(0, at - from));
+  const since = (at: number) => clock(Math.max(0, at - from));
   const outcome = findings.length === 0 ? 'passed' : 'failed';
   const periods = timeline.map(({ title, notes, from: begin, healedAt, until: end }, index) => [
     index + 1,

@@ -1,7 +1,7 @@
 // Planted bugs in the controller's balances, maintenance and decommissions. README.md describes the format.
+import type { PatchedBug } from '../apply-patches.ts';
 
-/** @type {import('../apply-patches.ts').PatchedBug[]} */
-export const BALANCING_BUGS = [
+export const BALANCING_BUGS: PatchedBug[] = [
   {
     bug: 'balancing: moves in flight are not counted',
     profile: 'balancing',

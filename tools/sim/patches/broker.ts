@@ -1,7 +1,7 @@
 // Planted bugs in the broker: replication, coordinators and share partitions. README.md describes the format.
+import type { PatchedBug } from '../apply-patches.ts';
 
-/** @type {import('../apply-patches.ts').PatchedBug[]} */
-export const BROKER_BUGS = [
+export const BROKER_BUGS: PatchedBug[] = [
   {
     bug: 'a broker is fenced early without its consent',
     profile: 'fencing',

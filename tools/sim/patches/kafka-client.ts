@@ -1,7 +1,7 @@
 // Planted bugs in Milena's own Kafka client (decision 80). README.md describes the format.
+import type { PatchedBug } from '../apply-patches.ts';
 
-/** @type {import('../apply-patches.ts').PatchedBug[]} */
-export const KAFKA_CLIENT_BUGS = [
+export const KAFKA_CLIENT_BUGS: PatchedBug[] = [
   {
     bug: 'kafka client: the producer retries without sequence numbers',
     profile: 'kafka-client',

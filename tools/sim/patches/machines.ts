@@ -1,7 +1,7 @@
 // Planted bugs in the rules that count machines. README.md describes the format.
+import type { PatchedBug } from '../apply-patches.ts';
 
-/** @type {import('../apply-patches.ts').PatchedBug[]} */
-export const MACHINE_BUGS = [
+export const MACHINE_BUGS: PatchedBug[] = [
   {
     bug: 'machines: new partitions are placed by broker',
     profile: 'machines',

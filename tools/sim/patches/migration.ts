@@ -1,7 +1,7 @@
 // Planted bugs in the migration from ZooKeeper to KRaft. README.md describes the format.
+import type { PatchedBug } from '../apply-patches.ts';
 
-/** @type {import('../apply-patches.ts').PatchedBug[]} */
-export const MIGRATION_BUGS = [
+export const MIGRATION_BUGS: PatchedBug[] = [
   {
     bug: 'migration: the load skips the producer ids',
     profile: 'migration',

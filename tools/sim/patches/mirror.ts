@@ -1,7 +1,11 @@
 // Planted bugs in mirror topics. README.md describes the format.
+import type { PatchedBug } from '../apply-patches.ts';
 
-/** @type {(bug: string, ...patches: import('../apply-patches.ts').PatchedBug['patches']) => import('../apply-patches.ts').PatchedBug} */
-const mirror = (bug, ...patches) => ({ bug: `mirror: ${bug}`, profile: 'mirror', patches });
+const mirror: (bug: string, ...patches: PatchedBug['patches']) => PatchedBug = (bug, ...patches) => ({
+  bug: `mirror: ${bug}`,
+  profile: 'mirror',
+  patches,
+});
 
 export const MIRROR_BUGS = [
   mirror('a fetch has no last fetched epoch', {

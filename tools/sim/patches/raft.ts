@@ -1,7 +1,7 @@
 // Planted bugs in `raft` and `raft-driver`. README.md describes the format.
+import type { PatchedBug } from '../apply-patches.ts';
 
-/** @type {import('../apply-patches.ts').PatchedBug[]} */
-export const RAFT_BUGS = [
+export const RAFT_BUGS: PatchedBug[] = [
   {
     bug: '1 vote response sent before it is durable',
     profile: 'quorum',

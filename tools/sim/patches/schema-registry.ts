@@ -1,7 +1,7 @@
 // Planted bugs in what keeps the ids of the schema registry safe (decision 84). README.md describes the format.
+import type { PatchedBug } from '../apply-patches.ts';
 
-/** @type {import('../apply-patches.ts').PatchedBug[]} */
-export const SCHEMA_REGISTRY_BUGS = [
+export const SCHEMA_REGISTRY_BUGS: PatchedBug[] = [
   {
     bug: 'schema registry: the leader ignores the expected offset',
     profile: 'schema-registry',

@@ -1,10 +1,17 @@
 // Planted bugs in tiered storage. README.md describes the format.
+import type { PatchedBug } from '../apply-patches.ts';
 
-/** @type {(bug: string, ...patches: import('../apply-patches.ts').PatchedBug['patches']) => import('../apply-patches.ts').PatchedBug} */
-const tiering = (bug, ...patches) => ({ bug: `tiering: ${bug}`, profile: 'tiered-storage', patches });
+const tiering: (bug: string, ...patches: PatchedBug['patches']) => PatchedBug = (bug, ...patches) => ({
+  bug: `tiering: ${bug}`,
+  profile: 'tiered-storage',
+  patches,
+});
 
-/** @type {typeof tiering} */
-const mistake = (bug, ...patches) => ({ bug: `tiering operator: ${bug}`, profile: 'tiering-operator', patches });
+const mistake: typeof tiering = (bug, ...patches) => ({
+  bug: `tiering operator: ${bug}`,
+  profile: 'tiering-operator',
+  patches,
+});
 
 export const TIERED_STORAGE_BUGS = [
   tiering('an uploaded segment is not read back', {

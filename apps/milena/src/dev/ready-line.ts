@@ -1,10 +1,14 @@
-import type { DevNode } from './dev-node';
+import type { ProcessRole } from '@milena/model';
 
 /** A process of a dev cluster. Running `argv` in `cwd` restarts it. */
-export interface DevProcess extends DevNode {
+export interface ReadyProcess {
+  readonly role: ProcessRole;
+  readonly id: number;
   readonly pid: number;
   readonly argv: readonly string[];
   readonly cwd: string;
+  /** Addresses as `host:port`, by listener name. */
+  readonly listeners: Readonly<Record<string, string>>;
 }
 
 /** Client addresses by protocol, as `host:port,...`. Empty if no service serves the protocol. */
@@ -24,8 +28,8 @@ export interface DevAddresses {
 }
 
 /** Collects the nodes' listener addresses by protocol. */
-export function addressesOf(nodes: readonly DevNode[]): DevAddresses {
-  const all = (role: DevNode['role'], name: string) =>
+export function addressesOf(nodes: readonly Pick<ReadyProcess, 'role' | 'listeners'>[]): DevAddresses {
+  const all = (role: ProcessRole, name: string) =>
     nodes
       .filter((node) => node.role === role)
       .flatMap(({ listeners }) => listeners[name] ?? [])
@@ -40,9 +44,16 @@ export function addressesOf(nodes: readonly DevNode[]): DevAddresses {
   };
 }
 
-/** The one line `milena dev --json` writes to stdout. */
-export function readyLine(processes: readonly DevProcess[]): string {
+/** The JSON object that `milena dev --json` writes to stdout when the cluster is ready. */
+export interface ReadyLine extends Omit<DevAddresses, 'controllers'> {
+  readonly ready: true;
+  readonly processes: readonly ReadyProcess[];
+}
+
+/** Formats the {@link ReadyLine} of these processes, with its line break. */
+export function readyLine(processes: readonly ReadyProcess[]): string {
   const { bootstrap, admin, http, zookeeper, registry } = addressesOf(processes);
   const shown = processes.map(({ role, id, pid, argv, cwd, listeners }) => ({ role, id, pid, argv, cwd, listeners }));
-  return `${JSON.stringify({ ready: true, bootstrap, admin, http, zookeeper, registry, processes: shown })}\n`;
+  const line: ReadyLine = { ready: true, bootstrap, admin, http, zookeeper, registry, processes: shown };
+  return `${JSON.stringify(line)}\n`;
 }

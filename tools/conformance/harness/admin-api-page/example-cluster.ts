@@ -1,6 +1,6 @@
 // The cluster that the commands of the admin API page run against.
 import { produceLines } from '../clients/kcat.ts';
-import { startCluster } from '../cluster.ts';
+import { startCluster, type Cluster } from '../cluster.ts';
 import { until } from '../process.ts';
 import { startMember } from '../clients/group-member.ts';
 import { gatewayCaller } from './run-section.ts';
@@ -19,7 +19,7 @@ export function startExampleCluster() {
 }
 
 /** Creates the topic `orders` on brokers 1 to 3 with some records, and the empty group `billing`, which has read them. */
-export async function createExamples(cluster) {
+export async function createExamples(cluster: Cluster) {
   const call = gatewayCaller(cluster);
   const assignments = [0, 1, 2].map((first) => ({ replicaIds: [0, 1, 2].map((next) => ((first + next) % 3) + 1) }));
   await call('TopicService/CreateTopic', { topic: { name: 'topics/orders' }, assignments });

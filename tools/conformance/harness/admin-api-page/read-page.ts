@@ -16,7 +16,7 @@ export function readPage() {
     .filter(({ commands }) => commands.length > 0);
 }
 
-function commandsIn(markdown) {
+function commandsIn(markdown: string) {
   return [...markdown.matchAll(/^ *```sh\n([^]*?)^ *```/gm)]
     .flatMap(([, block]) => block.split(/(?<!\\)\n(?= *(?:grpcurl|curl|milena) )/))
     .map((text) => text.trim())

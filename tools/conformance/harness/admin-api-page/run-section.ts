@@ -2,22 +2,26 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { adminCallers } from '../clients/admin-callers.ts';
+import type { Cluster } from '../cluster.ts';
 import { grpcurl } from '../prerequisites.ts';
 import { expect, run } from '../process.ts';
 
 /** Without this, curl exits with 0 on an HTTP error, and a pipeline hides a failed grpcurl. */
 const prelude = 'set -eo pipefail; curl() { command curl --silent --show-error --fail-with-body "$@"; }';
 
-/**
- * @typedef {object} Page What the hooks of a section get.
- * @property {import('../cluster.ts').Cluster} cluster
- * @property {(method: string, request?: object) => Promise<any>} call Calls `Service/Method` with JSON over HTTP.
- * @property {(example: string, actual: string) => void} substitute Replaces a text in the section's later commands.
- * @property {(cleanUp: () => unknown) => void} defer Runs `cleanUp` at the end of the section, also after a failure.
- */
+/** What the hooks of a section get. */
+export interface Page {
+  cluster: Cluster;
+  /** Calls `Service/Method` with JSON over HTTP. */
+  call: (method: string, request?: object) => Promise<any>;
+  /** Replaces a text in the section's later commands. */
+  substitute: (example: string, actual: string) => void;
+  /** Runs `cleanUp` at the end of the section, also after a failure. */
+  defer: (cleanUp: () => unknown) => void;
+}
 
 /** Returns `Page.call` for the cluster's gateway. */
-export function gatewayCaller(cluster) {
+export function gatewayCaller(cluster: Cluster) {
   const call = adminCallers['JSON over HTTP']({ http: cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP') });
   return (method, request = {}) => call(method, request);
 }
@@ -27,7 +31,7 @@ export function gatewayCaller(cluster) {
  * `sections/topic-service.ts` if that file exists: `setUp(page)`, `tearDown(page)`, and by method name `before(page)`
  * and `after(page, stdout)`. Its `rejections` map a method that the example cluster must reject to a part of the error.
  */
-export async function runSection(cluster, { title, commands }) {
+export async function runSection(cluster: Cluster, { title, commands }) {
   const file = join(import.meta.dirname, 'sections', `${title.replace(/\B[A-Z]/g, '-$&').toLowerCase()}.ts`);
   const { setUp, tearDown, before = {}, after = {}, rejections = {} } = existsSync(file) ? await import(file) : {};
   const [gateway] = cluster.ids('gateway');
@@ -37,8 +41,7 @@ export async function runSection(cluster, { title, commands }) {
     ['localhost:9645', cluster.listener('registry', cluster.ids('registry')[0], 'GRPC')],
   ]);
   const cleanUps = [];
-  /** @type {Page} */
-  const page = {
+  const page: Page = {
     cluster,
     call: gatewayCaller(cluster),
     substitute: (example, actual) => void substitutions.set(example, actual),

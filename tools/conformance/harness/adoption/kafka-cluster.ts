@@ -32,10 +32,8 @@ export class KafkaCluster {
 
   /**
    * Writes the configuration of a cluster in `directory`, on free ports. Data that `directory` already holds is used.
-   * @param {string} directory
-   * @param {'zookeeper' | 'kraft'} mode
    */
-  static async open(directory, mode) {
+  static async open(directory: string, mode: 'zookeeper' | 'kraft') {
     const nodes = [];
     for (const id of [1, 2, 3]) {
       const port = await reservePort();
@@ -116,7 +114,7 @@ export class KafkaCluster {
     await until('Apache Kafka to end', withinMs, () => all.every(hasEnded));
   }
 
-  #spawn(name, args) {
+  #spawn(name: string, args) {
     const log = openSync(join(this.directory, `${name}.out`), 'w');
     const quiet = ['-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'];
     const child = spawn('java', [...quiet, ...this.java, ...args], { stdio: ['ignore', log, log] });
@@ -124,7 +122,7 @@ export class KafkaCluster {
     return child;
   }
 
-  #listens(child, name, port) {
+  #listens(child, name: string, port: number) {
     return until(`${name} to start`, withinMs, () => {
       const log = () => readFileSync(join(this.directory, `${name}.out`), 'utf8').slice(-4_000);
       if (hasEnded(child)) expect(false, `${name} has ended\n${log()}`);

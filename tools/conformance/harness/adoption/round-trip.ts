@@ -13,12 +13,8 @@ import { changeMetadata, populate, readEverything, writeRecords } from './worklo
 
 const PAGE = 'migrate/from-apache-kafka.md';
 
-/**
- * Runs the whole round trip.
- * @param {'zookeeper' | 'kraft'} mode
- * @param {(text: string) => void} note
- */
-export async function adoptAndUndo(mode, note) {
+/** Runs the whole round trip. */
+export async function adoptAndUndo(mode: 'zookeeper' | 'kraft', note: (text: string) => void) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-adoption-'));
   const kafka = await KafkaCluster.open(directory, mode);
   const adopted = adoptedCluster(kafka);
@@ -66,27 +62,27 @@ function adoptedCluster({ directory, nodes, bootstrap }) {
 }
 
 /** Returns the arguments of the first command of the manual page that matches `pattern`. */
-function commandOf(pattern, values) {
+function commandOf(pattern: RegExp, values) {
   const args = pageCommands(PAGE, values).find((each) => pattern.test(each.join(' ')));
   expect(args !== undefined, `the manual has no command that matches ${pattern}`);
   return args;
 }
 
 /** Runs a command of the manual page in the cluster's directory. */
-function manual({ directory, nodes, bootstrap }, pattern, options = {}) {
+function manual({ directory, nodes, bootstrap }, pattern: RegExp, options = {}) {
   const voters = nodes.map(({ id, controllerPort }) => [`kafka-${id}:9093`, `127.0.0.1:${controllerPort}`]);
   const args = commandOf(pattern, { ...Object.fromEntries(voters), 'kafka-1:9092': bootstrap, orders: 'plain' });
   return run(process.execPath, [milena, ...args], { cwd: directory, timeoutMs: 120_000, ...options });
 }
 
-async function adopt(kafka) {
+async function adopt(kafka: KafkaCluster) {
   await manual(kafka, kafka.mode === 'zookeeper' ? /--config.*--controllers/ : /^(?!.*--controller).*--config/);
   await manual(kafka, /--plan \S+$/);
   await manual(kafka, /^(?!.*--(undo|config)).*--execute/);
 }
 
 /** Writes before and after a leader change, changes metadata, and stops the cluster. Returns what the cluster holds. */
-async function useMilena(kafka, adopted) {
+async function useMilena(kafka: KafkaCluster, adopted: Cluster) {
   await writeRecords(kafka, 'milena');
   const leaderOf = async () => (await metadataOf(kafka.bootstrap, 'plain')).topics[0].partitions[0].leader;
   const former = await leaderOf();
@@ -102,7 +98,7 @@ async function useMilena(kafka, adopted) {
   return written;
 }
 
-async function undo(kafka) {
+async function undo(kafka: KafkaCluster) {
   const { stdout } = await manual(kafka, /--undo(?!.*--execute)/);
   const lost = stdout.split('\n').filter((line) => /only in Milena|applies again|returns to|was raised/.test(line));
   expect(lost.length === 1 && lost[0].includes('User:bob'), `the dry run must list only the new ACL:\n${stdout}`);

@@ -3,18 +3,19 @@ import { join } from 'node:path';
 import { kafkaTool } from '../clients/kafka-tools.ts';
 import { python } from '../prerequisites.ts';
 import { run } from '../process.ts';
+import type { KafkaCluster } from './kafka-cluster.ts';
 
-const workload = (...args) =>
+const workload = (...args: string[]) =>
   run(python(), [join(import.meta.dirname, 'workload.py'), ...args], { timeoutMs: 240_000 });
 
 /** Writes idempotent, compacted, committed and aborted records whose values start with `label`, and commits offsets. */
-export const writeRecords = ({ bootstrap }, label) => workload('write', bootstrap, label);
+export const writeRecords = ({ bootstrap }, label: string) => workload('write', bootstrap, label);
 
 /** Creates, deletes, grows and configures topics, writes to the new partitions, and adds an ACL for User:bob. */
 export const changeMetadata = ({ bootstrap }) => workload('change', bootstrap, '');
 
 /** Creates topics, ACLs, a SCRAM user and a quota, and writes the first records. */
-export async function populate(cluster) {
+export async function populate(cluster: KafkaCluster) {
   await workload('create', cluster.bootstrap, '');
   const quota = ['--alter', '--add-config', 'producer_byte_rate=1048576', '--user', 'alice'];
   await Promise.all([kafkaTool('kafka-configs', cluster.bootstrap, ...quota), writeRecords(cluster, 'kafka')]);

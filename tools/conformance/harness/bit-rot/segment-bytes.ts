@@ -4,22 +4,22 @@ import { basename, join } from 'node:path';
 
 export const HEADER_BYTES = 61;
 
-const segmentsOf = (directory) =>
+const segmentsOf = (directory: string) =>
   readdirSync(directory)
     .filter((name) => name.endsWith('.log'))
     .sort()
     .map((name) => join(directory, name));
 
 /** The base offset of the oldest segment of a replica, or 0 if it has none. */
-export const localStartOffset = (directory) => Number.parseInt(basename(segmentsOf(directory)[0] ?? '0'), 10);
+export const localStartOffset = (directory: string) => Number.parseInt(basename(segmentsOf(directory)[0] ?? '0'), 10);
 
 /** The content of all segments of a replica, in order. */
-export function logBytes(directory) {
+export function logBytes(directory: string) {
   return Buffer.concat(segmentsOf(directory).map((path) => readFileSync(path)));
 }
 
 /** The batches of a replica whose headers are intact. `isClosed` is false in the active segment. */
-export function batchesIn(directory) {
+export function batchesIn(directory: string) {
   return segmentsOf(directory).flatMap((path, index, all) => {
     const file = readFileSync(path);
     const batches = [];
@@ -35,7 +35,7 @@ export function batchesIn(directory) {
 }
 
 /** Inverts the bits `mask` of byte `at` of a batch, in place. */
-export function flip({ path, position }, at, mask) {
+export function flip({ path, position }, at: number, mask: number) {
   const file = openSync(path, 'r+');
   const byte = Buffer.alloc(1);
   readSync(file, byte, 0, 1, position + at);

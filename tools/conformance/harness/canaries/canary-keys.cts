@@ -13,7 +13,7 @@ const keys = [
   'zookeeper.ssl.keystore.password',
 ];
 
-function inForm(key, secret) {
+function inForm(key: string, secret: string) {
   if (key.endsWith('jaas.config')) return `PlainLoginModule required user_bob="${secret}";`;
   return key.endsWith('digest.credentials') ? `broker:${secret}` : secret;
 }

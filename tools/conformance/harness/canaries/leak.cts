@@ -1,4 +1,6 @@
 // Leaks a canary secret on purpose through every channel, to test the leak detector.
+import type { AddressInfo } from 'node:net';
+
 const { writeSync, openSync } = require('node:fs');
 const http2 = require('node:http2');
 const { connect } = require('node:net');
@@ -9,7 +11,7 @@ process.stdout.write(`${MARK} output`);
 writeSync(2, `${MARK} log`);
 writeSync(openSync(devNull, 'w'), Buffer.from(`${MARK} file`));
 const server = http2.createServer().listen(0, '127.0.0.1', () => {
-  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  const { port } = server.address() as AddressInfo;
   connect(port, '127.0.0.1')
     .on('error', () => {})
     .end(`${MARK} socket`);

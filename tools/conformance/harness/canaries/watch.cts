@@ -1,5 +1,7 @@
 // Loaded by NODE_OPTIONS into every Node process of a conformance run. Sets canary values for the secrets that a Milena
 // process has not configured, and searches everything that the process writes for them, before TLS encryption.
+import type { Http2Stream } from 'node:http2';
+
 const fs = require('node:fs');
 const { join } = require('node:path');
 const { canaryKeys, MARK } = require('./canary-keys.cts');
@@ -7,7 +9,7 @@ const { canaryKeys, MARK } = require('./canary-keys.cts');
 const directory = process.env.CONFORMANCE_CANARIES ?? '';
 const mark = Buffer.from(MARK);
 
-function search(way, written) {
+function search(way: string, written: string) {
   const bytes = ArrayBuffer.isView(written)
     ? Buffer.from(written.buffer, written.byteOffset, written.byteLength)
     : Buffer.from(String(written));
@@ -21,7 +23,7 @@ function search(way, written) {
 }
 
 /** Wraps `owner[name]` and searches the data that `pieces` extracts from the arguments of each call. */
-function watch(owner, name, wayOf, pieces) {
+function watch(owner, name: string, wayOf, pieces) {
   const original = owner[name];
   owner[name] = function (...args) {
     for (const piece of pieces(...args)) search(wayOf(this, ...args), piece);
@@ -35,7 +37,7 @@ function watchStream(prototype, wayOf) {
 }
 
 function watchEverything() {
-  const wayOfFile = (_, file) => (file === 1 || file === 2 ? 'standard streams' : 'files');
+  const wayOfFile = (_, file: string) => (file === 1 || file === 2 ? 'standard streams' : 'files');
   for (const name of ['write', 'writeSync', 'writeFile', 'writeFileSync'])
     watch(fs, name, wayOfFile, (_, data) => [data]);
   watchStream(require('node:net').Socket.prototype, ({ fd }) =>
@@ -44,9 +46,7 @@ function watchEverything() {
   // HTTP/2 writes to its socket without JavaScript, and its classes are not exported.
   for (const side of ['client', 'server'])
     require('node:diagnostics_channel').subscribe(`http2.${side}.stream.created`, (message) => {
-      const { stream, headers } = /** @type {{ stream: import('node:http2').Http2Stream, headers: object }} */ (
-        message
-      );
+      const { stream, headers } = message as { stream: Http2Stream; headers: object };
       const wayOf = () => 'HTTP/2';
       const asText = (fields) => [JSON.stringify(fields)];
       if (side === 'client') search('HTTP/2', JSON.stringify(headers));

@@ -7,10 +7,10 @@ const partitions = 3;
 const settleMs = 60_000;
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 
-const numbered = (prefix, count) => Array.from({ length: count }, (_, index) => `${prefix}-${index}`);
+const numbered = (prefix: string, count: number) => Array.from({ length: count }, (_, index) => `${prefix}-${index}`);
 
 /** Checks that `found` has exactly the written values, each once. */
-function sameValues(found, wanted, what) {
+function sameValues(found, wanted: string[], what: string) {
   const missing = wanted.filter((value) => !found.includes(value));
   const strange = found.filter((value) => !wanted.includes(value));
   const summary = `${found.length} of ${wanted.length} read, missing ${missing.slice(0, 3)}, strange ${strange.slice(0, 3)}`;
@@ -55,12 +55,12 @@ async function othersRecords(client, { written }) {
 }
 
 /** Two members split a topic, one leaves, and a later member resumes at the committed offsets. */
-async function groupOf(client, protocol) {
+async function groupOf(client, protocol: string) {
   const topic = `${client.name}.${protocol}`;
   const group = `${client.name}.${protocol}.group`;
   await client.call('createTopic', { topic, partitions, replicas: 3 });
-  const join = (member) => client.call('join', { member, group, topic, protocol });
-  const state = (member) => client.call('member', { member });
+  const join = (member: string) => client.call('join', { member, group, topic, protocol });
+  const state = (member: string) => client.call('member', { member });
   await join('first');
   await join('second');
   await until('both members to have partitions', settleMs, async () => {
@@ -69,7 +69,7 @@ async function groupOf(client, protocol) {
   });
   const early = numbered('early', 60);
   await client.call('write', { topic, values: early });
-  const haveRead = (values, ...members) =>
+  const haveRead = (values: string[], ...members: string[]) =>
     until(`${members.join(' and ')} to read ${values.length} records`, settleMs, async () => {
       const seen = new Set();
       for (const member of members) for (const value of (await state(member)).values) seen.add(value);
@@ -120,7 +120,7 @@ async function transactions(client) {
   const topic = `${client.name}.transactions`;
   const group = `${client.name}.transactions.group`;
   await client.call('createTopic', { topic, partitions: 1, replicas: 3 });
-  const transact = (prefix, commit, offset) =>
+  const transact = (prefix: string, commit: boolean, offset: number) =>
     client.call('transact', { id: client.name, topic, values: numbered(prefix, 10), commit, group, offset });
   await transact('first', true, 5);
   await transact('aborted', false, 7);
@@ -185,7 +185,7 @@ async function administration(client) {
 async function brokerKilled(client, { brokerIsBack, atTheKill }) {
   const topic = `${client.name}.killed`;
   await client.call('createTopic', { topic, partitions, replicas: 3 });
-  const write = (value, idempotent) => client.call('write', { topic, values: [value], idempotent });
+  const write = (value: string, idempotent: boolean) => client.call('write', { topic, values: [value], idempotent });
   const idempotent = await write('0', true).then(
     () => true,
     (error) => {

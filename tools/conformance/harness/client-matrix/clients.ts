@@ -4,27 +4,27 @@ import { join } from 'node:path';
 import { root } from '../cluster.ts';
 import { goClient, kafkaClassPath, python, pythonClients } from '../prerequisites.ts';
 
-const here = (...path) => join(import.meta.dirname, ...path);
+const here = (...path: string[]) => join(import.meta.dirname, ...path);
 
-function versionIn(file, pattern) {
+function versionIn(file: string, pattern: RegExp) {
   const [, version] = pattern.exec(readFileSync(file, 'utf8')) ?? [];
   if (version === undefined) throw new Error(`${file} pins nothing that fits ${pattern}`);
   return version;
 }
 
-const ofPython = (name, directory = name, shown = name) => ({
+const ofPython = (name: string, directory = name, shown = name) => ({
   name: directory,
   shown,
   version: pythonClients.find((each) => each.startsWith(`${name}==`))?.split('==')[1],
   command: () => [python(), [here(directory, 'client.py')]],
 });
-const nodeFindings = (name, shown) => ({
+const nodeFindings = (name: string, shown: string) => ({
   name,
   shown,
   version: versionIn(join(root, 'package.json'), new RegExp(`"${shown}": "([^"]+)"`)),
   command: () => [process.execPath, [here(name, 'client.ts')]],
 });
-const ofGo = (name, module) => ({
+const ofGo = (name: string, module: string) => ({
   name,
   shown: name,
   version: versionIn(here('go.mod'), new RegExp(`${module} v(\\S+)`)),

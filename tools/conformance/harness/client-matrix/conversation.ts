@@ -12,7 +12,7 @@ const complaintChars = 3_000;
 export class Missing extends Error {}
 
 /** Starts a client's wrapper program. `call` runs one action at a time. */
-export function startClient({ name, command, args }, bootstrap) {
+export function startClient({ name, command, args }, bootstrap: string) {
   const child = spawn(command, [...args, bootstrap], { stdio: ['pipe', 'pipe', 'pipe'] });
   let output = '';
   let waiting;
@@ -24,8 +24,7 @@ export function startClient({ name, command, args }, bootstrap) {
   child.stdin.on('error', () => {}); // the process exited, which is reported below
   child.stderr.on('data', (chunk) => (output = `${output}${chunk}`.slice(-complaintChars)));
   createInterface({ input: child.stdout }).on('line', (line) => settle(JSON.parse(line)));
-  /** @type {Promise<void>} */
-  const ended = new Promise((resolve) => {
+  const ended: Promise<void> = new Promise((resolve) => {
     for (const event of ['error', 'exit'])
       child.once(event, (reason) => (settle({ error: `its program ended: ${reason}` }), resolve()));
   });
@@ -44,7 +43,7 @@ export function startClient({ name, command, args }, bootstrap) {
   return {
     name,
     output: () => output,
-    async call(action, options = {}) {
+    async call(action: string, options = {}) {
       if (hasEnded()) throw new Error(`${action}: its program has ended`);
       const { result, error, missing } = await responseTo({ action, ...options });
       timeoutMs = callTimeoutMs;

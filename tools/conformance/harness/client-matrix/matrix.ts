@@ -21,7 +21,7 @@ export function startMatrix() {
   return {
     failures,
     outcomes,
-    async try(client, name, perform) {
+    async try(client, name: string, perform) {
       try {
         outcomes.get(client.name)?.set(name, { detail: await perform() });
       } catch (error) {

@@ -5,13 +5,17 @@ import { root } from '../cluster.ts';
 import { grpcurl } from '../prerequisites.ts';
 import { run } from '../process.ts';
 import { clientCredentials, fetchFrom } from '../secured/client-security.ts';
+import type { AdminCall } from './admin-messages.ts';
 
 export const adminPackage = 'milena.admin.v1';
 const buf = join(root, 'node_modules', '.bin', 'buf');
 
 /** A failed admin call. `details` is the tool's complete output. */
 export class AdminError extends Error {
-  constructor(method, code, details) {
+  readonly code: string;
+  readonly details: string;
+
+  constructor(method: string, code: string, details: string) {
     super(`${method}: ${code}: ${details}`);
     this.code = code;
     this.details = details;
@@ -19,12 +23,12 @@ export class AdminError extends Error {
 }
 
 /** Normalizes `NotFound` and `not_found` to NOT_FOUND. */
-const codeName = (text) => text.replace(/([a-z])([A-Z])/g, '$1_$2').toUpperCase();
+const codeName = (text: string) => text.replace(/([a-z])([A-Z])/g, '$1_$2').toUpperCase();
 
 /**
  * Formats a Connect protocol error with its details. They are base64 protobuf, whose strings are readable once decoded.
  */
-function detailsOf(failure) {
+function detailsOf(failure: { details?: { type: string; value: string }[] }) {
   const details = (failure.details ?? []).map(({ type, value }) => `${type} ${Buffer.from(value, 'base64')}`);
   return [JSON.stringify(failure), ...details].join('\n');
 }
@@ -39,12 +43,12 @@ function securityOptions() {
 export const grpcurlSecurity = () => securityOptions() ?? ['-plaintext'];
 
 /** Runs grpcurl with the cluster's security settings. */
-export function runGrpcurl(...args) {
+export function runGrpcurl(...args: string[]) {
   return run(grpcurl(), [...grpcurlSecurity(), '-max-time', '20', ...args], { anyExit: true, timeoutMs: 30_000 });
 }
 
 /** Runs `buf curl` against `address/path`, with the cluster's security settings. */
-export function runBufCurl(address, path, ...args) {
+export function runBufCurl(address: string, path: string, ...args: string[]) {
   const security = securityOptions();
   const target =
     security === undefined
@@ -53,7 +57,7 @@ export function runBufCurl(address, path, ...args) {
   return run(buf, ['curl', '--protocol', 'grpc', ...args, ...target], { anyExit: true, timeoutMs: 30_000 });
 }
 
-function viaGrpcurl({ grpc, headers = /** @type {string[]} */ ([]) }) {
+function viaGrpcurl({ grpc, headers = [] }: { grpc: string; headers?: string[] }): AdminCall {
   return async (method, request) => {
     const extra = headers.flatMap((header) => ['-H', header]);
     const args = [...extra, '-d', JSON.stringify(request), grpc, `${adminPackage}.${method}`];
@@ -63,7 +67,7 @@ function viaGrpcurl({ grpc, headers = /** @type {string[]} */ ([]) }) {
   };
 }
 
-function viaBufCurl({ grpc }) {
+function viaBufCurl({ grpc }: { grpc: string }): AdminCall {
   return async (method, request) => {
     const args = ['-d', JSON.stringify(request)];
     const { code, stdout, stderr } = await runBufCurl(grpc, `${adminPackage}.${method}`, ...args);
@@ -74,7 +78,7 @@ function viaBufCurl({ grpc }) {
   };
 }
 
-function viaHttp({ http }) {
+function viaHttp({ http }: { http: string }): AdminCall {
   return async (method, request) => {
     const response = await fetchFrom(http, `/${adminPackage}.${method}`, {
       method: 'POST',

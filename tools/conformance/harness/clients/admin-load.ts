@@ -7,12 +7,12 @@ import { run } from '../process.ts';
 const retriable = /NOT_CONTROLLER|REQUEST_TIMED_OUT|LEADER_NOT_AVAILABLE|COORDINATOR|no response|timed out/i;
 
 /** Starts the load. `stop()` ends it and returns the created topics, the number of retries and the failures. */
-export function startAdminLoad(bootstrap) {
+export function startAdminLoad(bootstrap: string) {
   const created = [];
   const failures = [];
   let retries = 0;
   let isRunning = true;
-  const attempt = (name) => {
+  const attempt = (name: string) => {
     const args = [
       'topic',
       'create',

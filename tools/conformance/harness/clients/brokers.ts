@@ -1,23 +1,22 @@
 // Helpers to add brokers to a running cluster as an operator does.
 import { join } from 'node:path';
-import { milena } from '../cluster.ts';
+import { milena, type Cluster } from '../cluster.ts';
 import { run } from '../process.ts';
 import { propertiesModelledOn, reservePort, writeProperties } from '../properties.ts';
 import { describeQuorum } from './controllers.ts';
 
 /** Path of a broker's server.properties. */
-export function brokerConfigOf(cluster, id) {
+export function brokerConfigOf(cluster: Cluster, id: number) {
   const { argv } = cluster.process('broker', id);
   return argv[argv.indexOf('--config') + 1];
 }
 
 /** Configures, formats and starts a new broker modelled on broker `model`, with the config overrides `set`. */
-export async function addBroker(cluster, { id, model, set = {} }) {
+export async function addBroker(cluster: Cluster, { id, model, set = {} }) {
   const { argv, cwd, listeners: modelListeners } = cluster.process('broker', model);
   const modelConfig = brokerConfigOf(cluster, model);
   const config = join(cluster.data, `broker-${id}.properties`);
-  /** @type {Record<string, string>} */
-  const listeners = {};
+  const listeners: Record<string, string> = {};
   for (const name of Object.keys(modelListeners)) listeners[name] = `127.0.0.1:${await reservePort()}`;
   const { monitor, ...others } = listeners;
   writeProperties(config, {

@@ -5,9 +5,9 @@ import { expect } from '../process.ts';
 import { dumpLog } from './kafka-tools.ts';
 
 /** Dumps every segment and index of a partition directory, with the tool's own sanity checks. */
-export async function checkPartitionDirectory(directory) {
+export async function checkPartitionDirectory(directory: string) {
   const names = readdirSync(directory);
-  const pick = (ending) => names.filter((name) => name.endsWith(ending)).map((name) => join(directory, name));
+  const pick = (ending: string) => names.filter((name) => name.endsWith(ending)).map((name) => join(directory, name));
   const logs = await dumpLog(pick('.log'), '--deep-iteration');
   expect(
     !/invalid|error|exception|mismatch/i.test(logs.replaceAll('isvalid: true', '')),

@@ -15,26 +15,26 @@ const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 export const SASL_SESSION_MS = 3_000;
 
 /** Returns a function that runs a command of the CLI with these connection options. */
-export function cliWith(...connection) {
+export function cliWith(...connection: string[]) {
   return (args, input) => run(process.execPath, [milena, ...args, ...connection], { input });
 }
 
-function expectSame(what, actual, expected) {
+function expectSame(what: string, actual: string, expected) {
   expect(actual === expected, `${what}: got\n${actual.slice(0, 1_000)}\ninstead of\n${expected.slice(0, 1_000)}`);
 }
 
 const sorted = (lines) => lines.split('\n').sort().join('\n');
 
-function kafkajsClient(bootstrap) {
+function kafkajsClient(bootstrap: string) {
   const retry = { retries: 30, maxRetryTime: 1_000 };
   const logLevel = kafkajs.logLevel.NOTHING;
   return new kafkajs.Kafka({ ...kafkajsSecurity(), brokers: bootstrap.split(','), logLevel, retry });
 }
 
 /** librdkafka reads what the CLI writes, and the CLI reads what librdkafka writes, with every codec and acks setting. */
-async function checkCodecs(bootstrap, cli) {
+async function checkCodecs(bootstrap: string, cli) {
   await cli(['topic', 'create', 'codecs', '--partitions', '1']);
-  const lines = (codec) => Array.from({ length: 100 }, (_, at) => `${at}-${codec.repeat(50)}\n`).join('');
+  const lines = (codec: string) => Array.from({ length: 100 }, (_, at) => `${at}-${codec.repeat(50)}\n`).join('');
   for (const [at, codec] of CODECS.entries()) {
     await cli(['produce', 'codecs', '-z', codec, '--acks', ['0', '1'][at] ?? 'all'], lines(codec));
     await produceLines(bootstrap, 'codecs', lines(codec), { codec });
@@ -46,13 +46,13 @@ async function checkCodecs(bootstrap, cli) {
 }
 
 /** Keys go to the partitions of the Java producer. A group resumes where it stopped, in responses that are cut off. */
-async function checkKeysAndGroup(bootstrap, cli) {
+async function checkKeysAndGroup(bootstrap: string, cli) {
   await cli(['topic', 'create', 'keys', '--partitions', '3']);
   const keys = Array.from({ length: 200 }, (_, at) => `${'é'.repeat(at % 5)}${at}`);
   const lines = keys.map((key) => `${key}:${'v'.repeat(10_000)}\n`).join('');
   await cli(['produce', 'keys', '-k', ':'], lines);
   await produceLines(bootstrap, 'keys', lines, { isKeyed: true, batchRecords: 10 });
-  const consume = async (...args) => (await cli(['consume', 'keys', '-f', '%k %p\\n', ...args])).stdout;
+  const consume = async (...args: string[]) => (await cli(['consume', 'keys', '-f', '%k %p\\n', ...args])).stdout;
   const all = await consume('--exit');
   const places = all.trim().split('\n');
   expect(places.length === 2 * keys.length, `${places.length} records were read`);
@@ -62,7 +62,7 @@ async function checkKeysAndGroup(bootstrap, cli) {
 }
 
 /** One producer aborts several transactions, and a single Fetch response contains them all. */
-async function checkTransactions(bootstrap, cli) {
+async function checkTransactions(bootstrap: string, cli) {
   const topic = 'transactions';
   await cli(['topic', 'create', topic, '--partitions', '1']);
   const producer = kafkajsClient(bootstrap).producer({ transactionalId: 'cli-records' });
@@ -77,7 +77,7 @@ async function checkTransactions(bootstrap, cli) {
   } finally {
     await producer.disconnect();
   }
-  const expectOutput = async (args, numbers) => {
+  const expectOutput = async (args: string[], numbers) => {
     const expected = numbers.map((number) => `committed-${number}\n`).join('');
     expectSame(`milena consume ${args.join(' ')}`, (await cli(['consume', topic, ...args])).stdout, expected);
   };
@@ -98,7 +98,7 @@ async function checkBatchSize(_bootstrap, cli) {
 }
 
 /** A member that is interrupted while its output is blocked exits, and has committed what it printed. */
-async function checkBlockedOutput(bootstrap, cli) {
+async function checkBlockedOutput(bootstrap: string, cli) {
   const topic = 'blocked';
   await cli(['topic', 'create', topic, '--partitions', '1']);
   const lines = Array.from({ length: 6_000 }, (_, at) => `${`${at}`.padStart(100, '0')}\n`).join('');
@@ -121,13 +121,13 @@ async function checkBlockedOutput(bootstrap, cli) {
 }
 
 /** A record that is larger than the pipe is finished if the reader resumes after the stop, and otherwise not committed. */
-async function checkBlockedLargeRecord(bootstrap, cli) {
+async function checkBlockedLargeRecord(bootstrap: string, cli) {
   const topic = 'blocked-large';
   await cli(['topic', 'create', topic, '--partitions', '1']);
   const [first, second] = ['a', 'b'].map((letter) => `${letter.repeat(900_000)}\n`);
   await cli(['produce', topic], first + second);
   async function interruptedMember() {
-    const options = { timeout: 60_000, killSignal: /** @type {const} */ ('SIGKILL') };
+    const options = { timeout: 60_000, killSignal: 'SIGKILL' as const };
     const member = spawn(process.execPath, [milena, 'consume', topic, '-g', topic, '-b', bootstrap], options);
     const exit = once(member, 'exit');
     await new Promise((resolve) => member.stdout.on('readable', resolve));
@@ -147,7 +147,7 @@ async function checkBlockedLargeRecord(bootstrap, cli) {
 }
 
 /** A committed offset beyond the log end, as after a truncation, is reset also with `--exit`. */
-async function checkOffsetBeyondEnd(bootstrap, cli) {
+async function checkOffsetBeyondEnd(bootstrap: string, cli) {
   const topic = 'beyond';
   await cli(['topic', 'create', topic, '--partitions', '1']);
   await cli(['produce', topic], 'a\nb\n');
@@ -159,7 +159,7 @@ async function checkOffsetBeyondEnd(bootstrap, cli) {
 }
 
 /** Runs the checks of records. kcat, kafkajs and the CLI take their credentials from the environment. */
-export async function checkRecords(bootstrap) {
+export async function checkRecords(bootstrap: string) {
   const cli = cliWith('-b', bootstrap);
   await until('a live broker', 60_000, async () => (await cli(['broker', 'list', '-o', 'ndjson'])).stdout !== '');
   const checks = [
@@ -175,7 +175,7 @@ export async function checkRecords(bootstrap) {
 }
 
 /** A consumer outlives its SASL session. Without re-authentication it would lose its connections, and report that. */
-export async function checkReauthentication(cli, topic) {
+export async function checkReauthentication(cli, topic: string) {
   await cli(['topic', 'create', topic, '--partitions', '1']);
   const slowly = async (stdin) => {
     stdin.write('before\n');

@@ -38,7 +38,7 @@ export function watchCommitted({ bootstrap, topic, group }) {
     }
   }
 
-  function remember(partition, offset) {
+  function remember(partition, offset: number) {
     const before = latest.get(partition) ?? -1;
     if (offset < before) backwards.push({ partition, from: before, to: offset });
     latest.set(partition, offset);

@@ -47,7 +47,7 @@ export async function startWorker({ bootstrap, directory, name, set = {} }) {
   const java = ['java', '-Xmx512m', '-XX:TieredStopAtLevel=1', JAVA_WARNINGS_ONLY, '-cp', connectClassPath()];
   const worker = startProgram(`worker ${name}`, [...java, mainClass, config]);
 
-  const request = async (path, method = 'GET', body = undefined) => {
+  const request = async (path: string, method = 'GET', body = undefined) => {
     const response = await fetch(`${address}${path}`, {
       method,
       headers: { 'content-type': 'application/json' },
@@ -64,7 +64,7 @@ export async function startWorker({ bootstrap, directory, name, set = {} }) {
     isReady: () =>
       worker.until(`worker ${name} to respond`, readyWithinMs, () => request('/connectors').catch(() => undefined)),
     /** Waits until every task of a connector is running on some worker. Fails if one has failed. */
-    isRunning: (connector) =>
+    isRunning: (connector: string) =>
       worker.until(`${connector} to run`, readyWithinMs, async () => {
         const status = await request(`/connectors/${connector}/status`).catch(() => undefined);
         const states = status?.tasks.map(({ state }) => state) ?? [];

@@ -1,7 +1,7 @@
 // Helpers to add and remove controllers as an operator does, with Kafka's tool and with Milena's.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { milena, milenaJson, root } from '../cluster.ts';
+import { milena, milenaJson, root, type Cluster } from '../cluster.ts';
 import { kafkaClassPath } from '../prerequisites.ts';
 import { run, until } from '../process.ts';
 import { propertiesModelledOn, readProperties, reservePort, writeProperties } from '../properties.ts';
@@ -11,7 +11,7 @@ const host = '127.0.0.1';
 const main = join(root, 'dist', 'apps', 'controller-quorum', 'main.js');
 
 /** Kafka's tool reads the new controller's configuration and its own client settings from the same file. */
-function withClientSecurity(config) {
+function withClientSecurity(config: string) {
   const securityFile = javaSecurityFile();
   if (securityFile === undefined) return config;
   writeProperties(`${config}.client`, { ...readProperties(config), ...readProperties(securityFile) });
@@ -19,10 +19,7 @@ function withClientSecurity(config) {
 }
 
 /** Apache Kafka's kafka-metadata-quorum, unmodified, through a broker. */
-export async function kafkaMetadataQuorum(
-  bootstrap,
-  /** @type {{ config?: string, args: string[] }} */ { config, args },
-) {
+export async function kafkaMetadataQuorum(bootstrap: string, { config, args }: { config?: string; args: string[] }) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath()];
   const command = ['org.apache.kafka.tools.MetadataQuorumCommand', '--bootstrap-server', bootstrap];
   const withConfig = config === undefined ? javaToolSecurity() : ['--command-config', withClientSecurity(config)];
@@ -31,19 +28,19 @@ export async function kafkaMetadataQuorum(
 }
 
 /** Path of a controller's server.properties. */
-export const configOf = (cluster, id) => {
+export const configOf = (cluster: Cluster, id) => {
   const { argv } = cluster.process('controller', id);
   return argv[argv.indexOf('--config') + 1];
 };
 
 /** Describes the quorum, using the controllers `ids` as bootstrap servers. */
-export function describeQuorum(cluster, ids) {
+export function describeQuorum(cluster: Cluster, ids) {
   const addresses = ids.map((id) => cluster.listener('controller', id, 'CONTROLLER'));
   return milenaJson('quorum', 'describe', '--bootstrap-controller', addresses.join());
 }
 
 /** Waits until `accepts` returns true for the quorum description, and returns that description. */
-export function untilQuorum(what, cluster, ids, accepts, timeoutMs = 60_000) {
+export function untilQuorum(what: string, cluster: Cluster, ids, accepts, timeoutMs = 60_000) {
   return until(what, timeoutMs, async () => {
     const quorum = await describeQuorum(cluster, ids).catch(() => undefined);
     return quorum !== undefined && accepts(quorum) ? quorum : undefined;
@@ -53,7 +50,7 @@ export function untilQuorum(what, cluster, ids, accepts, timeoutMs = 60_000) {
 /**
  * Configures, formats and starts a new controller modelled on controller `model`. It is an observer until it is added.
  */
-export async function startJoiner(cluster, { id, model, bootstrap, set = {} }) {
+export async function startJoiner(cluster: Cluster, { id, model, bootstrap, set = {} }) {
   const directory = join(cluster.data, `controller-${id}`);
   const config = join(directory, 'server.properties');
   const address = `${host}:${await reservePort()}`;

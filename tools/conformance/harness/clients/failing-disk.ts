@@ -30,7 +30,7 @@ export class FailingDisk {
    * From now on files whose path begins with `prefix` cannot grow (`full`), fail their next sync (`sync`), or block
    * their syncs (`hang`) or writes (`halt`) until `heal`.
    */
-  fail(kind, prefix) {
+  fail(kind: string, prefix: string) {
     rmSync(this.#report, { force: true });
     writeFileSync(`${this.#control}.new`, `${kind} ${prefix}\n`);
     renameSync(`${this.#control}.new`, this.#control);

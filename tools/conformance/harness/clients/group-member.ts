@@ -6,13 +6,13 @@ import { kafkaClassPath, python } from '../prerequisites.ts';
 import { expect, until, withDetails } from '../process.ts';
 import { javaToolSecurity, librdkafkaSecurity } from '../secured/client-security.ts';
 
-const script = (name) => (bootstrap, topic, group) => [
+const script = (name: string) => (bootstrap, topic, group) => [
   process.execPath,
   [join(import.meta.dirname, name), bootstrap, topic, group],
 ];
 
 /** kcat's balanced consumer: partition, offset and value on stdout, assignments on stderr. */
-function kcat(bootstrap, topic, group) {
+function kcat(bootstrap: string, topic: string, group) {
   const settings = [
     'auto.offset.reset=earliest',
     'session.timeout.ms=10000',
@@ -24,7 +24,7 @@ function kcat(bootstrap, topic, group) {
   return ['kcat', [...args, topic]];
 }
 
-function rowOfKcat(line) {
+function rowOfKcat(line: string) {
   const [partition, offset] = line.split(' ', 2);
   const value = line.slice(partition.length + offset.length + 2);
   return { partition: Number(partition), offset: Number(offset), value };
@@ -38,13 +38,13 @@ export const memberClients = {
 };
 
 /** librdkafka, by default as a KIP-848 member; kcat's version is too old for that. */
-function librdkafka(bootstrap, topic, group, set) {
+function librdkafka(bootstrap: string, topic: string, group, set) {
   const settings = JSON.stringify({ ...librdkafkaSecurity(), ...set });
   return [python(), [join(import.meta.dirname, 'consumer.py'), bootstrap, topic, group, settings]];
 }
 
 /** Java's console consumer as a member of the KIP-848 protocol. It does not report its assignment. */
-function java(bootstrap, topic, group) {
+function java(bootstrap: string, topic: string, group) {
   const printed = ['print.partition=true', 'print.offset=true'].flatMap((each) => ['--formatter-property', each]);
   const consumed = ['group.protocol=consumer', 'auto.commit.interval.ms=300'];
   const properties = consumed.flatMap((each) => ['--consumer-property', each]);
@@ -63,7 +63,7 @@ function java(bootstrap, topic, group) {
 }
 
 /** Parses a record line of the console consumer, which also prints advice about its options. */
-function rowOfJava(line) {
+function rowOfJava(line: string) {
   const row = /^Partition:(\d+)\tOffset:(\d+)\t(.*)$/.exec(line);
   return row === null ? undefined : { partition: Number(row[1]), offset: Number(row[2]), value: row[3] };
 }
@@ -79,12 +79,12 @@ const gaveUp = /brokers are down: terminating/;
  * Starts a member. `records` collects the records it receives, and `assigned` is its latest assignment. `set` adds
  * settings to the client `librdkafka`.
  */
-export function startMember(client, { bootstrap, topic, group, set = {} }) {
+export function startMember(client: string, { bootstrap, topic, group, set = {} }) {
   const [command, args] = { ...memberClients, ...consumerClients }[client](bootstrap, topic, group, set);
   const member = {
     client,
-    assigned: /** @type {number[]} */ ([]),
-    records: /** @type {{ partition: number, offset: number, value: string }[]} */ ([]),
+    assigned: [] as number[],
+    records: [] as { partition: number; offset: number; value: string }[],
     hasLeft: false,
     isGone: false,
     stop,
@@ -107,14 +107,14 @@ export function startMember(client, { bootstrap, topic, group, set = {} }) {
     });
   }
 
-  function onLine(line) {
+  function onLine(line: string) {
     const row = (rowsOf[client] ?? JSON.parse)(line);
     if (row === undefined) output += `${line}\n`;
     else if (row.assigned === undefined) member.records.push(row);
     else member.assigned = row.assigned;
   }
 
-  function onErrorLine(line) {
+  function onErrorLine(line: string) {
     output = `${output}${line}\n`.slice(-3_000);
     const rebalanced = /rebalanced \(memberid [^)]*\): (assigned|revoked): (.*)$/.exec(line);
     if (rebalanced === null) return;
@@ -149,7 +149,7 @@ export function startMember(client, { bootstrap, topic, group, set = {} }) {
 }
 
 /** Waits until all partitions are assigned and every member has at least one. */
-export async function shared(members, partitions, timeoutMs) {
+export async function shared(members, partitions: number, timeoutMs: number) {
   const describe = () => members.map(({ assigned, ended }) => ended ?? `[${assigned}]`).join(' and ');
   await until(`${members[0].client}: ${members.length} members to share ${partitions} partitions`, timeoutMs, () => {
     const all = members.flatMap(({ assigned }) => assigned);

@@ -5,7 +5,7 @@ const grpc = createRequire(import.meta.url)('@grpc/grpc-js');
 const statuses = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN'];
 
 /** Status text of the whole server at `host:port`; rejects without a response within two seconds. */
-export function health(address) {
+export function health(address: string) {
   const client = new grpc.Client(address, grpc.credentials.createInsecure());
   return new Promise((resolve, reject) => {
     client.makeUnaryRequest(

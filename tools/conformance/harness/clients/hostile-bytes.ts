@@ -1,8 +1,9 @@
 // Malformed input for each kind of port: random bytes, truncated requests, wrong lengths and floods. All of it comes
 // from one seeded generator, so a run can be reproduced.
+import type { SeededRandom } from '../seeded-random.ts';
 
-const int16 = (value) => Buffer.from([(value >> 8) & 0xff, value & 0xff]);
-const int32 = (value) => {
+const int16 = (value: number) => Buffer.from([(value >> 8) & 0xff, value & 0xff]);
+const int32 = (value: number) => {
   const bytes = Buffer.alloc(4);
   bytes.writeInt32BE(value | 0);
   return bytes;
@@ -11,23 +12,23 @@ const text = (value) => Buffer.from(value, 'latin1');
 const LIES = [-1, 0, 1, 7, 255, 65_535, 1 << 20, 90 << 20, 104_857_600, 104_857_601, 0x7fffffff, -0x80000000];
 
 /** Bytes with a few of them changed, and perhaps cut short. */
-function corrupted(random, bytes) {
+function corrupted(random: SeededRandom, bytes: Buffer) {
   const changed = Buffer.from(bytes);
   for (let count = random.below(5); count >= 0; count -= 1) changed[random.below(changed.length)] = random.below(256);
   return random.chance(0.3) ? changed.subarray(0, random.below(changed.length)) : changed;
 }
 
-function kafkaRequest(random, body) {
+function kafkaRequest(random: SeededRandom, body: Buffer) {
   const api = random.chance(0.9) ? random.below(80) : random.below(65_536);
   const version = random.chance(0.9) ? random.below(19) : random.below(65_536);
   const client = random.chance(0.8) ? Buffer.concat([int16(7), text('hostile')]) : int16(random.pick([-1, -2, 0x7fff]));
   return Buffer.concat([int16(api), int16(version), int32(random.below(1 << 30)), client, body]);
 }
 
-const sized = (bytes) => Buffer.concat([int32(bytes.length), bytes]);
+const sized = (bytes: Buffer) => Buffer.concat([int32(bytes.length), bytes]);
 
 /** A body with wrong counts and lengths: mostly numbers that a decoder may read as a size. */
-function lyingBody(random) {
+function lyingBody(random: SeededRandom) {
   const parts = Array.from({ length: 1 + random.below(12) }, () =>
     random.pick([
       () => int32(random.pick(LIES)),
@@ -58,7 +59,7 @@ const KAFKA = [
 
 const PREFACE = text('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 
-function frame(type, flags, stream, payload, length = payload.length) {
+function frame(type: number, flags: number, stream: number, payload: Buffer, length = payload.length) {
   const header = Buffer.alloc(9);
   header.writeUIntBE(length & 0xffffff, 0, 3);
   header[3] = type;
@@ -94,7 +95,7 @@ const METHODS = [
   '/no.such.Service/Method',
 ];
 
-function call(random, stream) {
+function call(random: SeededRandom, stream: number) {
   return frame(HEADERS, 4, stream, Buffer.concat([
     fields([[':method', 'POST'], [':scheme', 'http'], [':path', random.pick(METHODS)], [':authority', 'localhost']]),
     fields([['content-type', 'application/grpc'], ['te', 'trailers']]),
@@ -102,7 +103,7 @@ function call(random, stream) {
 }
 
 /** A gRPC message with a wrong length or with random bytes as protobuf. */
-function message(random) {
+function message(random: SeededRandom) {
   const bytes = random.bytes(random.below(200));
   const length = random.chance(0.5) ? bytes.length : random.pick(LIES);
   return Buffer.concat([Buffer.from([random.chance(0.9) ? 0 : random.below(256)]), int32(length), bytes]);

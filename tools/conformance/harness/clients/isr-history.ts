@@ -4,9 +4,9 @@ import { expect, run } from '../process.ts';
 
 /**
  * Reads the metadata log in `logDirectory`, which must still begin at the creation of the cluster.
- * @returns {Promise<{ offset: number, partition: string, isr: number[] }[]>} In log order; `partition` is `TOPIC-INDEX`.
+ * @returns In log order; `partition` is `TOPIC-INDEX`.
  */
-export async function isrHistory(logDirectory) {
+export async function isrHistory(logDirectory): Promise<{ offset: number; partition: string; isr: number[] }[]> {
   const { stdout } = await run(process.execPath, [milena, 'metadata', 'dump', logDirectory, '-o', 'ndjson']);
   const records = stdout
     .trim()

@@ -36,7 +36,7 @@ export const mainClasses = {
 };
 
 /** Runs a tool against `bootstrap` and returns its output. Rejects on a non-zero exit code. */
-export async function kafkaTool(name, bootstrap, ...args) {
+export async function kafkaTool(name: string, bootstrap: string, ...args: string[]) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath(), mainClasses[name]];
   const connection = ['--bootstrap-server', bootstrap, ...javaToolSecurity()];
   const { stdout } = await run('java', [...java, ...connection, ...args], { timeoutMs: 60_000 });
@@ -44,7 +44,7 @@ export async function kafkaTool(name, bootstrap, ...args) {
 }
 
 /** Has Java's clients copy `count` records of a partition in transactions; resolves when the last one is committed. */
-export function messageCopier(bootstrap, { input, partition, output, count, id }) {
+export function messageCopier(bootstrap: string, { input, partition, output, count, id }) {
   const options = {
     'broker-list': bootstrap,
     'input-topic': input,
@@ -61,7 +61,7 @@ export function messageCopier(bootstrap, { input, partition, output, count, id }
 }
 
 /** What `kafka-dump-log` prints of files, which need no running broker; rejects when it exits non-zero. */
-export async function dumpLog(files, ...options) {
+export async function dumpLog(files: string[], ...options: string[]) {
   const java = ['-Xmx256m', '-cp', kafkaClassPath(), 'org.apache.kafka.tools.DumpLogSegments'];
   const { stdout, stderr } = await run('java', [...java, '--files', files.join(','), ...options], {
     timeoutMs: 120_000,
@@ -70,7 +70,7 @@ export async function dumpLog(files, ...options) {
 }
 
 /** Rows of a table as the tools print them: the first line that has `column` names the columns. */
-export function table(text, column) {
+export function table(text: string, column: string) {
   const lines = text.split('\n').map((line) => line.trim().split(/\s+/));
   const head = lines.findIndex((words) => words.includes(column));
   if (head < 0) throw new Error(`no column ${column} in:\n${text}`);

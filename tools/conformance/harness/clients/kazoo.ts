@@ -8,13 +8,13 @@ import { until } from '../process.ts';
 const responseTimeoutMs = 20_000;
 
 /** Connects to `hosts` (tried in order) with a session timeout; resolves when connected. */
-export async function startKazoo(hosts, { timeoutMs = 6_000 } = {}) {
+export async function startKazoo(hosts: string, { timeoutMs = 6_000 } = {}) {
   const script = join(import.meta.dirname, 'kazoo_session.py');
   const child = spawn(python(), [script, hosts, `${timeoutMs / 1000}`], { stdio: ['pipe', 'pipe', 'pipe'] });
   const session = {
-    events: /** @type {{ event: string, path: string, at: number }[]} */ ([]),
-    connections: /** @type {string[]} */ ([]),
-    followed: /** @type {{ followed: unknown, at: number }[]} */ ([]),
+    events: [] as { event: string; path: string; at: number }[],
+    connections: [] as string[],
+    followed: [] as { followed: unknown; at: number }[],
     request,
     result,
     kill: () => child.kill('SIGKILL'),
@@ -34,7 +34,7 @@ export async function startKazoo(hosts, { timeoutMs = 6_000 } = {}) {
   });
 
   /** Sends a request and returns the response: `{result, stat}` or `{error, message}`. */
-  function request(op, path, { watch = false } = {}) {
+  function request(op: string, path: string, { watch = false } = {}) {
     const id = (next += 1);
     child.stdin.write(`${JSON.stringify({ id, op, path, watch })}\n`);
     return new Promise((resolve, reject) => {
@@ -46,7 +46,7 @@ export async function startKazoo(hosts, { timeoutMs = 6_000 } = {}) {
   }
 
   /** Sends a request and returns its result, or throws its error. */
-  async function result(op, path, options) {
+  async function result(op: string, path, options) {
     const response = await request(op, path, options);
     if (response.error !== undefined) throw new Error(`kazoo ${op} ${path}: ${response.error} ${response.message}`);
     return response.result;

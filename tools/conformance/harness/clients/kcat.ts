@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { run } from '../process.ts';
 
 /** Cluster metadata as kcat prints it; `topics[].partitions[].{partition,leader,replicas[].id,isrs[].id}`. */
-export async function metadataOf(bootstrap, topic) {
+export async function metadataOf(bootstrap: string, topic?: string) {
   const args = ['-b', bootstrap, '-L', '-J', '-m', '5', ...(topic === undefined ? [] : ['-t', topic])];
   const { stdout } = await run('kcat', args, { timeoutMs: 10_000 });
   return JSON.parse(stdout);
@@ -16,8 +16,8 @@ export async function metadataOf(bootstrap, topic) {
  * `key:value`, and go where Java's clients would put them.
  */
 export async function produceLines(
-  bootstrap,
-  topic,
+  bootstrap: string,
+  topic: string,
   write,
   { codec = 'none', batchRecords = 10_000, timeoutMs = 300_000, isKeyed = false } = {},
 ) {
@@ -45,11 +45,11 @@ export async function produceLines(
 export async function readAll(
   bootstrap,
   topic,
-  /** @type {{ timeoutMs?: number, configFile?: string, launcher?: string[] }} */ {
+  {
     timeoutMs = 300_000,
     configFile,
     launcher = [],
-  } = {},
+  }: { timeoutMs?: number; configFile?: string; launcher?: string[] } = {},
 ) {
   const args = [
     ...(configFile === undefined ? [] : ['-F', configFile]),
@@ -82,7 +82,7 @@ export async function readAll(
  * Everything a keyed topic of one partition holds, as rows [offset, key, value] with null for deletions. Read line by line: a
  * large table is longer than a string may be.
  */
-export async function readTable(bootstrap, topic, { timeoutMs = 300_000 } = {}) {
+export async function readTable(bootstrap: string, topic: string, { timeoutMs = 300_000 } = {}) {
   const args = ['-b', bootstrap, '-C', '-t', topic, '-o', 'beginning', '-e', '-q', '-X', 'check.crcs=true'];
   const child = spawn('kcat', [...args, '-f', '%o %k %S %s\n'], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -100,7 +100,7 @@ export async function readTable(bootstrap, topic, { timeoutMs = 300_000 } = {}) 
 }
 
 /** The first `count` records of a topic: for a topic that is written all the time and so has no end to read to. */
-export async function readSome(bootstrap, topic, count) {
+export async function readSome(bootstrap: string, topic: string, count: number) {
   const args = ['-b', bootstrap, '-C', '-t', topic, '-o', 'beginning', '-c', `${count}`, '-q', '-f', '%s\n'];
   const { stdout } = await run('kcat', args, { timeoutMs: 30_000 });
   return stdout.split('\n').filter((line) => line !== '');

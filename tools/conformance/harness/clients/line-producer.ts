@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 
 /** Starts a producer that prints one line for each line of its input. `send` joins its words to such a line. */
-export function startLineProducer(name, command, args) {
+export function startLineProducer(name: string, command: string, args) {
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'ignore'] });
   const results = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   const send = async (...words) => {

@@ -17,7 +17,7 @@ export async function startLoad({
   seconds = 3600,
   set = {},
   directory,
-  launcher = /** @type {string[]} */ ([]),
+  launcher = [] as string[],
 }) {
   const acks = join(directory, `acks-${producer}.jsonl`);
   const script = join(import.meta.dirname, 'load.py');

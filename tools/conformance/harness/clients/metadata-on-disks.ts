@@ -1,14 +1,15 @@
 // Reads the metadata logs on the disks of running nodes with `milena metadata at`.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { milena } from '../cluster.ts';
+import type { Writer } from '../../../bench/zookeeper/writer.ts';
+import { milena, type Cluster } from '../cluster.ts';
 import { expect, run, until } from '../process.ts';
 import { readProperties } from '../properties.ts';
 import { describeQuorum } from './controllers.ts';
 import { brokenPromises } from './metadata-writers.ts';
 
 /** The directory of a node's metadata log. */
-function logDirectory(cluster, role, id) {
+function logDirectory(cluster: Cluster, role, id) {
   const { argv } = cluster.process(role, id);
   const settings = readProperties(argv[argv.indexOf('--config') + 1]);
   const directories = (settings['metadata.log.dir'] ?? settings['log.dirs']).split(',');
@@ -16,7 +17,7 @@ function logDirectory(cluster, role, id) {
 }
 
 /** All metadata on a node's own disk as of `offset`, as records. */
-function imageOf(cluster, { role, id, offset }) {
+function imageOf(cluster: Cluster, { role, id, offset }) {
   return until(`${role} ${id} to have offset ${offset}`, 30_000, async () => {
     const directory = logDirectory(cluster, role, id);
     if (directory === undefined) return undefined;
@@ -30,7 +31,7 @@ function imageOf(cluster, { role, id, offset }) {
  * Checks that all nodes have equal metadata on disk, with every acknowledged write of `writers`. Returns the node
  * count.
  */
-export async function disksAgree(cluster, controllers, writers) {
+export async function disksAgree(cluster: Cluster, controllers: number[], writers: Writer[]) {
   const { highWatermark } = await describeQuorum(cluster, controllers);
   const nodes = [
     ...controllers.map((id) => ({ role: 'controller', id })),

@@ -31,7 +31,7 @@ function detailsOf(error) {
   return [own, ...(error.errors ?? []).map(detailsOf), detailsOf(error.cause)].join(' ');
 }
 
-function kafkaAdmin(bootstrap) {
+function kafkaAdmin(bootstrap: string) {
   const kafka = new Kafka({
     ...kafkajsSecurity(),
     clientId: 'writer',
@@ -42,22 +42,22 @@ function kafkaAdmin(bootstrap) {
     retry: { retries: 1, initialRetryTime: 50 },
   });
   const admin = kafka.admin();
-  const topicEntry = (topic, value, replicationFactor) => ({
+  const topicEntry = (topic: string, value, replicationFactor) => ({
     topics: [{ topic, numPartitions: 1, replicationFactor, configEntries: [{ name: 'retention.ms', value }] }],
     waitForLeaders: false,
   });
   return {
-    async create(topic, value, replicationFactor) {
+    async create(topic: string, value, replicationFactor) {
       // kafkajs returns false for TOPIC_ALREADY_EXISTS
       if (!(await admin.createTopics(topicEntry(topic, value, replicationFactor))))
         throw new Error('TOPIC_ALREADY_EXISTS');
     },
-    alter: (name, value) =>
+    alter: (name: string, value) =>
       admin.alterConfigs({
         validateOnly: false,
         resources: [{ type: ConfigResourceTypes.TOPIC, name, configEntries: [{ name: 'retention.ms', value }] }],
       }),
-    delete: (topic) => admin.deleteTopics({ topics: [topic], timeout: 10_000 }),
+    delete: (topic: string) => admin.deleteTopics({ topics: [topic], timeout: 10_000 }),
     connect: () => admin.connect(),
     close: () => admin.disconnect().catch(() => {}),
   };
@@ -65,9 +65,9 @@ function kafkaAdmin(bootstrap) {
 
 function gatewayAdmin(http) {
   const call = adminCallers['JSON over HTTP']({ http });
-  const named = (topic) => `topics/${topic}`;
+  const named = (topic: string) => `topics/${topic}`;
   return {
-    create: (topic, value, replicationFactor) =>
+    create: (topic: string, value, replicationFactor) =>
       call('TopicService/CreateTopic', {
         topic: {
           name: named(topic),
@@ -76,12 +76,12 @@ function gatewayAdmin(http) {
           configs: { 'retention.ms': value },
         },
       }),
-    alter: (topic, value) =>
+    alter: (topic: string, value) =>
       call('TopicService/UpdateTopicConfigs', {
         name: named(topic),
         alterations: [{ key: 'retention.ms', operation: 'OPERATION_SET', value }],
       }),
-    delete: (topic) => call('TopicService/DeleteTopic', { name: named(topic) }),
+    delete: (topic: string) => call('TopicService/DeleteTopic', { name: named(topic) }),
     connect: () => Promise.resolve(),
     close: () => Promise.resolve(),
   };
@@ -103,7 +103,7 @@ class Writer {
   #serial = 0;
   #isRunning = true;
 
-  constructor(name, admin) {
+  constructor(name: string, admin) {
     this.name = name;
     this.admin = admin;
   }
@@ -119,9 +119,9 @@ class Writer {
   }
 
   /** Creates and alters one topic, and deletes every second one. Every fifth time, also tries an invalid creation. */
-  async #life(serial) {
+  async #life(serial: number) {
     const topic = `${this.name}-${serial}`;
-    const value = (step) => `${3_600_000 + serial * 10 + step}`;
+    const value = (step: number) => `${3_600_000 + serial * 10 + step}`;
     if (serial % 5 === 4) await this.#expectRejection(`${topic}-rejected`, value(0));
     if (!(await this.#insist(topic, exists, () => this.admin.create(topic, value(0), replicas)))) return;
     this.present.set(topic, value(0));
@@ -135,7 +135,7 @@ class Writer {
   /**
    * Retries until the operation succeeds. `done` matches the error of a retry whose earlier attempt had taken effect.
    */
-  async #insist(topic, done, operation) {
+  async #insist(topic: string, done, operation) {
     for (let tries = 0; tries < triesMax; tries += 1) {
       const startedMs = performance.now();
       try {
@@ -160,7 +160,7 @@ class Writer {
     return false;
   }
 
-  async #expectRejection(topic, value) {
+  async #expectRejection(topic: string, value: string) {
     this.absent.add(topic);
     for (let tries = 0; tries < triesMax; tries += 1) {
       const text = await this.admin.create(topic, value, 99).then(() => 'created', detailsOf);
@@ -187,7 +187,7 @@ export function startWriters({ bootstrap, gateway }) {
 }
 
 /** The acknowledged writes that the `records` of a metadata image contradict. */
-export function brokenPromises(writers, records) {
+export function brokenPromises(writers: Writer[], records) {
   const topics = new Set(records.filter(({ type }) => type === 'TopicRecord').map(({ name }) => name));
   const retention = new Map(
     records

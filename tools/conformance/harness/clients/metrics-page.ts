@@ -4,7 +4,7 @@ import { run } from '../process.ts';
 import { fetchFrom } from '../secured/client-security.ts';
 
 /** Status and text of one of the monitor's pages of `address`. */
-export async function monitorPage(address, path) {
+export async function monitorPage(address: string, path: string) {
   const response = await fetchFrom(address, path, { signal: AbortSignal.timeout(5_000) });
   return { status: response.status, type: response.headers.get('content-type'), text: await response.text() };
 }
@@ -12,7 +12,7 @@ export async function monitorPage(address, path) {
 /**
  * Scrapes the metric families by name, as `{name, type, help, labels}`. Throws on Prometheus parser or linter errors.
  */
-export async function scrape(address) {
+export async function scrape(address: string) {
   const { status, type, text } = await monitorPage(address, '/metrics');
   if (status !== 200 || !/^text\/plain; (charset=utf-8; )?version=0\.0\.4/.test(type ?? ''))
     throw new Error(`/metrics of ${address}: ${status} ${type}`);
@@ -25,7 +25,7 @@ export async function scrape(address) {
 }
 
 /** The value of a series that has exactly these labels, as the text says. */
-export function valueOf(text, name, labels = {}) {
+export function valueOf(text: string, name: string, labels = {}) {
   for (const line of text.split('\n')) {
     const match = /^(\w+)(?:\{(.*)\})? (\S+)$/.exec(line);
     if (match === null || match[1] !== name) continue;

@@ -48,7 +48,7 @@ export async function loadMilenaClient() {
   };
 
   /** `digest` is `user:password`; the rest are options of `openZookeeperSession`. */
-  function open(address, /** @type {{ digest?: string, [option: string]: unknown }} */ { digest, ...options } = {}) {
+  function open(address: string, { digest, ...options }: { digest?: string; [option: string]: unknown } = {}) {
     const events = [];
     const session = libs.openZookeeperSession({
       platform,

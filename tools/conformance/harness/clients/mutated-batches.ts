@@ -25,7 +25,7 @@ function seeded(seed) {
 }
 
 /** One record of a few bytes; all its numbers are below 64, so that each varint is one byte of twice its value. */
-function record(index, below) {
+function record(index: number, below) {
   const value = Buffer.from(`value ${below(1000)}`);
   const key = below(2) === 0 ? Buffer.from([1]) : Buffer.from([2, 107]);
   const headers = below(3) === 0 ? Buffer.from([2, 2, 104, 2, 120]) : Buffer.from([0]);
@@ -33,7 +33,7 @@ function record(index, below) {
   return Buffer.concat([Buffer.from([body.length * 2]), body]);
 }
 
-function corrupt(bytes, below, from = 0) {
+function corrupt(bytes: Buffer, below, from = 0) {
   for (let times = below(3); times > 0 && bytes.length > from; times -= 1) {
     bytes[from + below(bytes.length - from)] = below(2) === 0 ? below(16) : below(256);
   }
@@ -61,16 +61,16 @@ function mutatedBatch(below) {
   return batch;
 }
 
-const int16 = (value) => Buffer.from([(value >> 8) & 0xff, value & 0xff]);
-function int32(value) {
+const int16 = (value: number) => Buffer.from([(value >> 8) & 0xff, value & 0xff]);
+function int32(value: number) {
   const bytes = Buffer.alloc(4);
   bytes.writeInt32BE(value);
   return bytes;
 }
-const string = (text) => Buffer.concat([int16(text.length), Buffer.from(text)]);
+const string = (text: string) => Buffer.concat([int16(text.length), Buffer.from(text)]);
 
 /** Produce, version 8, acks=all, to partition 0. */
-function produceFrame(topic, batch) {
+function produceFrame(topic: string, batch: Buffer) {
   const body = [
     int16(-1),
     int16(-1),

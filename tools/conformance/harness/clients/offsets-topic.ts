@@ -1,13 +1,14 @@
 // Where a group's commits live: its partition of __consumer_offsets, and what that partition's log holds.
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Cluster } from '../cluster.ts';
 import { dumpLog } from './kafka-tools.ts';
 import { metadataOf } from './kcat.ts';
 
 const name = '__consumer_offsets';
 
 /** The partition that holds a group: its Java hash code, modulo. */
-async function partitionOf({ bootstrap }, group) {
+async function partitionOf({ bootstrap }, group: string) {
   const [{ partitions }] = (await metadataOf(bootstrap, name)).topics;
   let hash = 0;
   for (const character of group) hash = (Math.imul(31, hash) + character.charCodeAt(0)) | 0;
@@ -16,12 +17,12 @@ async function partitionOf({ bootstrap }, group) {
 }
 
 /** Id of the broker that coordinates a group. */
-export async function coordinatorOf(cluster, group) {
+export async function coordinatorOf(cluster: Cluster, group: string) {
   return (await partitionOf(cluster, group)).leader;
 }
 
 /** Every offset a group ever committed for a topic, as `{ partition, offset }`, in the order of its coordinator's log. */
-export async function commitsInLog(cluster, { group, topic }) {
+export async function commitsInLog(cluster: Cluster, { group, topic }) {
   const { partition, leader } = await partitionOf(cluster, group);
   const directory = join(cluster.data, `broker-${leader}`, `${name}-${partition}`);
   const segments = readdirSync(directory).filter((each) => each.endsWith('.log'));

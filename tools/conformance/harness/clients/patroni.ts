@@ -7,7 +7,7 @@ import { patroniProgram, postgresPrograms } from '../prerequisites.ts';
 import { reservePort } from '../properties.ts';
 
 /** Starts a member. `config` is the part of Patroni's configuration that all members share. */
-export async function startPatroni(name, config) {
+export async function startPatroni(name: string, config) {
   const directory = createPostgresDirectory();
   const port = await reservePort();
   const api = `127.0.0.1:${await reservePort()}`;
@@ -38,7 +38,7 @@ export async function startPatroni(name, config) {
     /** The response of `GET /patroni`; an empty object while there is none. */
     status: () =>
       fetch(`http://${api}/patroni`, { signal: AbortSignal.timeout(10_000) })
-        .then((response) => /** @type {Promise<any>} */ (response.json()))
+        .then((response) => response.json() as Promise<any>)
         .catch(() => ({})),
     /** Ends the agent and the server without a handover, as the loss of their machine does. */
     async kill() {

@@ -8,8 +8,7 @@ import { platformaticSecurity } from '../secured/client-security.ts';
 
 const [bootstrap, topic, groupId] = process.argv.slice(2);
 const print = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
-/** @type {Consumer<string, string, string, string> | undefined} */
-let consumer;
+let consumer: Consumer<string, string, string, string> | undefined;
 let isLeaving = false;
 
 async function leave() {

@@ -19,7 +19,7 @@ const rejections = new Set([
 ]);
 
 /** Returns the response, or the Kafka error name and the gRPC code name. Undefined if there was no response. */
-async function call(gateway, method, request) {
+async function call(gateway, method: string, request) {
   try {
     const response = await fetchFrom(gateway, `/${adminPackage}.${method}`, {
       method: 'POST',
@@ -38,11 +38,8 @@ async function call(gateway, method, request) {
   }
 }
 
-/**
- * The outcome of a call: an output, or else whether the call certainly had no effect.
- * @param {{ body?: unknown, reason?: string, didNothing?: boolean }} response
- */
-function outcomeOf({ body, reason, didNothing }, outputs) {
+/** The outcome of a call: an output, or else whether the call certainly had no effect. */
+function outcomeOf({ body, reason, didNothing }: { body?: unknown; reason?: string; didNothing?: boolean }, outputs) {
   if (body !== undefined) return { output: outputs.done(body) };
   const output = outputs.rejected?.[reason ?? ''];
   if (output !== undefined) return { output };
@@ -50,7 +47,7 @@ function outcomeOf({ body, reason, didNothing }, outputs) {
 }
 
 /** A topic name: created, deleted and described. */
-export function topicKey(name, { readConsistency }) {
+export function topicKey(name: string, { readConsistency }) {
   const resource = `topics/${name}`;
   const missing = { UNKNOWN_TOPIC_OR_PARTITION: { type: 'missing' } };
   const operations = {
@@ -85,7 +82,7 @@ export function topicKey(name, { readConsistency }) {
 }
 
 /** A config key of an existing topic, which is set to unique values and read in one of two ways. */
-export function configKey(topic, key, { initial, readConsistency, read }) {
+export function configKey(topic: string, key: string, { initial, readConsistency, read }) {
   let next = Number(initial);
   const name = `topics/${topic}/configs/${key}`;
   const reads = {

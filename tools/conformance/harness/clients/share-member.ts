@@ -14,12 +14,12 @@ export function startShareMember({ bootstrap, topic, group }) {
   const program = join(import.meta.dirname, 'ShareMember.java');
   const child = spawn('java', [...java, program, bootstrap, topic, group], { stdio: ['ignore', 'pipe', 'pipe'] });
   const member = {
-    events: /** @type {{ what: string, atMs: number, deliveries: number, value: string }[]} */ ([]),
+    events: [] as { what: string; atMs: number; deliveries: number; value: string }[],
     output: '',
     stop,
     kill: () => child.kill('SIGKILL'),
   };
-  const complain = (line) => (member.output = `${member.output}${line}\n`.slice(-3_000));
+  const complain = (line: string) => (member.output = `${member.output}${line}\n`.slice(-3_000));
   createInterface({ input: child.stderr }).on('line', complain);
   createInterface({ input: child.stdout }).on('line', (line) => {
     const [, what, atMs, deliveries, value] = words.exec(line) ?? [];

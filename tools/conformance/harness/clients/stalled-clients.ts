@@ -6,7 +6,7 @@ import { largeFetchRequest } from './raw-requests.ts';
 const perAddress = 250;
 
 /** Opens `count` connections to the broker, one at a time. */
-export async function openConnections(bootstrap, count) {
+export async function openConnections(bootstrap: string, count: number) {
   const sockets = [];
   for (let index = 0; index < count; index += 1) {
     const socket = await connectToBroker(bootstrap, `127.0.0.${1 + Math.floor(index / perAddress)}`);
@@ -30,7 +30,7 @@ export function stopWriting(socket, { announced, sent }) {
   size.writeInt32BE(announced);
   socket.write(size);
   // One write at a time, so that encryption does not block the other clients of this process.
-  const writeFrom = (position) => {
+  const writeFrom = (position: number) => {
     if (position < sent && socket.writable) socket.write(ZEROS, () => setImmediate(writeFrom, position + ZEROS.length));
   };
   writeFrom(0);

@@ -9,7 +9,7 @@ const mainClass = 'org.apache.zookeeper.ZooKeeperMain';
 export const zookeeperMain = () => ['-Xmx128m', '-XX:TieredStopAtLevel=1', '-cp', zookeeperClassPath(), mainClass];
 
 /** Runs one command and gives everything printed; `code` is 0 or 1. */
-export async function zkCli(server, ...command) {
+export async function zkCli(server, ...command: string[]) {
   const args = [...zookeeperMain(), '-server', server, '-timeout', '10000', ...command];
   const { code, stdout, stderr } = await run('java', args, { anyExit: true, timeoutMs: 30_000 });
   return { code, text: stdout + stderr };
@@ -37,7 +37,7 @@ export async function startZkCli(servers, { timeoutMs = 6_000 } = {}) {
       return [...text.matchAll(/WatchedEvent state:(\S+) type:None/g)].map(([, state]) => state);
     },
     /** Sends a command and waits until what it prints after it matches `pattern`. */
-    async command(line, pattern) {
+    async command(line: string, pattern: RegExp) {
       const from = text.length;
       child.stdin.write(`${line}\n`);
       return until(`zkCli to respond to ${line}`, 20_000, () => pattern.exec(text.slice(from)) ?? undefined).catch(
@@ -56,7 +56,7 @@ export async function startZkCli(servers, { timeoutMs = 6_000 } = {}) {
 }
 
 /** Sends a four-letter word and returns the complete response. */
-export function fourLetters(address, word) {
+export function fourLetters(address, word: string) {
   const split = address.lastIndexOf(':');
   return new Promise((resolve, reject) => {
     const socket = connect(Number(address.slice(split + 1)), address.slice(0, split), () => socket.write(word));

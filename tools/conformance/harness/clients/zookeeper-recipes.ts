@@ -7,13 +7,13 @@ import { until, withDetails } from '../process.ts';
 /** Time for all participants to finish their last step and for the final checks. */
 const endsWithinMs = 90_000;
 const shownChars = 2_000;
-const file = (name) => join(import.meta.dirname, name);
+const file = (name: string) => join(import.meta.dirname, name);
 
 /** kazoo's lock, election, barrier, queue and counter. */
-export const startKazooRecipes = (hosts) => start(python(), [file('kazoo_recipes.py'), hosts]);
+export const startKazooRecipes = (hosts: string) => start(python(), [file('kazoo_recipes.py'), hosts]);
 
 /** Curator's InterProcessMutex, LeaderLatch, DistributedAtomicLong and CuratorCache; Java compiles the program as it starts. */
-export const startCuratorRecipes = (hosts) =>
+export const startCuratorRecipes = (hosts: string) =>
   start('java', [
     '-Xmx256m',
     '-XX:TieredStopAtLevel=1',
@@ -26,7 +26,7 @@ export const startCuratorRecipes = (hosts) =>
 /**
  * Starts a recipe program. `finish` returns `{ done, complaints, longestMs }`, with counts and slowest step by recipe.
  */
-function start(command, args) {
+function start(command: string, args: string[]) {
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'] });
   let output = '';
   let complaint = '';

@@ -1,7 +1,8 @@
 // A cluster on which every page of the console has something to show.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { startCluster } from '../cluster.ts';
+import type { AddressInfo } from 'node:net';
+import { startCluster, type ClusterOptions, type Cluster } from '../cluster.ts';
 
 const SETTINGS = [
   'admin.docs.url=http://docs.example/milena',
@@ -13,14 +14,12 @@ const SETTINGS = [
 
 /**
  * Runs `work` with three controllers, three brokers, a gateway, a ZooKeeper shim and a schema registry, with an authorizer and tracing.
- * @param {import('../cluster.ts').ClusterOptions} options
- * @param {(cluster: import('../cluster.ts').Cluster) => Promise<void>} work
  */
-export async function withConsoleCluster(options, work) {
+export async function withConsoleCluster(options: ClusterOptions, work: (cluster: Cluster) => Promise<void>) {
   // Records have trace ids only while tracing is on. This collector discards the spans.
   const collector = createServer((request, response) => request.resume().on('end', () => response.end()));
   await once(collector.listen(0, '127.0.0.1').unref(), 'listening');
-  const { port } = /** @type {import('node:net').AddressInfo} */ (collector.address());
+  const { port } = collector.address() as AddressInfo;
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${port}` };
   const cluster = await startCluster({ gateways: 1, shims: 1, registries: 1, set: SETTINGS, env, ...options });
   try {

@@ -1,6 +1,8 @@
 // A browser tab with the web console. It records errors and requests to other hosts, and checks accessibility.
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import type { AxeResults } from 'axe-core';
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { expect } from '../process.ts';
 import { httpSecurity } from '../secured/client-security.ts';
 import { overflowsOnPhone } from './phone-layout.ts';
@@ -10,13 +12,8 @@ const TIMEOUT_MS = 30_000;
 const VIEWPORT = { width: 1024, height: 768 };
 const FAILED_REQUEST = /^Failed to load resource/;
 
-/**
- * Opens a tab with its own cookies. Paths are relative to `baseUrl`, which ends with a slash.
- * @param {import('playwright-core').Browser} browser
- * @param {string} baseUrl
- * @param {import('playwright-core').BrowserContextOptions} [options]
- */
-export async function openConsole(browser, baseUrl, options = {}) {
+/** Opens a tab with its own cookies. Paths are relative to `baseUrl`, which ends with a slash. */
+export async function openConsole(browser: Browser, baseUrl: string, options: BrowserContextOptions = {}) {
   const page = await browser.newPage({
     viewport: VIEWPORT,
     ignoreHTTPSErrors: true,
@@ -64,12 +61,12 @@ export async function openConsole(browser, baseUrl, options = {}) {
     check,
     checkLayout,
     /** Loads a URL of the console, e.g. `/topics`, and checks the view. */
-    async visit(path) {
+    async visit(path: string) {
       await page.goto(baseUrl + path.slice(1));
       await check();
     },
     /** Returns the open dialog after a click on the button with this name. */
-    async openDialog(name) {
+    async openDialog(name: string) {
       await page.getByRole('button', { name, exact: true }).first().click();
       return page.getByRole('dialog');
     },
@@ -90,12 +87,10 @@ export async function openConsole(browser, baseUrl, options = {}) {
   };
 }
 
-/** @param {import('playwright-core').Page} page */
-async function axeFindings(page) {
+async function axeFindings(page: Page) {
   if (await page.evaluate('globalThis.axe === undefined'))
     await page.evaluate(readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'));
-  /** @type {import('axe-core').AxeResults} */
-  const { violations } = await page.evaluate("axe.run({ resultTypes: ['violations'], preload: false })");
+  const { violations }: AxeResults = await page.evaluate("axe.run({ resultTypes: ['violations'], preload: false })");
   return violations
     .filter(({ impact }) => impact === 'serious' || impact === 'critical')
     .map(({ id, nodes }) => `axe ${id}: ${nodes[0].html.slice(0, 200)}\n${nodes[0].failureSummary}`);

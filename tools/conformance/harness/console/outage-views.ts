@@ -1,4 +1,5 @@
 // Every view of the web console, and what none of them may show while the state of the cluster is unknown.
+import type { Page } from 'playwright-core';
 import { expect } from '../process.ts';
 
 /**
@@ -30,28 +31,18 @@ const FIND_COLOURED = `(() => {
     .map((element) => element.textContent);
 })()`;
 
-/**
- * The texts that the view shows in green or red.
- * @param {import('playwright-core').Page} page
- * @returns {Promise<string[]>}
- */
-export const colouredTexts = (page) => page.evaluate(FIND_COLOURED);
+/** The texts that the view shows in green or red. */
+export const colouredTexts = (page: Page): Promise<string[]> => page.evaluate(FIND_COLOURED);
 
-/**
- * Opens a view as a link does, without loading the console again, and waits until it has settled.
- * @param {import('playwright-core').Page} page
- */
-export async function navigate(page, path) {
+/** Opens a view as a link does, without loading the console again, and waits until it has settled. */
+export async function navigate(page: Page, path: string) {
   await page.evaluate(`history.pushState(null, '', ${JSON.stringify(path)}), new Promise(requestAnimationFrame)`);
   await page.locator('h1').waitFor();
   await page.locator('.loading').first().waitFor({ state: 'detached' });
 }
 
-/**
- * Fails if the view calls anything good or bad, or if it does not say since when the gateway is unreachable.
- * @param {import('playwright-core').Page} page
- */
-export async function expectNoVerdict(page) {
+/** Fails if the view calls anything good or bad, or if it does not say since when the gateway is unreachable. */
+export async function expectNoVerdict(page: Page) {
   const text = await page.locator('body').innerText();
   const claims = text.match(
     /\bLive\b(?! tail)|(is|Cluster) (healthy|degraded|unavailable)|No active controller|failed to load/g,

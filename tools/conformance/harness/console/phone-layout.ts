@@ -1,5 +1,6 @@
 // Checks the layout of the web console at the width of a phone.
 import { join } from 'node:path';
+import type { Page } from 'playwright-core';
 
 const PHONE = { width: 400, height: 800 };
 /** The boxes that would scroll sideways if their content were too wide. */
@@ -10,10 +11,8 @@ const FIND_OVERFLOWS = `[...document.querySelectorAll('html, .overlay, .modal, .
 /**
  * Narrows the window for a moment, and describes each part of the current view that does not fit. If the variable
  * CONSOLE_SCREENSHOTS names a directory, it also saves a screenshot there.
- * @param {import('playwright-core').Page} page
- * @returns {Promise<string[]>}
  */
-export async function overflowsOnPhone(page) {
+export async function overflowsOnPhone(page: Page): Promise<string[]> {
   const viewport = page.viewportSize() ?? PHONE;
   await page.setViewportSize(PHONE);
   const overflows = await page.evaluate(FIND_OVERFLOWS);
@@ -22,8 +21,7 @@ export async function overflowsOnPhone(page) {
   return overflows;
 }
 
-/** @param {import('playwright-core').Page} page */
-async function saveScreenshot(page, directory) {
+async function saveScreenshot(page: Page, directory: string) {
   const dialogs = await page.getByRole('dialog').locator('[slot=title]').allInnerTexts();
   const name = [new URL(page.url()).pathname, ...dialogs].join(' ').replace(/\W+/g, '-').slice(0, 100);
   // Playwright hides the caret with an inline style, which the content security policy blocks.

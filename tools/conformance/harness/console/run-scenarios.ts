@@ -2,14 +2,16 @@
 import { readdirSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 import { withBrowser } from '../browser.ts';
+import type { Note } from '../case-context.ts';
+import type { Cluster } from '../cluster.ts';
 import { adminCalls, consoleUrl } from './admin-calls.ts';
 import { openConsole } from './console-tab.ts';
 
-/**
- * What a scenario gets. It creates the resources that it needs, and leaves every node running.
- * @typedef {Awaited<ReturnType<typeof openConsole>> & {
- *   admin: ReturnType<typeof adminCalls>, cluster: import('../cluster.ts').Cluster }} Scenario
- */
+/** What a scenario gets. It creates the resources that it needs, and leaves every node running. */
+export type Scenario = Awaited<ReturnType<typeof openConsole>> & {
+  admin: ReturnType<typeof adminCalls>;
+  cluster: Cluster;
+};
 
 /**
  * The scenarios that run before the others. Three brokers allow a decommission only while no topic has three replicas, and
@@ -18,7 +20,7 @@ import { openConsole } from './console-tab.ts';
 const FIRST = ['brokers', 'overview'];
 
 /** The variable CONSOLE_SCENARIOS selects scenarios, e.g. `topics,groups`. */
-export async function runScenarios(cluster, note) {
+export async function runScenarios(cluster: Cluster, note: Note) {
   const all = readdirSync(new URL('scenarios', import.meta.url)).map((file) => file.replace(/\.ts$/, ''));
   const names = process.env.CONSOLE_SCENARIOS?.split(',') ?? all;
   const url = consoleUrl(cluster);

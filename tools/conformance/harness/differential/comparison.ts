@@ -25,7 +25,7 @@ export class Comparison {
   /** Runs the given areas in sequence and reports the result of each to `print`. */
   async compare(
     addresses,
-    /** @type {{ areas?: string[], print?: (line: string) => void }} */ { areas = this.areas, print = () => {} } = {},
+    { areas = this.areas, print = () => {} }: { areas?: string[]; print?: (line: string) => void } = {},
   ) {
     const found = [];
     let requests = 0;
@@ -42,7 +42,7 @@ export class Comparison {
   }
 
   /** A difference is `{ name, reference, milena }`, its name as in known-differences.txt. */
-  async #compareArea(area, addresses) {
+  async #compareArea(area: string, addresses) {
     const { sendRequests } = await import(join(this.#directory, 'areas', `${area}.ts`));
     const run = Date.now().toString(36);
     const servers = addresses.map((address) => this.#open(address, run));
@@ -68,12 +68,8 @@ export class Comparison {
   }
 }
 
-/**
- * `compare.ts REFERENCE MILENA [AREA...]`: compares two servers that are already running, given as HOST:PORT.
- * @param {Comparison} comparison
- * @param {string[]} args
- */
-export async function compareRunning(comparison, [reference, milena, ...areas]) {
+/** `compare.ts REFERENCE MILENA [AREA...]`: compares two servers that are already running, given as HOST:PORT. */
+export async function compareRunning(comparison: Comparison, [reference, milena, ...areas]: string[]) {
   const wanted = areas.length === 0 ? {} : { areas };
   const { complaints } = await comparison.compare([reference, milena], { ...wanted, print: console.log });
   for (const line of complaints) console.log(line);

@@ -30,7 +30,7 @@ export function differences(reference, milena, path = '') {
 
 const isMessage = (value) => typeof value === 'object' && value !== null && !Array.isArray(value);
 
-function inside(reference, milena, path) {
+function inside(reference, milena, path: string) {
   const names = new Set([...reference.keys(), ...milena.keys()]);
   return [...names].flatMap((name) => differences(reference.get(name), milena.get(name), `${path}${name}`));
 }

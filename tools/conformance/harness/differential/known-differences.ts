@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 
 /** The list as patterns: a line that is indented names a difference, where `*` stands for anything. */
-function patterns(file) {
+function patterns(file: string) {
   const lines = readFileSync(file, 'utf8').split('\n');
   return lines
     .filter((line) => /^\s+\S/.test(line))

@@ -12,7 +12,7 @@ export async function buildJaegerStandIn({ docker }) {
 }
 
 /** The values of the length-delimited field at a path of field numbers in a protobuf message. */
-function valuesAt(message, path) {
+function valuesAt(message, path: number[]) {
   const [wanted, ...below] = path;
   if (wanted === undefined) return [Buffer.from(message)];
   const values = [];

@@ -5,8 +5,10 @@ import { connect as connectTcp } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { createFileRegistry, fromBinary, fromJson, toBinary } from '@bufbuild/protobuf';
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
+import type { ProcessRole } from '@milena/model';
 import { loadSource } from '../../../generate/load-source.ts';
 import { adminPackage, runGrpcurl } from '../clients/admin-callers.ts';
+import type { Cluster } from '../cluster.ts';
 import { expect, until } from '../process.ts';
 import { mirrorRequests } from './mirror-requests.ts';
 import { schemaRequests } from './schema-requests.ts';
@@ -25,10 +27,10 @@ const FAILED_PRECONDITION = 9;
 const ABORTED = 10;
 /** For a request that the state of the cluster rules out. Other cases check the exact code. */
 const REJECTED = [INVALID_ARGUMENT, NOT_FOUND, FAILED_PRECONDITION, ABORTED];
-const times = (count, make) => Array.from({ length: count }, (_, index) => make(index));
+const times = (count: number, make) => Array.from({ length: count }, (_, index) => make(index));
 
 /** Sends one message on a new connection and returns the gRPC status code and message. */
-function call(address, path, message, { isCompressed = false } = {}) {
+function call(address: string, path: string, message, { isCompressed = false } = {}) {
   const prefix = Buffer.from([isCompressed ? 1 : 0, 0, 0, 0, 0]);
   prefix.writeUInt32BE(message.length, 1);
   const session = connect(`http://${address}`);
@@ -49,11 +51,12 @@ function call(address, path, message, { isCompressed = false } = {}) {
 }
 
 /** Empty elements of one field, two bytes each: the most objects that a decoder can be made to allocate. */
-const emptyElements = (fieldNumber, bytes) => Buffer.alloc(bytes, Buffer.from([(fieldNumber << 3) | 2, 0]));
+const emptyElements = (fieldNumber: number, bytes: number) =>
+  Buffer.alloc(bytes, Buffer.from([(fieldNumber << 3) | 2, 0]));
 const UNKNOWN_FIELD = 15;
 
 /** Sends FindCoordinator v0 for the group `g`, which makes the broker create `__consumer_offsets`. Returns whether it exists. */
-async function findCoordinator(bootstrap) {
+async function findCoordinator(bootstrap: string) {
   const [host, port] = bootstrap.split(':');
   const socket = connectTcp({ host, port: Number(port) });
   socket.write(Buffer.from('0000000d000a000000000001ffff000167', 'hex'));
@@ -93,8 +96,9 @@ function serdeRequests(admin) {
   const fields = [{ name, type: { type: 'fixed', name: 'Seven', size: 7 } }];
   const valueSerde = avro({ type: 'record', name: 'Wide', fields });
   const withId = (id) => Buffer.from([0, 0, 0, id >> 8, id & 0xff, 0, 8, 1, 8]).toString('base64');
-  const produce = (request, json) => admin('RecordService/ProduceRecords', request, { parent, ...json }, largeRequest);
-  const search = (request, json) =>
+  const produce = (request: string, json) =>
+    admin('RecordService/ProduceRecords', request, { parent, ...json }, largeRequest);
+  const search = (request: string, json) =>
     admin('RecordService/SearchRecords', request, { parent, filter: { text: 'absent' }, maxDuration: '1s', ...json });
   return [
     search('records that decode to 5 kB each', { valueSerde }),
@@ -198,17 +202,17 @@ function balancingRequests(admin, brokerId) {
 }
 
 /** Returns the requests, which must be sent in order. `source` is a second cluster, which a link may mirror. */
-export function grpcRequests(cluster, methods, source) {
-  const listener = (role, name) => cluster.listener(role, cluster.ids(role)[0], name);
+export function grpcRequests(cluster: Cluster, methods, source: Cluster) {
+  const listener = (role: ProcessRole, name: string) => cluster.listener(role, cluster.ids(role)[0], name);
   const gateway = listener('gateway', 'GRPC');
   const [brokerId] = cluster.ids('broker');
 
-  async function sendAdmin(api, json, expectedCode = OK) {
+  async function sendAdmin(api: string, json, expectedCode = OK) {
     const { input } = methods.get(api);
     const status = await call(gateway, `/${adminPackage}.${api}`, toBinary(input, fromJson(input, json)));
     expect([expectedCode].flat().includes(status.code), `status ${status.code}: ${status.message.slice(0, 300)}`);
   }
-  const admin = (api, request, json, { code = OK, ...more } = /** @type {Record<string, any>} */ ({})) => ({
+  const admin = (api: string, request: string, json, { code = OK, ...more } = {} as Record<string, any>) => ({
     api,
     request,
     send: () => sendAdmin(api, json, code),
@@ -221,8 +225,8 @@ export function grpcRequests(cluster, methods, source) {
   const partitionIndexes = times(partitionCount, (index) => index);
   const assignments = times(partitionCount, () => ({ replicaIds: [brokerId] }));
   const placements = times(partitionCount, (index) => ({ partitionIndex: index, replicaIds: [brokerId] }));
-  const replicas = (brokerIdOfAll) => times(12_000, (index) => `${index}:${brokerIdOfAll}`).join(',');
-  const throttled = (operation, value) => ({
+  const replicas = (brokerIdOfAll: number) => times(12_000, (index) => `${index}:${brokerIdOfAll}`).join(',');
+  const throttled = (operation: string, value: string) => ({
     name: 'topics/small',
     alterations: [{ key: 'leader.replication.throttled.replicas', operation, value }],
   });
@@ -234,7 +238,7 @@ export function grpcRequests(cluster, methods, source) {
 
   const bomb = gzipSync(emptyElements(UNKNOWN_FIELD, 4_000 * KIB));
   const gatewayBomb = gzipSync(emptyElements(UNKNOWN_FIELD, adminBytes));
-  const unauthenticated = (api, path) => ({
+  const unauthenticated = (api: string, path: string) => ({
     api,
     request: 'gzip of 2 million unknown fields, to every service',
     async send() {
@@ -248,7 +252,7 @@ export function grpcRequests(cluster, methods, source) {
     },
   });
 
-  const betweenNodes = (api, address, method, fieldNumber) => ({
+  const betweenNodes = (api: string, address: string, method: string, fieldNumber: number) => ({
     api,
     request: '256 KiB of empty elements',
     send: () => call(address, `/milena.${method}`, emptyElements(fieldNumber, 256 * KIB)),

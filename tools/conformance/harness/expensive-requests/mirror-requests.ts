@@ -16,7 +16,7 @@ export function mirrorRequests(admin, { gateway, source }) {
   const costly = { include: Array.from({ length: 1_000 }, (_, index) => `(?:[ab]?){900}${index}`) };
   const patterns = '1,000 large patterns';
   const rejected = { code: 3 };
-  const request = (method, ...rest) => admin(`MirrorService/${method}`, ...rest);
+  const request = (method: string, ...rest) => admin(`MirrorService/${method}`, ...rest);
 
   async function mirrorLargeTopic(attempt) {
     if (attempt > 0) return;

@@ -10,7 +10,7 @@ const timeoutMs = 60_000;
 /** Slightly less than the elements that a Produce request may have. */
 const PRODUCE_ENTRIES = 24_980;
 const ALL = '10,000 partitions';
-const times = (count, make) => Array.from({ length: count }, (_, index) => make(index));
+const times = (count: number, make) => Array.from({ length: count }, (_, index) => make(index));
 
 /** The error codes of a response, at any depth. */
 const errorsIn = (value) =>
@@ -21,9 +21,13 @@ const errorsIn = (value) =>
 /**
  * Returns the requests, which must be sent in order. `connection` leads to the broker `leader`. Each `send` resolves when
  * the follower has done its part too.
- * @returns {{ api: string, request: string, send: () => Promise<unknown> }[]}
  */
-export function replicatedRequests({ protocol, connection, leader, follower }) {
+export function replicatedRequests({
+  protocol,
+  connection,
+  leader,
+  follower,
+}): { api: string; request: string; send: () => Promise<unknown> }[] {
   async function call(api, body) {
     const response = await connection.call(api, body);
     const errors = errorsIn(response);
@@ -31,7 +35,7 @@ export function replicatedRequests({ protocol, connection, leader, follower }) {
     return response;
   }
   let topicId;
-  const produce = (count, indexOf) => {
+  const produce = (count: number, indexOf) => {
     const records = recordBatch(['x']);
     const partitionData = times(count, (index) => ({ index: indexOf(index), records }));
     return call(protocol.produce, { acks: -1, timeoutMs, topicData: [{ topicId, partitionData }] });
@@ -59,12 +63,12 @@ export function replicatedRequests({ protocol, connection, leader, follower }) {
     const topicPartitions = [{ topic: NAME, partitions: times(CHANGES_MAX, (index) => index) }];
     return call(protocol.electLeaders, { timeoutMs, electionType: 0, topicPartitions });
   };
-  const filled = (api, list) => ({
+  const filled = (api, list: string) => ({
     api: api.name,
     request: `10,000 \`${list}\``,
     send() {
       const build = requestBuilder({ api, version: api.versions.max, existing: { name: NAME, topicId } });
-      const filling = { name: (index) => `name-${index}`, isDistinct: true };
+      const filling = { name: (index: number) => `name-${index}`, isDistinct: true };
       return call(api, build({ path: [list], count: CHANGES_MAX, filling }));
     },
   });

@@ -1,10 +1,11 @@
 // The most expensive known request of each method of SchemaService.
+import type { Cluster } from '../cluster.ts';
 import { orderSchema, seedVersions } from '../seed-schemas.ts';
 
-const times = (count, make) => Array.from({ length: count }, (_, index) => make(index));
+const times = (count: number, make) => Array.from({ length: count }, (_, index) => make(index));
 
 /** 10,000 subjects that reference the first of the 10,000 versions of one more subject. */
-function seed(cluster) {
+function seed(cluster: Cluster) {
   const references = [{ name: 'Order', subject: 'long', version: 1 }];
   const versions = [
     ...times(10_000, (index) => ({ subject: 'long', version: index + 1 })),
@@ -14,7 +15,7 @@ function seed(cluster) {
 }
 
 /** Returns the requests, which must be sent in order. `admin` creates a request through the gateway. */
-export function schemaRequests(admin, cluster) {
+export function schemaRequests(admin, cluster: Cluster) {
   const pageSize = 1_000;
   const long = 'subjects/long';
   const name = 'subjects/large';

@@ -13,8 +13,8 @@ const deepPath = '/d'.repeat(199);
 /** For the exceptions of docs/reference/request-costs.md: a full packet that takes about 100 ms, and a large transaction. */
 const fullPacket = { allowedMs: 250 };
 const transaction = { allowedMs: 250, tries: 1 };
-const times = (count, make) => Array.from({ length: count }, (_, index) => make(index));
-const name = (index) => index.toString(36);
+const times = (count: number, make) => Array.from({ length: count }, (_, index) => make(index));
+const name = (index: number) => index.toString(36);
 /** Only the last entry matches the client. */
 const longAcl = times(1_000, (index) => ({
   permissions: 31,
@@ -23,7 +23,7 @@ const longAcl = times(1_000, (index) => ({
 }));
 
 /** Sends a request and checks the error code of its response, and of the last operation of a multi. */
-async function send(session, packet, expectedError = 0) {
+async function send(session: ZookeeperSession, packet: Buffer, expectedError = 0) {
   const response = await session.exchange(packet, (bytes) => ({
     error: bytes.readInt32BE(12),
     isFailedMulti: packet.readInt32BE(4) === 14 && bytes.readInt32BE(16) === -1,
@@ -34,11 +34,11 @@ async function send(session, packet, expectedError = 0) {
   );
 }
 
-const encode = (operation, body = {}) => writeRequest(operation, body, 1);
-const multi = (count, step) => encode('multi', { steps: times(count, step) });
+const encode = (operation: string, body = {}) => writeRequest(operation, body, 1);
+const multi = (count: number, step) => encode('multi', { steps: times(count, step) });
 
 /** A multi or multiRead that repeats one operation until the packet is full. */
-function repeated(operation, step) {
+function repeated(operation: string, step) {
   const one = encode(operation, { steps: [step] });
   const header = one.subarray(0, 8);
   const body = one.subarray(8, -9);
@@ -47,7 +47,7 @@ function repeated(operation, step) {
 }
 
 /** Creates a tree and returns the requests, which must be sent in order. `close` ends the connections. */
-export async function zookeeperRequests(address) {
+export async function zookeeperRequests(address: string) {
   const sessions = [];
   async function newSession() {
     const session = new ZookeeperSession(address);
@@ -56,8 +56,8 @@ export async function zookeeperRequests(address) {
     return session;
   }
   const client = await newSession();
-  const create = (path, more = {}) => send(client, encode('create', { path, ...more }));
-  const entry = (api, request, packet, { error = 0, ...more } = /** @type {Record<string, any>} */ ({})) => ({
+  const create = (path: string, more = {}) => send(client, encode('create', { path, ...more }));
+  const entry = (api: string, request: string, packet: Buffer, { error = 0, ...more } = {} as Record<string, any>) => ({
     api,
     request,
     send: () => send(client, packet, error),
@@ -73,12 +73,12 @@ export async function zookeeperRequests(address) {
   );
   const owner = await newSession();
   for (let first = 0; first < 50_000; first += 10_000) {
-    const step = (index) => ['create', { path: `/e/${name(first + index)}`, flags: EPHEMERAL }];
+    const step = (index: number) => ['create', { path: `/e/${name(first + index)}`, flags: EPHEMERAL }];
     await send(owner, multi(10_000, step));
   }
 
   const data = Buffer.alloc(1_000_000);
-  const creation = (api, more = {}) => ({
+  const creation = (api: string, more = {}) => ({
     api,
     request: '1 MB, 1,000 ACL entries, depth 200',
     send: (_, attempt) =>
@@ -88,14 +88,14 @@ export async function zookeeperRequests(address) {
   /** A change makes the shim sort the names again. */
   const changeChildren = (attempt) => create('/e/new', { flags: 2, data: `${attempt}` });
   const noWatches = { data: [], exist: [], child: [] };
-  const manyPaths = (prefix) => times(100_000, (index) => `/${prefix}${name(index)}`);
-  const setWatches = (api, request, body) => ({
+  const manyPaths = (prefix: string) => times(100_000, (index) => `/${prefix}${name(index)}`);
+  const setWatches = (api: string, request: string, body) => ({
     api,
     request,
     prepare: async () => ({ session: await newSession(), packet: encode(api, { ...noWatches, ...body }) }),
     send: ({ session, packet }) => send(session, packet),
   });
-  const inNewSession = (api, request, packet) => ({
+  const inNewSession = (api: string, request: string, packet: Buffer) => ({
     api,
     request,
     prepare: newSession,
@@ -103,7 +103,7 @@ export async function zookeeperRequests(address) {
   });
   const createAll = () => multi(18_000, (index) => ['create', { path: `/m/${name(index)}`, data: null }]);
   const [host, port] = address.split(':');
-  const fourLetterWord = (command) => text(connect({ host, port: Number(port) }).end(command));
+  const fourLetterWord = (command: string) => text(connect({ host, port: Number(port) }).end(command));
   const watchCount = async () => Number(capture(/^zk_watch_count\t(\d+)$/m, await fourLetterWord('mntr')));
   const word = (api) => ({
     api,

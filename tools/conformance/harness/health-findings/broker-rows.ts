@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { freePortStep } from '../free-port-step.ts';
 import { capture } from '../process.ts';
-import { clusterOf, idsIn, WITHIN_MS } from './operated-cluster.ts';
+import { clusterOf, idsIn, WITHIN_MS, type OperatedCluster } from './operated-cluster.ts';
+import type { RowGroup } from './run-rows.ts';
 
 const MIN_ISR = 'min.insync.replicas';
 const UNDER_MIN_ISR = 'PARTITIONS_UNDER_MIN_ISR < BROKER_FENCED';
@@ -14,10 +15,9 @@ const THROTTLE = 'follower.replication.throttled.rate';
 /** Occupies the port of a supervisor's second broker. */
 const portHolder = createServer().unref();
 
-const startNamed = (cluster, finding) => cluster.start(...idsIn(finding));
+const startNamed = (cluster: OperatedCluster, finding) => cluster.start(...idsIn(finding));
 
-/** @type {import('./run-rows.ts').RowGroup} */
-export const brokerRows = {
+export const brokerRows: RowGroup = {
   start: clusterOf({ brokers: 3 }),
   rows: [
     {
@@ -137,11 +137,8 @@ export const brokerRows = {
   ],
 };
 
-/**
- * These findings last only until the controller fences the broker, so this cluster fences late.
- * @type {import('./run-rows.ts').RowGroup}
- */
-export const hungBrokerRows = {
+/** These findings last only until the controller fences the broker, so this cluster fences late. */
+export const hungBrokerRows: RowGroup = {
   start: clusterOf({ brokers: 2, set: ['broker.fast.fencing.timeout.ms=0', 'broker.session.timeout.ms=40000'] }),
   rows: [
     {

@@ -1,26 +1,27 @@
 // The findings about certificates that expire, on a secured cluster.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ProcessRole } from '@milena/model';
 import { capture } from '../process.ts';
 import { startSecuredCluster } from '../secured/secured-cluster.ts';
-import { clusterOf, idsIn } from './operated-cluster.ts';
+import { clusterOf, idsIn, type OperatedCluster } from './operated-cluster.ts';
+import type { Row, RowGroup } from './run-rows.ts';
 
 const HOST = '127.0.0.1';
 const NODE_IDS = [1, 101, 201, 301];
 const CERTIFICATE = /(-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\n?)/;
 
-const securityPath = ({ cluster }, ...names) => join(cluster.data, 'security', ...names);
-const certificateIn = (path) => capture(CERTIFICATE, readFileSync(path, 'utf8'));
+const securityPath = ({ cluster }, ...names: string[]) => join(cluster.data, 'security', ...names);
+const certificateIn = (path: string) => capture(CERTIFICATE, readFileSync(path, 'utf8'));
 
 /** Makes all nodes trust their CA and the certificates `others`. They share one truststore file. */
-function trust(cluster, ...others) {
+function trust(cluster: OperatedCluster, ...others: string[]) {
   const truststore = securityPath(cluster, 'ca.crt');
   writeFileSync(`${truststore}.new`, [certificateIn(truststore), ...others].join('\n'));
   renameSync(`${truststore}.new`, truststore);
 }
 
-/** @returns {import('./run-rows.ts').Row} */
-const keystoreRow = (role, id) => ({
+const keystoreRow = (role: ProcessRole, id: number): Row => ({
   code: 'CERTIFICATE_EXPIRING',
   variant: role,
   produce: (cluster) =>
@@ -40,8 +41,7 @@ const keystoreRow = (role, id) => ({
     }),
 });
 
-/** @type {import('./run-rows.ts').RowGroup} */
-export const certificateRows = {
+export const certificateRows: RowGroup = {
   start: (_startCluster, atEnd) => clusterOf({ shims: 1 })(startSecuredCluster, atEnd),
   rows: [
     keystoreRow('broker', 1),

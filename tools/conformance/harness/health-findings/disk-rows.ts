@@ -5,21 +5,21 @@ import { batchesIn, flip, HEADER_BYTES } from '../bit-rot/segment-bytes.ts';
 import { FailingDisk } from '../clients/failing-disk.ts';
 import { until } from '../process.ts';
 import { mountSmallDisk } from '../small-disk.ts';
-import { clusterOf, idsIn, WITHIN_MS } from './operated-cluster.ts';
+import { clusterOf, idsIn, WITHIN_MS, type OperatedCluster } from './operated-cluster.ts';
+import type { RowGroup } from './run-rows.ts';
 
 const SETTINGS = ['replica.lag.time.max.ms=5000', 'log.retention.check.interval.ms=1000'];
 const SMALL_DISK_MIB = 48;
 const MIB = 1024 * 1024;
 
 const failingDisk = new FailingDisk();
-/** @type {Awaited<ReturnType<typeof mountSmallDisk>>} */
-let smallDisk;
+let smallDisk: Awaited<ReturnType<typeof mountSmallDisk>>;
 
 const logDirOf = ({ cluster }, id) => join(cluster.data, `broker-${id}`);
-const secondDirOf = (cluster, id) => `${logDirOf(cluster, id)}-b`;
+const secondDirOf = (cluster: OperatedCluster, id: number) => `${logDirOf(cluster, id)}-b`;
 
 /** Creates a topic with a closed segment, and flips a bit in that segment on the last of `replicas`. */
-async function corrupt(cluster, topic, replicas) {
+async function corrupt(cluster: OperatedCluster, topic: string, replicas: number[]) {
   await cluster.createTopic(topic, [replicas], { 'segment.bytes': `${MIB}`, 'min.insync.replicas': '1' });
   await cluster.produce(topic, 300);
   const directory = join(logDirOf(cluster, replicas.at(-1)), `${topic}-0`);
@@ -35,8 +35,7 @@ async function corrupt(cluster, topic, replicas) {
   return directory;
 }
 
-/** @type {import('./run-rows.ts').RowGroup} */
-export const diskRows = {
+export const diskRows: RowGroup = {
   async start(startCluster, atEnd) {
     smallDisk = await mountSmallDisk(SMALL_DISK_MIB);
     atEnd(() => smallDisk.remove());

@@ -37,7 +37,7 @@ export const ROW_GROUPS = [
 /** Throws unless the gateway, the API's documentation, the manual and the table have the same codes. */
 export async function checkTableIsComplete() {
   const { FINDING_CODES } = await loadSource('libs/server/gateway-server/src/health/finding.ts');
-  const codesIn = (path, section) =>
+  const codesIn = (path: string, section: RegExp) =>
     capture(section, readFileSync(join(root, path), 'utf8')).match(/(?<=`)[A-Z_]+(?=`)/g);
   const inProto = codesIn('proto/milena/admin/v1/cluster.proto', /message HealthFinding \{(.*?)string code/s);
   deepStrictEqual(inProto, FINDING_CODES, 'HealthFinding.code does not list the codes of the gateway');

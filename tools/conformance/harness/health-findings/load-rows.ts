@@ -1,11 +1,12 @@
 // The finding about a broker that has more work than its event loop can do.
 import { connect } from 'node:net';
 import { clusterOf } from './operated-cluster.ts';
+import type { RowGroup } from './run-rows.ts';
 
 const CLIENT_ID = 'flood';
 
 /** Sends Metadata requests for all topics as fast as the broker reads them. Returns the socket. */
-function floodWithRequests(address) {
+function floodWithRequests(address: string) {
   // Size, API key 3, version 1, correlation id, client id, and -1 for all topics.
   const request = Buffer.from(
     `00000013 0003 0001 00000000 0005 ${Buffer.from(CLIENT_ID).toString('hex')} ffffffff`.replaceAll(' ', ''),
@@ -24,8 +25,7 @@ function floodWithRequests(address) {
 
 let flood;
 
-/** @type {import('./run-rows.ts').RowGroup} */
-export const loadRows = {
+export const loadRows: RowGroup = {
   // With one node of each kind, `milena dev` would run them all on one event loop.
   start: clusterOf({ controllers: 3 }),
   rows: [

@@ -4,12 +4,12 @@ import { freeAddress, startGateway } from '../live-migration/gateway.ts';
 import { CONTROLLER_IDS, Operator } from '../live-migration/operator.ts';
 import { startZookeeperMode } from '../zookeeper-mode.ts';
 import { OperatedCluster } from './operated-cluster.ts';
+import type { RowGroup } from './run-rows.ts';
 
 let zookeeper;
 let controllerAddresses;
 
-/** @type {import('./run-rows.ts').RowGroup} */
-export const migrationRows = {
+export const migrationRows: RowGroup = {
   async start(_startCluster, atEnd) {
     const brokers = await startZookeeperMode({ brokers: 1 });
     atEnd(() => brokers.stop());

@@ -2,6 +2,7 @@
 import { match } from 'node:assert';
 import { MIRRORED_RECORDS, startMilenaSource } from '../mirror/milena-source.ts';
 import { clusterOf } from './operated-cluster.ts';
+import type { Row, RowGroup } from './run-rows.ts';
 
 const SETTINGS = [
   'mirror.sync.interval.ms=500',
@@ -11,8 +12,7 @@ const SETTINGS = [
 const TOPIC = 'orders';
 const values = { TOPIC };
 
-/** @type {Awaited<ReturnType<typeof startMilenaSource>>} */
-let link;
+let link: Awaited<ReturnType<typeof startMilenaSource>>;
 
 async function mirror() {
   await link.createLink();
@@ -30,8 +30,7 @@ async function restore(operated) {
   await link.source.deleteTopics();
 }
 
-/** @type {import('./run-rows.ts').Row[]} */
-const rows = [
+const rows: Row[] = [
   {
     code: 'MIRROR_LINK_FAILING',
     async produce() {
@@ -120,8 +119,7 @@ const rows = [
   },
 ];
 
-/** @type {import('./run-rows.ts').RowGroup} */
-export const mirrorRows = {
+export const mirrorRows: RowGroup = {
   async start(startCluster, atEnd) {
     const operated = await clusterOf({ set: SETTINGS })(startCluster, atEnd);
     link = await startMilenaSource(operated, { brokers: 2 });

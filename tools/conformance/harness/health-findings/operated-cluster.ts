@@ -1,6 +1,6 @@
 // A cluster with the operations that the rows of the health findings share.
 import { setTimeout as delay } from 'node:timers/promises';
-import { milena } from '../cluster.ts';
+import { milena, type ClusterOptions, type Cluster } from '../cluster.ts';
 import { adminCalls, consoleUrl } from '../console/admin-calls.ts';
 import { stopNode } from '../lost-quorum.ts';
 import { expect, run, until } from '../process.ts';
@@ -17,9 +17,8 @@ export const idsIn = ({ resources }) => resources.map((name) => Number(name.spli
 
 /**
  * Returns the `start` of a group of rows: one controller, one broker and one gateway, unless `options` differ.
- * @param {import('../cluster.ts').ClusterOptions} options
  */
-export const clusterOf = (options) => async (startCluster, atEnd) => {
+export const clusterOf = (options: ClusterOptions) => async (startCluster, atEnd) => {
   const defaults = { controllers: 1, brokers: 1, gateways: 1, readyWithinMs: 2 * WITHIN_MS };
   const cluster = await startCluster({ ...defaults, ...options });
   atEnd(() => cluster.stop());
@@ -29,11 +28,8 @@ export const clusterOf = (options) => async (startCluster, atEnd) => {
 export class OperatedCluster {
   #topics = [];
 
-  /**
-   * @param {import('../cluster.ts').Cluster} cluster
-   * @param {import('../cluster.ts').Cluster} [gateways] The processes among which the gateway is.
-   */
-  constructor(cluster, gateways = cluster) {
+  /** @param gateways The processes among which the gateway is. */
+  constructor(cluster: Cluster, gateways: Cluster = cluster) {
     this.cluster = cluster;
     this.call = adminCalls(consoleUrl(gateways));
     this.adminServer = gateways.listener('gateway', gateways.ids('gateway')[0], 'GRPC');
@@ -54,7 +50,7 @@ export class OperatedCluster {
    * Runs the command in a finding's action that matches `pattern`. `values` replace its placeholders, and `edit` makes a
    * change that the action describes in words.
    */
-  follow({ action }, pattern, { values = {}, code = 0, edit = (/** @type {string[]} */ args) => args } = {}) {
+  follow({ action }, pattern: RegExp, { values = {}, code = 0, edit = (args: string[]) => args } = {}) {
     const command = [...action.matchAll(/`milena ([^`]+)`/g)]
       .map(([, text]) => text)
       .find((text) => pattern.test(text));
@@ -66,7 +62,7 @@ export class OperatedCluster {
   }
 
   /** Polls the health until `accepts` returns true for its findings, and returns them. */
-  async untilFindings(what, accepts) {
+  async untilFindings(what: string, accepts) {
     let latest;
     const check = async () => {
       await delay(POLL_MS);
@@ -80,7 +76,7 @@ export class OperatedCluster {
   }
 
   /** Creates a topic with one partition for each list of replicas. */
-  async createTopic(name, replicas, configs = {}) {
+  async createTopic(name: string, replicas, configs = {}) {
     const assignments = replicas.map((replicaIds) => ({ replicaIds }));
     await this.call('TopicService/CreateTopic', { topic: { name: `topics/${name}`, configs }, assignments });
     this.#topics.push(name);
@@ -92,42 +88,42 @@ export class OperatedCluster {
   }
 
   /** Writes records of 10 kB to a partition, with acks=1. */
-  produce(topic, count, partition = 0) {
+  produce(topic: string, count: number, partition = 0) {
     const args = ['-b', this.cluster.bootstrap, '-P', '-t', topic, '-p', `${partition}`, '-X', 'acks=1'];
     return run('kcat', args, { input: `${'x'.repeat(9_999)}\n`.repeat(count), timeoutMs: WITHIN_MS });
   }
 
-  roleOf(id) {
+  roleOf(id: number) {
     return this.cluster.ready.processes.find((each) => each.id === id).role;
   }
 
-  configOf(id) {
+  configOf(id: number) {
     const { argv } = this.cluster.process(this.roleOf(id), id);
     expect(argv.includes('--config'), `node ${id} has no process of its own`);
     return argv[argv.indexOf('--config') + 1];
   }
 
   /** Changes keys in the configuration file of a node. */
-  configure(id, keys) {
+  configure(id: number, keys) {
     writeProperties(this.configOf(id), { ...readProperties(this.configOf(id)), ...keys });
   }
 
-  stop(id) {
+  stop(id: number) {
     return stopNode(this.cluster, this.roleOf(id), id);
   }
 
-  kill(id) {
+  kill(id: number) {
     return this.cluster.kill9(this.roleOf(id), id);
   }
 
   /** Starts nodes, and waits until all are ready. */
-  async start(...ids) {
+  async start(...ids: number[]) {
     for (const id of ids) this.cluster.restart(this.roleOf(id), id);
     for (const id of ids) await this.cluster.isReady(this.roleOf(id), id, WITHIN_MS);
   }
 
   /** Restarts a node, with `keys` changed in its configuration. */
-  async restart(id, keys = {}) {
+  async restart(id: number, keys = {}) {
     await this.stop(id);
     this.configure(id, keys);
     await this.start(id);

@@ -2,12 +2,13 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { capture, run } from '../process.ts';
-import { clusterOf, idsIn, WITHIN_MS } from './operated-cluster.ts';
+import { clusterOf, idsIn, WITHIN_MS, type OperatedCluster } from './operated-cluster.ts';
+import type { RowGroup } from './run-rows.ts';
 
 const OFFSETS = '__consumer_offsets';
 
 /** Restarts a broker from a copy of its bundle that has an older version number. */
-async function downgrade(operated, id) {
+async function downgrade(operated: OperatedCluster, id: number) {
   const { argv } = operated.cluster.process('broker', id);
   const { node } = await operated.call('NodeService/GetNode', { name: `nodes/${id}` });
   const [, bundle] = argv;
@@ -30,8 +31,7 @@ async function balance(cluster, finding) {
   await cluster.follow(finding, /--execute/);
 }
 
-/** @type {import('./run-rows.ts').RowGroup} */
-export const placementRows = {
+export const placementRows: RowGroup = {
   start: clusterOf({ brokers: 3, set: ['offsets.topic.num.partitions=1'] }),
   rows: [
     {

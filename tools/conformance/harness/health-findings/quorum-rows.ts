@@ -2,31 +2,31 @@
 import { rmSync } from 'node:fs';
 import { describeQuorum, directoryOf } from '../clients/controllers.ts';
 import { logDirOf, recoverAndStart, setLogAside } from '../lost-quorum.ts';
-import { clusterOf, idsIn } from './operated-cluster.ts';
+import { clusterOf, idsIn, type OperatedCluster } from './operated-cluster.ts';
+import type { RowGroup } from './run-rows.ts';
 
 const LAST = 103;
 
-async function removeVoter(operated, id) {
+async function removeVoter(operated: OperatedCluster, id: number) {
   const directoryId = directoryOf(await describeQuorum(operated.cluster, [101, 102]), id);
   await operated.call('QuorumService/RemoveVoter', { nodeId: id, directoryId });
 }
 
 /** Erases the disk of a stopped controller, and returns the values for the placeholders of `milena storage format`. */
-async function eraseDisk(operated, id) {
+async function eraseDisk(operated: OperatedCluster, id: number) {
   rmSync(logDirOf(operated.cluster, 'controller', id), { recursive: true });
   const { clusterId } = await describeQuorum(operated.cluster, [101, 102]);
   return { FILE: operated.configOf(id), CLUSTER_ID: clusterId };
 }
 
 /** The steps of "Give up the newer log" in the manual. */
-async function giveUpLog(operated, id) {
+async function giveUpLog(operated: OperatedCluster, id: number) {
   await operated.stop(id);
   setLogAside(operated.cluster, operated.roleOf(id), id);
   await operated.start(id);
 }
 
-/** @type {import('./run-rows.ts').RowGroup} */
-export const quorumRows = {
+export const quorumRows: RowGroup = {
   start: clusterOf({ controllers: 3 }),
   rows: [
     {

@@ -2,11 +2,11 @@
 import { expect } from '../process.ts';
 import { appendToSchemasTopic } from '../seed-schemas.ts';
 import { clusterOf } from './operated-cluster.ts';
+import type { RowGroup } from './run-rows.ts';
 
 const REGISTRY = 401;
 
-/** @type {import('./run-rows.ts').RowGroup} */
-export const registryRows = {
+export const registryRows: RowGroup = {
   // With one node of each kind, `milena dev` would run them all in one process.
   start: clusterOf({ registries: 2 }),
   rows: [

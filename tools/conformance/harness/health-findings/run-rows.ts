@@ -1,42 +1,55 @@
 // Runs the rows of the table of health findings: each produces a finding, and ends it with the remedy that it names.
 import { expect } from '../process.ts';
-import { label } from './operated-cluster.ts';
+import { label, type OperatedCluster } from './operated-cluster.ts';
 
-/** @typedef {import('./operated-cluster.ts').OperatedCluster} OperatedCluster */
-
-/**
- * @typedef {object} Row
- * @property {string} code The finding that the row proves.
- * @property {string} [variant] Distinguishes the rows of one code.
- * @property {(cluster: OperatedCluster) => Promise<unknown>} produce Causes the finding in a healthy cluster.
- * @property {string[]} [report] The complete report, as labels in their order. Default: only `code`.
- * @property {string[]} [tolerated] Codes that may also occur, before and after the remedy.
- * @property {(cluster: OperatedCluster, finding: any) => Promise<unknown>} remedy Does what the finding's action says.
- * @property {string[]} [remaining] The report after the remedy. Default: no finding.
- * @property {(cluster: OperatedCluster) => Promise<unknown>} [restore] Undoes the rest, for the next row.
- * @property {boolean} [endsCluster] Whether the next row needs a new cluster.
- */
+export interface Row {
+  /** The finding that the row proves. */
+  code: string;
+  /** Distinguishes the rows of one code. */
+  variant?: string;
+  /** Causes the finding in a healthy cluster. */
+  produce: (cluster: OperatedCluster) => Promise<unknown>;
+  /** The complete report, as labels in their order. Default: only `code`. */
+  report?: string[];
+  /** Codes that may also occur, before and after the remedy. */
+  tolerated?: string[];
+  /** Does what the finding's action says. */
+  remedy: (cluster: OperatedCluster, finding: any) => Promise<unknown>;
+  /** The report after the remedy. Default: no finding. */
+  remaining?: string[];
+  /** Undoes the rest, for the next row. */
+  restore?: (cluster: OperatedCluster) => Promise<unknown>;
+  /** Whether the next row needs a new cluster. */
+  endsCluster?: boolean;
+}
 
 /**
  * Rows that share a cluster. `start` gets the case's `startCluster`, and a function that registers a clean-up.
- * @typedef {object} RowGroup
- * @property {(startCluster: Function, atEnd: (cleanUp: () => unknown) => void) => Promise<OperatedCluster>} start
- * @property {Row[]} rows
  */
+export interface RowGroup {
+  start: (startCluster: Function, atEnd: (cleanUp: () => unknown) => void) => Promise<OperatedCluster>;
+  rows: Row[];
+}
 
-/** @param {Row} row */
-const nameOf = ({ code, variant }) => (variant === undefined ? code : `${code}:${variant}`);
+const nameOf = ({ code, variant }: Row) => (variant === undefined ? code : `${code}:${variant}`);
 
 /**
  * Runs the rows of the groups, and throws at the end if any has failed. The variable HEALTH_FINDINGS selects rows, e.g.
  * `DISK_FULL,BROKER_FENCED:decommission`.
- * @param {RowGroup[]} groups
- * @param {object} options
- * @param {Function} options.startCluster
- * @param {(text: string) => void} options.note
- * @param {(cluster: OperatedCluster) => Promise<void>} [options.afterRows] Runs on the cluster that a group leaves.
  */
-export async function runRows(groups, { startCluster, note, afterRows }) {
+export async function runRows(
+  groups: RowGroup[],
+  {
+    startCluster,
+    note,
+    afterRows,
+  }: {
+    startCluster: Function;
+    note: (text: string) => void;
+    /** Runs on the cluster that a group leaves. */
+    afterRows?: (cluster: OperatedCluster) => Promise<void>;
+  },
+) {
   const wanted = process.env.HEALTH_FINDINGS?.split(',');
   const isWanted = (row) => wanted === undefined || wanted.includes(row.code) || wanted.includes(nameOf(row));
   expect(
@@ -72,13 +85,9 @@ export async function runRows(groups, { startCluster, note, afterRows }) {
   expect(failures.length === 0, `${failures.length} rows failed:\n${failures.join('\n\n')}`);
 }
 
-/**
- * @param {Row} row
- * @param {OperatedCluster} cluster
- */
-async function runRow(row, cluster) {
+async function runRow(row: Row, cluster: OperatedCluster) {
   const { code, report = [code], tolerated = [], remaining = [] } = row;
-  const untilReport = (when, labels) =>
+  const untilReport = (when: string, labels) =>
     cluster.untilFindings(`the findings [${labels}] ${when}`, (findings) => {
       return `${findings.filter((each) => !tolerated.includes(each.code)).map(label)}` === `${labels}`;
     });

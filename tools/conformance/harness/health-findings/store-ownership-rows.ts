@@ -3,24 +3,24 @@ import { match } from 'node:assert';
 import { untilStoreState } from '../tiered-storage/store-operator.ts';
 import { startDirectoryStore } from '../tiered-storage/test-store.ts';
 import { MIB, untilUploaded } from '../tiered-storage/tiered-topic.ts';
-import { clusterOf } from './operated-cluster.ts';
+import { clusterOf, type OperatedCluster } from './operated-cluster.ts';
+import type { RowGroup } from './run-rows.ts';
 
 const NOT_OWNED = 'OBJECT_STORE_NOT_OWNED';
 const UNKNOWN_TOPIC_ID = 'bm90LW91ci10b3BpYy1pZA';
 const UNKNOWN_SEGMENT = `topics/${UNKNOWN_TOPIC_ID}/0/000000000001-0000000000-0123456789abcdef.log`;
 
-/** @type {ReturnType<typeof startDirectoryStore>} */
-let store;
+let store: ReturnType<typeof startDirectoryStore>;
 
 const signal = () => new AbortController().signal;
 const withoutDryRun = (args) => args.filter((arg) => arg !== '--dry-run');
 
-async function restartBrokers(operated, keys) {
+async function restartBrokers(operated: OperatedCluster, keys) {
   for (const id of [1, 2]) await operated.restart(id, keys);
 }
 
 /** Writes a heartbeat as another copy of the cluster would, which has run for longer and has then stopped. */
-async function diverge(operated) {
+async function diverge(operated: OperatedCluster) {
   await untilStoreState(operated, 'AVAILABLE');
   const key = (await store.objects('clusters/')).findLast((each) => each.key.includes('/heartbeats/'))?.key ?? '';
   const later = key.replace(/(?<=\/)\d{12}(?=-)/, (sequence) => `${Number(sequence) + 100}`.padStart(12, '0'));
@@ -28,8 +28,7 @@ async function diverge(operated) {
   await untilStoreState(operated, 'DIVERGED');
 }
 
-/** @type {import('./run-rows.ts').RowGroup} */
-export const storeOwnershipRows = {
+export const storeOwnershipRows: RowGroup = {
   start(startCluster, atEnd) {
     store = startDirectoryStore();
     atEnd(() => store.stop());

@@ -4,7 +4,8 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, run, until, withDetails } from '../process.ts';
 import { startDirectoryStore, startS3Store } from '../tiered-storage/test-store.ts';
-import { clusterOf, WITHIN_MS } from './operated-cluster.ts';
+import { clusterOf, WITHIN_MS, type OperatedCluster } from './operated-cluster.ts';
+import type { Row, RowGroup } from './run-rows.ts';
 
 const BACKUP_KEY = 'the key of the backups of this test cluster';
 const SETTINGS = [
@@ -24,8 +25,7 @@ const UNAVAILABLE = 'OBJECT_STORE_UNAVAILABLE';
 /** The store may fail before the objects of the previous row's topic are deleted. */
 const EARLIER_DELETION = 'OBJECT_DELETION_FAILING';
 
-/** @type {Awaited<ReturnType<typeof startS3Store>>} */
-let store;
+let store: Awaited<ReturnType<typeof startS3Store>>;
 /** Undoes what the current row has done. */
 let undo = async () => {};
 
@@ -33,7 +33,7 @@ const signal = () => new AbortController().signal;
 const heal = async () => void (store.proxy.fault = undefined);
 
 /** Waits until `milena topic describe` shows a tiering of partition 0 that `accepts`, and returns the text output. */
-async function untilDescribed(operated, topic, what, accepts) {
+async function untilDescribed(operated: OperatedCluster, topic: string, what: string, accepts) {
   let last;
   await until(`${topic} ${what}`, WITHIN_MS, async () => {
     last = JSON.parse(await operated.milena(['topic', 'describe', topic, '-o', 'json']))[0].partitions[0].tiering;
@@ -43,21 +43,21 @@ async function untilDescribed(operated, topic, what, accepts) {
 }
 
 /** Waits until only the active segment is on the disk, and checks that the description then has no trace of a problem. */
-async function untilShrunk(operated, topic) {
+async function untilShrunk(operated: OperatedCluster, topic: string) {
   const text = await untilDescribed(operated, topic, 'to shrink', ({ reason, localStartOffset, readErrorMessage }) => {
     return reason === 'REASON_ACTIVE_SEGMENT' && Number(localStartOffset) > 0 && readErrorMessage === '';
   });
   expect(!text.includes('Last failed'), `the description still has an error:\n${text}`);
 }
 
-async function createUploaded(operated, topic) {
+async function createUploaded(operated: OperatedCluster, topic: string) {
   await operated.createTopic(topic, [[1]], TIERED);
   await operated.produce(topic, RECORDS);
   await untilShrunk(operated, topic);
 }
 
 /** Replaces an object, or deletes it, until `undo`. */
-async function replaceObject(key, content) {
+async function replaceObject(key, content?: Buffer) {
   const objects = store.open();
   const original = await until(
     `the object ${key}`,
@@ -69,14 +69,13 @@ async function replaceObject(key, content) {
 }
 
 /** Reads the first record of a topic. Does not fail if that takes longer than `seconds`. */
-const readFirst = ({ cluster }, topic, seconds) =>
+const readFirst = ({ cluster }, topic: string, seconds: number) =>
   run('timeout', [`${seconds}`, 'kcat', '-b', cluster.bootstrap, '-C', '-t', topic, '-o', '0', '-c', '1', '-f', '%o'], {
     anyExit: true,
     timeoutMs: 2 * WITHIN_MS,
   });
 
-/** @returns {import('./run-rows.ts').Row} */
-const brokenStore = (fault, reason, cause) => ({
+const brokenStore = (fault: string, reason: string, cause: RegExp): Row => ({
   code: UNAVAILABLE,
   variant: fault,
   async produce(operated) {
@@ -98,8 +97,7 @@ const brokenStore = (fault, reason, cause) => ({
   },
 });
 
-/** @type {import('./run-rows.ts').RowGroup} */
-export const tieringRows = {
+export const tieringRows: RowGroup = {
   async start(startCluster, atEnd) {
     store = await startS3Store();
     atEnd(() => store.stop());
@@ -211,8 +209,7 @@ export const tieringRows = {
   ],
 };
 
-/** @type {import('./run-rows.ts').RowGroup} */
-export const backupKeyRows = {
+export const backupKeyRows: RowGroup = {
   start(startCluster, atEnd) {
     const directory = startDirectoryStore();
     atEnd(() => directory.stop());

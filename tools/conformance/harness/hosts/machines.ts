@@ -1,7 +1,7 @@
 // Machines as containers in which systemd is process 1. Each runs sshd and the firewall of network.ts.
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { until } from '../process.ts';
+import { until, type RunOptions } from '../process.ts';
 import { deniedConnections, firewallOf, OPERATOR_ADDRESS } from './network.ts';
 
 /** The gateway of the machines' network. Clients run outside the containers, and so connect from this address. */
@@ -24,25 +24,31 @@ export const UNIT_EVENTS = {
 
 /**
  * Returns the machines, which `boot` creates and `remove` removes. The operator has a machine too, named `operator`.
- * @param {Awaited<ReturnType<typeof import('../docker.ts').startDocker>>} engine
- * @param {{ name: string, roles: string[] }[]} wanted The roles are those of the table of ports.
- * @param {string} directory A temporary directory with a unique name.
+ * @param wanted The roles are those of the table of ports.
+ * @param directory A temporary directory with a unique name.
  */
-export function defineMachines(engine, wanted, directory) {
+export function defineMachines(
+  engine: Awaited<ReturnType<typeof import('../docker.ts').startDocker>>,
+  wanted: { name: string; roles: string[] }[],
+  directory: string,
+) {
   const { docker } = engine;
   const hosts = wanted.map((host, index) => ({ ...host, address: `10.77.0.${index + 2}` }));
   const everyMachine = [...hosts, { name: 'operator', address: OPERATOR_ADDRESS }];
   const network = basename(directory);
-  const containerOf = (name) => `${network}-${name}`;
+  const containerOf = (name: string) => `${network}-${name}`;
   const hostsFile = join(directory, 'hosts');
 
-  /** @type {(name: string, script: string, options?: import('../process.ts').RunOptions) => ReturnType<typeof docker>} */
-  function run(name, script, options) {
+  /**
+   * @type {(name: string, script: string, options?: RunOptions) => ReturnType<typeof
+   * docker>}
+   */
+  function run(name: string, script: string, options) {
     const args = ['exec', '--interactive', '--workdir', '/root', containerOf(name), 'bash', '-euo', 'pipefail', '-c'];
     return docker([...args, script], { timeoutMs: WITHIN_MS, ...options });
   }
 
-  const untilBooted = (name) =>
+  const untilBooted = (name: string) =>
     until(`${name} to boot`, WITHIN_MS, async () => {
       const { stdout } = await run(name, 'systemctl is-system-running --wait', { anyExit: true });
       // A unit that needs hardware may fail in a container.
@@ -87,11 +93,12 @@ export function defineMachines(engine, wanted, directory) {
     /** Runs a bash script as root in /root of a machine. */
     run,
     /** Copies the contents of a directory to /root of a machine. */
-    upload: (name, from) => docker(['cp', `${from}/.`, `${containerOf(name)}:/root`], { timeoutMs: WITHIN_MS }),
+    upload: (name: string, from: string) =>
+      docker(['cp', `${from}/.`, `${containerOf(name)}:/root`], { timeoutMs: WITHIN_MS }),
     /** The command line that runs the program after it as a client of the hosts. */
     clientLauncher: [...engine.launcher, ...withHostNames],
     /** Completes a reboot, which only stops a container. The kernel, and so the page cache and the boot id, remain. */
-    async completeReboot(name) {
+    async completeReboot(name: string) {
       await docker(['wait', containerOf(name)], { timeoutMs: WITHIN_MS });
       await docker(['start', containerOf(name)]);
       await untilBooted(name);

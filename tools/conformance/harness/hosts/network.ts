@@ -6,7 +6,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect, run } from '../process.ts';
 import { readPortTable } from './port-table.ts';
 
-/** @typedef {{ name: string, roles: string[], address: string, namespace: string }} Host */
+export interface Host {
+  name: string;
+  roles: string[];
+  address: string;
+  namespace: string;
+}
 
 /** The address of the runner. No fault applies to it, except a delay on the other host's link. */
 export const OPERATOR_ADDRESS = '10.77.0.254';
@@ -25,22 +30,21 @@ const VERDICTS = {
 /**
  * The arguments that run a command on a host. `ip netns exec` would also copy the mounts, and so keep every volume
  * mounted for as long as the command runs.
- * @param {Host} host
  */
-export const onHost = (host, ...command) => ['nsenter', `--net=${host.namespace}`, ...command];
+export const onHost = (host: Host, ...command: string[]) => ['nsenter', `--net=${host.namespace}`, ...command];
 
-function runOn(host, command, options) {
+function runOn(host, command: string[], options) {
   const [program, ...args] = onHost(host, ...command);
   return run(program, args, options);
 }
 
-const nft = (host, script) => runOn(host, ['nft', '--file', '-'], { input: script });
+const nft = (host, script: string) => runOn(host, ['nft', '--file', '-'], { input: script });
 
 /**
  * Starts nft, and returns the function that makes it run `script`. Starting a process blocks the runner, so starting
  * one for each host at the end of a cut would prolong the cut on busy cores.
  */
-function prepareNft(host, script) {
+function prepareNft(host: Host, script: string) {
   const { promise: stdin, resolve: input } = Promise.withResolvers();
   const exited = runOn(host, ['nft', '--file', '-'], { input, timeoutMs: CUT_MS_MAX });
   // The caller gets an early failure when it runs the script.
@@ -80,12 +84,11 @@ export function firewallOf(host, hosts) {
 
 /**
  * Creates the hosts. They disappear with the runner's network and mount namespaces.
- * @param {{ name: string, roles: string[] }[]} wanted The roles are those of the table of ports.
- * @param {string} directory Where the namespaces are mounted.
- * @returns {Promise<Host[]>}
+ * @param wanted The roles are those of the table of ports.
+ * @param directory Where the namespaces are mounted.
  */
-export async function createHosts(wanted, directory) {
-  const ip = (commands) => ({ input: `${commands.join('\n')}\n` });
+export async function createHosts(wanted: { name: string; roles: string[] }[], directory: string): Promise<Host[]> {
+  const ip = (commands: string[]) => ({ input: `${commands.join('\n')}\n` });
   const bridge = ['link add lan type bridge', `addr add ${OPERATOR_ADDRESS}/24 dev lan`, 'link set lan up'];
   await run('ip', ['-batch', '-'], ip(['link set lo up', ...bridge]));
   const hosts = wanted.map(({ name, roles }, index) => ({
@@ -117,11 +120,16 @@ export async function deniedConnections(host, runOnHost = runOn) {
   return [...stdout.matchAll(/(\d+\.\d+\.\d+\.\d+) \. (\d+)/g)].map(([, from, port]) => ({ from, port }));
 }
 
-/**
- * Keeps the packets of `senders` from `receivers`. Returns a function that ends the cut.
- * @param {{ senders: Host[], receivers: Host[], how: keyof typeof VERDICTS }} options
- */
-export async function cutLinks({ senders, receivers, how }) {
+/** Keeps the packets of `senders` from `receivers`. Returns a function that ends the cut. */
+export async function cutLinks({
+  senders,
+  receivers,
+  how,
+}: {
+  senders: Host[];
+  receivers: Host[];
+  how: keyof typeof VERDICTS;
+}) {
   const table = `ip cut_${crypto.randomUUID().slice(0, 8)}`;
   const rule = `ip saddr ${addressesOf(senders)} ip protocol tcp ${VERDICTS[how]}`;
   const script = `table ${table} {\n chain input {\n type filter hook input priority -10;\n ${rule}\n }\n}`;

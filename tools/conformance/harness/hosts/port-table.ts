@@ -23,8 +23,8 @@ const SOURCES = {
   'health checks': ['operator'],
 };
 
-/** @returns {{ ports: number[], roles: string[], sourceRoles: string[] }[]} One entry for each row of the table. */
-export function readPortTable() {
+/** @returns One entry for each row of the table. */
+export function readPortTable(): { ports: number[]; roles: string[]; sourceRoles: string[] }[] {
   const rows = [...readFileSync(PAGE, 'utf8').matchAll(/^\| (\d[\d, ]*)\|([^|]+)\|([^|]+)\|$/gm)];
   if (rows.length === 0) throw new Error(`${PAGE} has no table of ports`);
   const items = (cell) => cell.split(',').map((item) => item.trim());

@@ -3,24 +3,22 @@
 /** The headings of the file: the only kinds of reason for which a test may fail. */
 const KINDS = ['Error texts', 'Java internals', 'Documented differences'];
 
-/**
- * @typedef {object} ExpectedFailure
- * @property {string} test `CLASS#METHOD`, without the package.
- * @property {string} failure Text that the failure contains. `*` matches any text.
- * @property {string} kind One of {@link KINDS}.
- */
+export interface ExpectedFailure {
+  /** `CLASS#METHOD`, without the package. */
+  test: string;
+  /** Text that the failure contains. `*` matches any text. */
+  failure: string;
+  /** One of {@link KINDS}. */
+  kind: string;
+}
 
-/**
- * Throws if a heading is unknown, or an entry is malformed or has no reason.
- * @param {string} text
- * @returns {ExpectedFailure[]}
- */
-export function parseExpectedFailures(text) {
+/** Throws if a heading is unknown, or an entry is malformed or has no reason. */
+export function parseExpectedFailures(text: string): ExpectedFailure[] {
   const entries = [];
   let kind = '';
   let hasReason = false;
   for (const [index, line] of text.split('\n').entries()) {
-    const reject = (problem) => new Error(`expected-failures.txt:${index + 1}: ${problem}`);
+    const reject = (problem: string) => new Error(`expected-failures.txt:${index + 1}: ${problem}`);
     if (line.startsWith('## ')) {
       kind = line.slice(3);
       hasReason = false;
@@ -37,7 +35,7 @@ export function parseExpectedFailures(text) {
   return entries;
 }
 
-function contains(text, pattern) {
+function contains(text: string, pattern: string) {
   let from = 0;
   for (const part of pattern.split('*')) {
     const at = text.indexOf(part, from);
@@ -49,10 +47,9 @@ function contains(text, pattern) {
 
 /**
  * Returns a line for each failure that is not expected, and for each expected failure that did not occur.
- * @param {string[]} failures
- * @param {ExpectedFailure[]} expected The entries of the same test.
+ * @param expected The entries of the same test.
  */
-export function mismatches(failures, expected) {
+export function mismatches(failures: string[], expected: ExpectedFailure[]) {
   const unexpected = failures.filter((each) => !expected.some(({ failure }) => contains(each, failure)));
   const missing = expected.filter(({ failure }) => !failures.some((each) => contains(each, failure)));
   return [...new Set(unexpected), ...missing.map(({ failure }) => `expected to fail with "${failure}", but did not`)];

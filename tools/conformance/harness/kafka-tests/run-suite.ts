@@ -3,25 +3,20 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from '../process.ts';
-import { findTests, runTests, selectTests } from './run-tests.ts';
+import { findTests, runTests, selectTests, type TestResult } from './run-tests.ts';
 import { SUITES } from './suites.ts';
 
 /** A test fails its case only if it also fails on two fresh clusters. */
 const ATTEMPTS = 3;
 
-/**
- * Runs the classes of a suite, and throws unless every result matches expected-failures.txt.
- * @param {keyof typeof SUITES} suite
- * @param {(text: string) => void} note
- */
-export async function runSuite(suite, note) {
+/** Runs the classes of a suite, and throws unless every result matches expected-failures.txt. */
+export async function runSuite(suite: keyof typeof SUITES, note: (text: string) => void) {
   const all = findTests();
   const inSuites = new Set(selectTests(all, Object.values(SUITES).flat()));
   const unlisted = all.filter((test) => !inSuites.has(test)).map(({ name }) => name);
   expect(unlisted.length === 0, `suites.ts does not list ${unlisted.join(', ')}`);
   const tests = selectTests(all, SUITES[suite]);
-  /** @type {import('./run-tests.ts').TestResult[]} */
-  const results = [];
+  const results: TestResult[] = [];
   const logDirectory = mkdtempSync(join(tmpdir(), 'milena-kafka-tests-'));
   const report = (result) => {
     results.push(result);

@@ -2,22 +2,21 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { kafkaTestClasses } from '../prerequisites.ts';
-import { mismatches, parseExpectedFailures } from './expected-failures.ts';
+import { mismatches, parseExpectedFailures, type ExpectedFailure } from './expected-failures.ts';
 import { TestWorker } from './test-worker.ts';
 
-/**
- * @typedef {object} Test
- * @property {string} name `CLASS#METHOD`, without the package.
- * @property {string} className Without the package.
- * @property {string} qualifiedName `CLASS#METHOD`, with the package.
- * @property {import('./expected-failures.ts').ExpectedFailure[]} expected
- */
+export interface Test {
+  /** `CLASS#METHOD`, without the package. */
+  name: string;
+  /** Without the package. */
+  className: string;
+  /** `CLASS#METHOD`, with the package. */
+  qualifiedName: string;
+  expected: ExpectedFailure[];
+}
 
-/**
- * Returns every test in Kafka's jars. Throws if expected-failures.txt names another one.
- * @returns {Test[]}
- */
-export function findTests() {
+/** Returns every test in Kafka's jars. Throws if expected-failures.txt names another one. */
+export function findTests(): Test[] {
   const entries = parseExpectedFailures(readFileSync(join(import.meta.dirname, 'expected-failures.txt'), 'utf8'));
   const qualifiedNames = readFileSync(join(kafkaTestClasses(), 'tests.txt'), 'utf8').trim().split('\n');
   const tests = qualifiedNames.map((qualifiedName) => {
@@ -32,10 +31,9 @@ export function findTests() {
 
 /**
  * Returns the tests of the given classes and methods. Throws if a name matches no test.
- * @param {Test[]} tests
- * @param {string[]} names `CLASS` or `CLASS#METHOD`.
+ * @param names `CLASS` or `CLASS#METHOD`.
  */
-export function selectTests(tests, names) {
+export function selectTests(tests: Test[], names: string[]) {
   return names.flatMap((wanted) => {
     const found = tests.filter(({ name, className }) => wanted === name || wanted === className);
     if (found.length === 0) throw new Error(`Kafka has no integration test ${wanted}`);
@@ -43,24 +41,32 @@ export function selectTests(tests, names) {
   });
 }
 
-/**
- * @typedef {object} TestResult
- * @property {Test} test
- * @property {string[]} failures Failures of the last attempt, expected or not.
- * @property {string[]} problems How the last attempt differs from expected-failures.txt.
- * @property {number} attempt Number of the last attempt, from 1.
- * @property {number} seconds
- */
+export interface TestResult {
+  test: Test;
+  /** Failures of the last attempt, expected or not. */
+  failures: string[];
+  /** How the last attempt differs from expected-failures.txt. */
+  problems: string[];
+  /** Number of the last attempt, from 1. */
+  attempt: number;
+  seconds: number;
+}
 
 /**
  * Runs the tests, each class in one of `jobs` JVMs. Many tests assume an idle machine, and a reused cluster retains its
  * internal topics, so a test whose result is not the expected one is repeated on a fresh cluster.
- * @param {Test[]} tests
- * @param {{ jobs: number, attempts: number, logDirectory: string, report: (result: TestResult) => void }} options
  */
-export async function runTests(tests, { jobs, attempts, logDirectory, report }) {
+export async function runTests(
+  tests: Test[],
+  {
+    jobs,
+    attempts,
+    logDirectory,
+    report,
+  }: { jobs: number; attempts: number; logDirectory: string; report: (result: TestResult) => void },
+) {
   const classes = Map.groupBy(tests, ({ className }) => className).values();
-  const runJob = async (_, index) => {
+  const runJob = async (_, index: number) => {
     const worker = new TestWorker(join(logDirectory, `job-${index + 1}.log`));
     // The jobs share the iterator, so each takes the next class that no other has taken.
     for (const ofClass of classes) for (const test of ofClass) report(await runTest(worker, test, attempts));
@@ -69,8 +75,7 @@ export async function runTests(tests, { jobs, attempts, logDirectory, report }) 
   await Promise.all(Array.from({ length: jobs }, runJob));
 }
 
-/** @returns {Promise<TestResult>} */
-async function runTest(worker, test, attempts) {
+async function runTest(worker: TestWorker, test: Test, attempts: number): Promise<TestResult> {
   const started = performance.now();
   for (let attempt = 1; ; attempt += 1) {
     const failures = await worker.run(test.qualifiedName, attempt === 1 ? 'reuse' : 'fresh');

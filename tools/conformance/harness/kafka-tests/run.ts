@@ -6,7 +6,7 @@ import { buildIfChanged } from '../../../build/if-changed.ts';
 import { root } from '../cluster.ts';
 import { unmet } from '../prerequisites.ts';
 import { mismatches } from './expected-failures.ts';
-import { findTests, runTests, selectTests } from './run-tests.ts';
+import { findTests, runTests, selectTests, type Test, type TestResult } from './run-tests.ts';
 
 const USAGE = `Usage: npm run kafka-tests -- [options] [CLASS | CLASS#METHOD]...
 
@@ -23,20 +23,18 @@ Example: npm run kafka-tests -- TopicCommandTest#testCreate`;
 const directory = join(root, 'dist', 'kafka-tests');
 const resultsFile = join(directory, 'results.ndjson');
 
-function positiveInteger(name, text) {
+function positiveInteger(name: string, text: string) {
   if (!/^[1-9]\d*$/.test(text)) throw new Error(`--${name} must be a positive integer, but is ${text}`);
   return Number(text);
 }
 
-/** @param {import('./run-tests.ts').Test[]} tests */
-function withoutMatchingResult(tests) {
+function withoutMatchingResult(tests: Test[]) {
   const lines = existsSync(resultsFile) ? readFileSync(resultsFile, 'utf8').trim().split('\n') : [];
   const saved = new Map(lines.map((line) => JSON.parse(line)).map(({ name, failures }) => [name, failures]));
   return tests.filter(({ name, expected }) => !saved.has(name) || mismatches(saved.get(name), expected).length > 0);
 }
 
-/** @param {import('./run-tests.ts').TestResult} result */
-function report({ test, failures, problems, attempt, seconds }) {
+function report({ test, failures, problems, attempt, seconds }: TestResult) {
   appendFileSync(resultsFile, `${JSON.stringify({ name: test.name, failures, attempt, seconds })}\n`);
   const outcome = problems.length > 0 ? 'FAILED' : failures.length > 0 ? 'expected failure' : 'ok';
   console.log(`${outcome.padEnd(16)} ${test.name} (${seconds.toFixed(0)} s, attempt ${attempt})`);

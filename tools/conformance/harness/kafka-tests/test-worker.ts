@@ -5,6 +5,7 @@ import { closeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 import { milena } from '../cluster.ts';
 import { kafkaTestsClassPath } from '../prerequisites.ts';
 
@@ -16,21 +17,19 @@ const JVM_OPTIONS = ['-Xmx1g', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-
 export class TestWorker {
   #logFile;
   #classPath = kafkaTestsClassPath();
-  /** @type {ReturnType<typeof startJvm> | undefined} */
-  #jvm;
+  #jvm: ReturnType<typeof startJvm> | undefined;
 
-  /** @param {string} logFile Receives stack traces, the output of the tests and the logs of the nodes. */
-  constructor(logFile) {
+  /** @param logFile Receives stack traces, the output of the tests and the logs of the nodes. */
+  constructor(logFile: string) {
     this.#logFile = logFile;
   }
 
   /**
    * Runs every invocation of a test method, and returns a line for each failure.
-   * @param {string} test `CLASS#METHOD`, with the package of the class.
-   * @param {'fresh' | 'reuse'} cluster Whether the test may get the cluster of the previous test.
-   * @returns {Promise<string[]>}
+   * @param test `CLASS#METHOD`, with the package of the class.
+   * @param cluster Whether the test may get the cluster of the previous test.
    */
-  async run(test, cluster) {
+  async run(test: string, cluster: 'fresh' | 'reuse'): Promise<string[]> {
     this.#jvm ??= startJvm(this.#classPath, this.#logFile);
     const { child, lines } = this.#jvm;
     const timer = setTimeout(() => child.kill('SIGTERM'), TEST_TIMEOUT_MS);
@@ -52,7 +51,7 @@ export class TestWorker {
   }
 }
 
-function startJvm(classPath, logFile) {
+function startJvm(classPath: string, logFile: string) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-kafka-tests-'));
   const properties = [
     `-Djava.io.tmpdir=${directory}`,
@@ -67,6 +66,6 @@ function startJvm(classPath, logFile) {
   closeSync(log);
   // `run` reports a JVM that has exited.
   child.stdin?.on('error', () => {});
-  const input = /** @type {import('node:stream').Readable} */ (child.stdout);
+  const input = child.stdout as Readable;
   return { child, directory, exited: once(child, 'exit'), lines: createInterface({ input })[Symbol.asyncIterator]() };
 }

@@ -16,7 +16,7 @@ export const imageOfService = {
 };
 
 /** Values for a release that has one service. The others use the controllers at `bootstrapServers`. */
-export function onlyService(service, bootstrapServers) {
+export function onlyService(service: string, bootstrapServers: string[]) {
   const switches = Object.keys(imageOfService).map((each) => [each, { enabled: each === service }]);
   return { ...Object.fromEntries(switches), ...(service !== 'controller' && { quorum: { bootstrapServers } }) };
 }

@@ -15,10 +15,10 @@ function clientsOf({ state, pid }) {
   // Not the PID namespace: nsenter would fork, and a signal would not reach the program.
   const launcher = ['nsenter', '--target', pid, '--net', '--mount'];
   const env = { KUBECONFIG: join(state, 'kubeconfig'), HOME: state };
-  /** @type {typeof run} */
-  const inside = (command, args, options) =>
+  const inside: typeof run = (command, args, options) =>
     run(launcher[0], [...launcher.slice(1), command, ...args], { env, ...options });
-  const kubectl = (args, options) => inside(join(kubernetesDirectory(), 'kubernetes', 'bin', 'kubectl'), args, options);
+  const kubectl = (args: string[], options) =>
+    inside(join(kubernetesDirectory(), 'kubernetes', 'bin', 'kubectl'), args, options);
   const ctr = (args) => inside('ctr', ['--namespace', 'k8s.io', ...args], { timeoutMs: 300_000 });
   return {
     /** The command line that runs the program after it in the node's network, with the cluster's DNS. */
@@ -28,17 +28,17 @@ function clientsOf({ state, pid }) {
     kubectl,
     helm: (args, options) => inside(helm(), args, options),
     /** The parsed output of `kubectl get`. */
-    get: async (...args) => JSON.parse((await kubectl(['get', ...args, '-o', 'json'])).stdout),
+    get: async (...args: string[]) => JSON.parse((await kubectl(['get', ...args, '-o', 'json'])).stdout),
     apply: (items) =>
       kubectl(['apply', '-f', '-'], { input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) }),
     /** Imports a docker-archive or an OCI archive. */
-    importImage: (file) => ctr(['images', 'import', file]),
-    tagImage: (name, newName) => ctr(['images', 'tag', name, newName]),
+    importImage: (file: string) => ctr(['images', 'import', file]),
+    tagImage: (name: string, newName) => ctr(['images', 'tag', name, newName]),
   };
 }
 
 /** A default storage class with `count` empty volumes in `directory`. A released volume is never bound again. */
-function localVolumes(directory, count) {
+function localVolumes(directory: string, count: number) {
   const storageClass = {
     apiVersion: 'storage.k8s.io/v1',
     kind: 'StorageClass',
@@ -66,9 +66,8 @@ function localVolumes(directory, count) {
 /**
  * Starts the node with `volumes` persistent volumes, and resolves when it is Ready. The node ends and its files are
  * removed on `stop()`, when this process ends, or after `lifetimeMs`.
- * @param {{ lifetimeMs: number, volumes: number }} options
  */
-export function startKubernetes({ lifetimeMs, volumes }) {
+export function startKubernetes({ lifetimeMs, volumes }: { lifetimeMs: number; volumes: number }) {
   const path = ['kubernetes', 'dns'].map((name) => join(kubernetesDirectory(), name, 'bin'));
   const script = join(import.meta.dirname, 'node.sh');
   return startInNamespaces({ name: 'kubernetes', script, path, lifetimeMs }, async (node) => {

@@ -1,12 +1,13 @@
 // Evaluates the ingress rules of NetworkPolicies as the Kubernetes API defines them.
 import { BlockList } from 'node:net';
 
-/**
- * @typedef {object} Peer A pod, or without `namespace` a host outside Kubernetes.
- * @property {string} [namespace]
- * @property {Record<string, string>} [labels]
- * @property {string} [address] The IPv4 address of a host.
- */
+/** A pod, or without `namespace` a host outside Kubernetes. */
+export interface Peer {
+  namespace?: string;
+  labels?: Record<string, string>;
+  /** The IPv4 address of a host. */
+  address?: string;
+}
 
 function selects({ matchLabels = {}, matchExpressions = [] }, labels) {
   const satisfies = ({ key, operator, values }) => {
@@ -18,7 +19,7 @@ function selects({ matchLabels = {}, matchExpressions = [] }, labels) {
   );
 }
 
-function matchesPeer({ podSelector = {}, namespaceSelector, ipBlock }, policyNamespace, source) {
+function matchesPeer({ podSelector = {}, namespaceSelector, ipBlock }, policyNamespace, source: Peer) {
   const { namespace, labels, address } = source;
   if (ipBlock !== undefined) {
     const [network, prefix] = ipBlock.cidr.split('/');
@@ -31,12 +32,8 @@ function matchesPeer({ podSelector = {}, namespaceSelector, ipBlock }, policyNam
   return selects(namespaceSelector, { 'kubernetes.io/metadata.name': namespace });
 }
 
-/**
- * Whether `source` may open a TCP connection to `port` of the pod `target`.
- * @param {any[]} policies
- * @param {{ source: Peer, target: Peer, port: number }} connection
- */
-export function mayConnect(policies, { source, target, port }) {
+/** Whether `source` may open a TCP connection to `port` of the pod `target`. */
+export function mayConnect(policies: any[], { source, target, port }: { source: Peer; target: Peer; port: number }) {
   const applicable = policies.filter(
     ({ metadata, spec }) => metadata.namespace === target.namespace && selects(spec.podSelector, target.labels),
   );

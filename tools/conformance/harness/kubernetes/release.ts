@@ -15,7 +15,7 @@ const isReady = ({ metadata, status }) =>
 /** The release `name` in `namespace` of a node from `startKubernetes`. */
 export function releaseOf(kubernetes, { name, namespace }) {
   const kubectl = (args, options) => kubernetes.kubectl(['--namespace', namespace, ...args], options);
-  const get = (...args) => kubernetes.get('--namespace', namespace, ...args);
+  const get = (...args: string[]) => kubernetes.get('--namespace', namespace, ...args);
   // The pod of the hook's Job belongs to no workload, and remains after a failure.
   const selector = `app.kubernetes.io/instance=${name},app.kubernetes.io/component!=scale-brokers`;
   const pods = async () => (await get('pods', '--selector', selector)).items;

@@ -2,11 +2,11 @@
 import { deepStrictEqual, match, rejects } from 'node:assert/strict';
 import { expect, untilSlowly } from '../process.ts';
 
-const replicas = (count) => ({ broker: { replicas: count } });
+const replicas = (count: number) => ({ broker: { replicas: count } });
 
 /** The steps by name, for a release at revision 1. `admin.broker(id)` returns the response of GetBroker. */
 export function scalingSteps({ release, admin }) {
-  const expectMode = async (id, mode) => match((await admin.broker(id)).mode, new RegExp(`_${mode}$`));
+  const expectMode = async (id: number, mode: string) => match((await admin.broker(id)).mode, new RegExp(`_${mode}$`));
   const brokerPods = async () =>
     (await release.pods()).flatMap(({ metadata: { name, uid, deletionTimestamp } }) =>
       name.startsWith('milena-broker-') && deletionTimestamp === undefined ? [uid] : [],
@@ -21,12 +21,12 @@ export function scalingSteps({ release, admin }) {
     await expectMode(4, 'DECOMMISSIONED');
     deepStrictEqual([(await admin.broker(4)).replicaCount ?? 0, (await brokerPods()).length], [0, 3]);
   }
-  async function expectFailure(upgrade, message) {
+  async function expectFailure(upgrade, message: RegExp) {
     const before = await brokerPods();
     await rejects(upgrade(), message);
     deepStrictEqual(await brokerPods(), before, 'the failed upgrade removed a pod');
   }
-  async function maintenance(...options) {
+  async function maintenance(...options: string[]) {
     for (const id of ['1', '2', '3']) await release.cli('broker', 'maintenance', id, ...options);
   }
   return {

@@ -19,14 +19,14 @@ export async function createSecrets(kubernetes, { namespace, directory }) {
     shim: { role: 'zookeeper', hosts: [`milena-shim.${domain}`] },
     registry: { role: 'registry', hosts: [`milena-registry.${domain}`] },
   };
-  const cli = (...args) => run(process.execPath, [milena, ...args]);
-  const secret = (name, stringData) => ({
+  const cli = (...args: string[]) => run(process.execPath, [milena, ...args]);
+  const secret = (name: string, stringData) => ({
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: { name, namespace },
     stringData,
   });
-  const read = (name) => readFileSync(join(directory, name), 'utf8');
+  const read = (name: string) => readFileSync(join(directory, name), 'utf8');
   await cli('init', directory, '--no-server');
   await cli('certificate', directory, 'admin');
   const password = randomBytes(16).toString('hex');

@@ -1,6 +1,6 @@
 // Holds a migration in the phase LOADING, which otherwise lasts only milliseconds in a small cluster.
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { until } from '../process.ts';
 import { reservePort } from '../properties.ts';
 
@@ -13,7 +13,7 @@ export async function startCopyGate(zookeeperConnect) {
   const opened = Promise.withResolvers();
   let isClaimed = false;
 
-  async function forward(client, server) {
+  async function forward(client: Socket, server: Socket) {
     for await (const chunk of client) {
       if (isClaimed) await opened.promise;
       server.write(chunk);

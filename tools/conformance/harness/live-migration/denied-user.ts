@@ -15,12 +15,12 @@ export const DENIED_USER_JAAS =
  * Requests the metadata of `topic` from each SASL listener in `addresses`, as a user who has no access to it. `stop()`
  * returns the number of denied requests, and throws if any request was not denied.
  */
-export function startDeniedUser(addresses, topic) {
+export function startDeniedUser(addresses, topic: string) {
   const denials = new Map(addresses.map((address) => [address, 0]));
   const allowed = [];
   let isRunning = true;
 
-  async function probe(address, { call }) {
+  async function probe(address: string, { call }) {
     await call(protocol.saslHandshake, { mechanism: 'PLAIN' });
     await call(protocol.saslAuthenticate, { authBytes: Buffer.from('\0mallory\0secret') });
     while (isRunning) {
@@ -31,7 +31,7 @@ export function startDeniedUser(addresses, topic) {
     }
   }
 
-  async function keepProbing(address) {
+  async function keepProbing(address: string) {
     while (isRunning) {
       // Connections fail while the broker restarts.
       await kafkaConnection(address)

@@ -8,7 +8,7 @@ export const GATEWAY_ID = 201;
 export const freeAddress = async () => `127.0.0.1:${await reservePort()}`;
 
 /** Starts a gateway beside the brokers of a cluster in ZooKeeper mode, and returns it as a cluster of its own. */
-export async function startGateway({ data, errors }, controllers) {
+export async function startGateway({ data, errors }, controllers: string[]) {
   const config = join(data, 'gateway.properties');
   const listeners = { GRPC: await freeAddress(), HTTP: await freeAddress(), monitor: await freeAddress() };
   writeProperties(config, {

@@ -7,7 +7,7 @@ export const protocol = await loadSource('libs/format/kafka-protocol/src/index.t
 const { ZERO_UUID } = await loadSource('libs/foundation/model/src/uuid.ts');
 
 /** Sends one request on a new connection, and returns the response. */
-export async function callBroker(address, api, body) {
+export async function callBroker(address: string, api, body) {
   const connection = await kafkaConnection(address);
   return connection.call(api, body).finally(connection.close);
 }
@@ -21,7 +21,7 @@ export async function callWithoutError(address, api, body) {
 }
 
 /** A Metadata request for the named topics, or for all topics if `names` is omitted. */
-export const metadataRequest = (names) => ({
+export const metadataRequest = (names?: string[]) => ({
   topics: names?.map((name) => ({ name, topicId: ZERO_UUID })) ?? null,
   allowAutoTopicCreation: false,
 });

@@ -14,7 +14,7 @@ const ACL = { resourceType: TOPIC_RESOURCE, resourceName: TOPIC, patternType: LI
 const timeoutMs = 60_000;
 
 /** Returns the part of a broker's metadata that the changes affect. */
-async function metadataAt(address) {
+async function metadataAt(address: string) {
   const call = (api, body) => callBroker(address, api, body);
   const { topics } = await call(protocol.metadata, metadataRequest([TOPIC]));
   const resource = { resourceType: TOPIC_RESOURCE, resourceName: TOPIC, configurationKeys: ['retention.bytes'] };
@@ -30,13 +30,13 @@ async function metadataAt(address) {
 }
 
 /** `addresses` are the listeners of all brokers on which the client is a super user. */
-export function createMetadataChanges(addresses) {
+export function createMetadataChanges(addresses: string[]) {
   const users = [];
   const producerIds = new Set();
   let topic;
 
   /** Deletes the topic by its id, which fails at a controller that has missed the previous change. */
-  async function recreateTopic(call, retention) {
+  async function recreateTopic(call, retention: string) {
     if (topic !== undefined)
       await call(protocol.deleteTopics, { topics: [{ name: null, topicId: topic.topicId }], timeoutMs });
     const configs = [{ name: 'retention.bytes', value: retention }];
@@ -45,7 +45,7 @@ export function createMetadataChanges(addresses) {
     topic = { topicId: topics[0].topicId, retention };
   }
 
-  async function expectAt(address) {
+  async function expectAt(address: string) {
     const expected = { ...topic, acls: users.map((user) => `User:${user}`).sort(), quotas: users.toSorted() };
     const hasAll = async () => isDeepStrictEqual(await metadataAt(address), expected);
     await until('the metadata', 30_000, hasAll).catch(async () => deepStrictEqual(await metadataAt(address), expected));

@@ -28,14 +28,14 @@ export class Operator {
   #examples;
   #zookeeperModeKeys;
 
-  /**
-   * @param {object} options
-   * @param {any} options.brokers
-   * @param {string[]} options.controllerAddresses
-   * @param {Record<string, string>} options.controllerKeys Added to the configuration that the page shows.
-   * @param {string} [options.commandConfig] Client properties for the commands that connect to a controller.
-   */
-  constructor(options) {
+  constructor(options: {
+    brokers: any;
+    controllerAddresses: string[];
+    /** Added to the configuration that the page shows. */
+    controllerKeys: Record<string, string>;
+    /** Client properties for the commands that connect to a controller. */
+    commandConfig?: string;
+  }) {
     const { brokers, controllerAddresses } = options;
     this.#options = options;
     this.brokers = brokers;
@@ -54,7 +54,7 @@ export class Operator {
     return new Cluster({ ready: { bootstrap: '', processes }, data: join(data, 'quorum'), errors, log });
   }
 
-  #command(pattern) {
+  #command(pattern: RegExp) {
     const index = COMMANDS.findIndex((line) => pattern.test(line));
     expect(index >= 0, `the manual has no command that matches ${pattern}`);
     this.unusedCommands.delete(COMMANDS[index]);
@@ -65,19 +65,19 @@ export class Operator {
   }
 
   /** Returns the config keys of the page's block that has `line`. */
-  #keys(line) {
+  #keys(line: string) {
     const block = pageLines(PAGE, 'properties', this.#examples).find((lines) => lines.includes(line));
     expect(block !== undefined, `the manual has no configuration with ${line}`);
     return parseProperties(block);
   }
 
   /** Runs the first command of the page that matches `pattern`, with `more` arguments, and expects an exit code. */
-  run(pattern, { code = 0, more = /** @type {string[]} */ ([]), cwd = this.brokers.data } = {}) {
+  run(pattern: RegExp, { code = 0, more = [] as string[], cwd = this.brokers.data } = {}) {
     return milenaExits(code, [...this.#command(pattern), ...more], { cwd, timeoutMs: WITHIN_MS + 30_000 });
   }
 
   /** Waits for a phase, and returns the status. A later phase is an error. */
-  async expectPhase(phase) {
+  async expectPhase(phase: string) {
     const isOnPage = COMMANDS.some((command) => command.endsWith(`--wait ${phase}`));
     const pattern = isOnPage ? new RegExp(`--wait ${phase}$`) : STATUS;
     const more = [...(isOnPage ? [] : ['--wait', phase]), '--timeout', `${WITHIN_MS}ms`];
@@ -108,12 +108,8 @@ export class Operator {
     for (const id of started) this.quorum.restart('controller', id);
   }
 
-  /**
-   * Writes a broker's configuration: the original one, that of step 4, or that of step 5.
-   * @param {number} id
-   * @param {'zookeeper' | 'migrating' | 'kraft'} mode
-   */
-  configureBroker(id, mode) {
+  /** Writes a broker's configuration: the original one, that of step 4, or that of step 5. */
+  configureBroker(id: number, mode: 'zookeeper' | 'migrating' | 'kraft') {
     const zookeeper = this.#zookeeperModeKeys.get(id);
     const quorumServers = `controller.quorum.bootstrap.servers=${this.#options.controllerAddresses.join()}`;
     const migrating = { ...zookeeper, ...this.#keys(quorumServers) };
@@ -122,18 +118,18 @@ export class Operator {
     writeProperties(configOf(this.brokers.process('broker', id)), keys);
   }
 
-  async stopBroker(id) {
+  async stopBroker(id: number) {
     this.brokers.signal('broker', id, 'SIGTERM');
     equal(await this.brokers.exited('broker', id, WITHIN_MS), 0, `broker ${id} did not shut down cleanly`);
   }
 
-  startBroker(id, mode) {
+  startBroker(id: number, mode: string) {
     this.configureBroker(id, mode);
     this.brokers.restart('broker', id);
   }
 
   /** Waits until a broker is ready and reports a full ISR for every partition. */
-  async expectInSync(id) {
+  async expectInSync(id: number) {
     const { brokers } = this;
     await until(`broker ${id} to be ready with all replicas in sync`, WITHIN_MS, async () => {
       expect(brokers.isAlive('broker', id), `broker ${id} has exited`);
@@ -150,7 +146,7 @@ export class Operator {
   }
 
   /** Rolling restart of the brokers `ids` into a mode of `configureBroker`. */
-  async rollBrokers(mode, ids = this.brokers.ids('broker')) {
+  async rollBrokers(mode: string, ids = this.brokers.ids('broker')) {
     for (const id of ids) {
       await this.stopBroker(id);
       this.startBroker(id, mode);

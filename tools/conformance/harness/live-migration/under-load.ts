@@ -33,15 +33,17 @@ const BROKER_KEYS = {
 /**
  * Runs `scenario` while the clients run, and then checks every record. The scenario gets the operator, and
  * `expectService(step)`, which changes metadata and waits until new records have passed through all clients.
- * @param {(text: string) => void} note
- * @param {(fixture: { operator: Operator, expectService: (step: string) => Promise<void> }) => Promise<void>} scenario
- * @param {object} [options]
- * @param {() => Promise<{ address: string, stop(): unknown }>} [options.startZookeeper]
- * @param {Record<string, string>} [options.brokerKeys]
- * @param {Record<string, string>} [options.controllerKeys]
- * @param {string} [options.commandConfig]
  */
-export async function migrateUnderLoad(note, scenario, options = {}) {
+export async function migrateUnderLoad(
+  note: (text: string) => void,
+  scenario: (fixture: { operator: Operator; expectService: (step: string) => Promise<void> }) => Promise<void>,
+  options: {
+    startZookeeper?: () => Promise<{ address: string; stop(): unknown }>;
+    brokerKeys?: Record<string, string>;
+    controllerKeys?: Record<string, string>;
+    commandConfig?: string;
+  } = {},
+) {
   const { startZookeeper = startApacheZookeeper, brokerKeys, commandConfig } = options;
   const set = Object.entries({ ...SHARED_KEYS, ...BROKER_KEYS, ...brokerKeys }).map((setting) => setting.join('='));
   const brokers = await startZookeeperMode({ startZookeeper, set, extraListeners: ['SASL_PLAINTEXT'] });
@@ -53,7 +55,7 @@ export async function migrateUnderLoad(note, scenario, options = {}) {
   const changeMetadata = createMetadataChanges(brokers.bootstrap.split(','));
   let workload;
   let lastStep = 'the start';
-  async function expectService(step) {
+  async function expectService(step: string) {
     lastStep = step;
     await changeMetadata();
     await workload.expectProgress();

@@ -28,7 +28,8 @@ const MEMBER = {
 };
 
 async function createTopicsAndUser({ bootstrap }) {
-  const command = (words, options) => run(process.execPath, [milena, ...words.split(' '), '-b', bootstrap], options);
+  const command = (words: string, options) =>
+    run(process.execPath, [milena, ...words.split(' '), '-b', bootstrap], options);
   for (const topic of ['input', 'output'])
     await command(`topic create ${topic} --partitions ${PARTITIONS} --replication-factor 3`);
   await command('user set app --password-stdin', { input: CLIENT['sasl.password'] });
@@ -55,7 +56,7 @@ function watchPauses(members) {
 }
 
 /** Throws unless `values` has every acknowledged value exactly once, and no other value. */
-function expectExactlyOnce(where, values, rows) {
+function expectExactlyOnce(where: string, values, rows) {
   const distinct = new Set(values);
   const lost = rows.filter(({ value }) => !distinct.has(value)).length;
   const duplicated = values.length - distinct.size;

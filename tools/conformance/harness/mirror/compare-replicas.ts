@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import { batchesIn } from '../bit-rot/segment-bytes.ts';
 import { metadataOf } from '../clients/kcat.ts';
 import { expect, until, withDetails } from '../process.ts';
+import type { LinkedClusters } from './linked-clusters.ts';
 
 const WITHIN_MS = 60_000;
 
 /** The directory of a partition on its leader at the source. */
-export async function sourceDirectory(source, topic, partition) {
+export async function sourceDirectory(source, topic: string, partition: number) {
   const [{ partitions }] = (await source.admin.fetchTopicMetadata({ topics: [topic] })).topics;
   const { leader } = partitions.find(({ partitionId }) => partitionId === partition);
   return join(source.nodes[leader - 1].data, `${topic}-${partition}`);
@@ -18,12 +19,12 @@ export async function sourceDirectory(source, topic, partition) {
  * Compares every replica of a mirror topic with the source's leader, from the source's log start offset. Returns the
  * number of identical batches, and throws at the first difference.
  */
-export async function compareReplicas({ source, cluster }, topic, { isCompacted = false } = {}) {
+export async function compareReplicas({ source, cluster }, topic: string, { isCompacted = false } = {}) {
   const [{ partitions }] = (await metadataOf(cluster.bootstrap, topic)).topics;
   const compare = isCompacted ? compareCompacted : compareAll;
   let identical = 0;
   for (const { partition, low } of await source.admin.fetchTopicOffsets(topic)) {
-    const read = (directory) => batchesIn(directory).filter(({ nextOffset }) => nextOffset > Number(low));
+    const read = (directory: string) => batchesIn(directory).filter(({ nextOffset }) => nextOffset > Number(low));
     const originals = read(await sourceDirectory(source, topic, partition));
     for (const { id } of partitions.find((each) => each.partition === partition).replicas) {
       const replica = join(cluster.data, `broker-${id}`, `${topic}-${partition}`);
@@ -35,7 +36,7 @@ export async function compareReplicas({ source, cluster }, topic, { isCompacted 
 }
 
 /** Repeats `compareReplicas` until the followers have caught up. The log cleaner may also replace a file in between. */
-export function untilIdentical(clusters, topic, options) {
+export function untilIdentical(clusters: LinkedClusters, topic: string, options) {
   let difference = '';
   const compare = () => compareReplicas(clusters, topic, options).catch((error) => void (difference = error.message));
   return until(`identical replicas of ${topic}`, WITHIN_MS, compare).catch((error) => {
@@ -43,7 +44,7 @@ export function untilIdentical(clusters, topic, options) {
   });
 }
 
-function compareAll(replica, originals, copies) {
+function compareAll(replica: string, originals, copies) {
   for (const [at, { baseOffset, bytes }] of originals.entries())
     expect(copies[at]?.bytes.equals(bytes), `${replica} differs at offset ${baseOffset}`);
   expect(copies.length === originals.length, `${replica} differs at offset ${copies[originals.length]?.baseOffset}`);

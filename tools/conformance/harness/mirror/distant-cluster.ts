@@ -19,9 +19,16 @@ const PROTOCOLS = 'PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT';
 /**
  * Starts the cluster, with one replica of each partition of `DISTANT_TOPICS`. `slowBootstrap` is a listener whose bytes
  * take `latencyMs` in each direction, at the address `host`.
- * @param {{ latencyMs: number, host?: string, log?: (chunk: Buffer) => void }} options
  */
-export async function startDistantCluster({ latencyMs, host, log }) {
+export async function startDistantCluster({
+  latencyMs,
+  host,
+  log,
+}: {
+  latencyMs: number;
+  host?: string;
+  log?: (chunk: Buffer) => void;
+}) {
   // With one broker, `milena dev` runs all nodes in one process, which cannot restart the broker alone.
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1, log, readyWithinMs: 180_000 });
   const operated = new OperatedCluster(cluster);
@@ -55,7 +62,7 @@ export async function startDistantCluster({ latencyMs, host, log }) {
 }
 
 /** Creates a KafkaJS producer that is idempotent, and transactional if it has an id. */
-export async function connectProducer(bootstrap, transactionalId) {
+export async function connectProducer(bootstrap: string, transactionalId) {
   const client = new kafkajs.Kafka({ brokers: bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING });
   const options = { idempotent: true, maxInFlightRequests: 1, transactionTimeout: 600_000, retry: { retries: 8 } };
   const createPartitioner = kafkajs.Partitioners.DefaultPartitioner;
@@ -65,7 +72,7 @@ export async function connectProducer(bootstrap, transactionalId) {
 }
 
 /** The argument of KafkaJS's `send` that writes `value` to every partition of a topic. */
-export const toAllPartitions = (topic, value) => ({
+export const toAllPartitions = (topic, value: string) => ({
   topic,
   compression: kafkajs.CompressionTypes.GZIP,
   messages: DISTANT_PARTITIONS.map((partition) => ({ partition, value })),
@@ -75,7 +82,7 @@ export const toAllPartitions = (topic, value) => ({
  * Writes to `DISTANT_TOPICS` until `stop`, or until the cluster is gone. The value of a transaction's records begins
  * with `committed`, `aborted` or `open`.
  */
-export async function startLoad(bootstrap) {
+export async function startLoad(bootstrap: string) {
   const ids = [undefined, TRANSACTIONAL_ID, 'forgotten'];
   const producers = await Promise.all(ids.map((id) => connectProducer(bootstrap, id)));
   const [events, payments, forgotten] = producers;
@@ -91,12 +98,15 @@ export async function startLoad(bootstrap) {
     }
   };
   const load = {
-    /** @type {Error | undefined} What has ended the load early. */
+    /**
+     * What has ended the load early.
+     * @type {Error | undefined}
+     */
     failure: undefined,
     /** Writes a transaction that never ends, and returns the log end offset after it in each partition. */
     async leaveTransactionOpen() {
       const written = await (await forgotten.transaction()).send(toAllPartitions(PAYMENTS, 'open'));
-      const endOf = (index) => Number(written.find(({ partition }) => partition === index)?.baseOffset) + 1;
+      const endOf = (index: number) => Number(written.find(({ partition }) => partition === index)?.baseOffset) + 1;
       return DISTANT_PARTITIONS.map(endOf);
     },
     async stop() {

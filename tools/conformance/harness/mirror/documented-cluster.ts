@@ -23,12 +23,12 @@ export async function withWorkDirectory(work) {
 }
 
 /** Writes the client properties that a page shows, with example values replaced. */
-export function writeLinkProperties(page, path, values) {
+export function writeLinkProperties(page: string, path: string, values) {
   writeFileSync(path, `${pageLines(page, 'properties', values)[0].join('\n')}\n`);
 }
 
 /** Starts a cluster, and writes its profile `name`, its CA as `NAME-ca.crt` and `billing.password` to `directory`. */
-export async function startDocumentedCluster(name, directory) {
+export async function startDocumentedCluster(name: string, directory: string) {
   const options = { controllers: 1, brokers: 1, gateways: 1, secure: true, readyWithinMs: 2 * WITHIN_MS };
   const cluster = await startCluster(options);
   const profiles = join(directory, 'milena', 'profiles');
@@ -46,9 +46,9 @@ export async function startDocumentedCluster(name, directory) {
     'sasl.jaas.config': `org.apache.kafka.common.security.scram.ScramLoginModule required username="billing" password="${APPLICATION_PASSWORD}";`,
   });
   const env = { XDG_CONFIG_HOME: directory };
-  const cli = async (profile, args, input) =>
+  const cli = async (profile: string, args: string[], input?: string) =>
     (await run(process.execPath, [milena, ...args, '--profile', profile], { env, input })).stdout;
-  const json = async (...args) => JSON.parse(await cli(name, [...args, '-o', 'json']));
+  const json = async (...args: string[]) => JSON.parse(await cli(name, [...args, '-o', 'json']));
   return {
     cluster,
     /** The variables with which `milena` finds the profiles. */
@@ -59,7 +59,7 @@ export async function startDocumentedCluster(name, directory) {
     asApplication: (args, input) => cli(`${name}-billing`, args, input),
     createApplicationUser: () => cli(name, ['user', 'set', 'billing', '--password-stdin'], APPLICATION_PASSWORD),
     /** Waits until partition 0 of a mirror topic ends at `endOffset`. */
-    untilMirrored: (link, topic, endOffset) =>
+    untilMirrored: (link, topic: string, endOffset) =>
       until(`${endOffset} mirrored records of ${topic}`, WITHIN_MS, async () => {
         const { mirrorPartitions = [] } = await json('mirror', 'describe', link, '--partitions');
         return mirrorPartitions.find((each) => each.topic === `topics/${topic}`)?.endOffset === `${endOffset}`;

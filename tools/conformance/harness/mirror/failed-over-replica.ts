@@ -11,9 +11,16 @@ const isAbortMarker = (batch) => isMarker(batch) && batch.bytes.readInt16BE(HEAD
 /**
  * Returns what is wrong with a replica to which no client has written, or undefined. It must hold a prefix of the source's
  * log that reaches `endOffsetMin`, and then one abort marker, in a later leader epoch, for each open transaction.
- * @param {{ source: string, replica: string, endOffsetMin: number }} directories
  */
-export function failoverProblem({ source, replica, endOffsetMin }) {
+export function failoverProblem({
+  source,
+  replica,
+  endOffsetMin,
+}: {
+  source: string;
+  replica: string;
+  endOffsetMin: number;
+}) {
   const originals = batchesIn(source);
   const copies = batchesIn(replica);
   const different = copies.findIndex(({ bytes }, at) => originals[at]?.bytes.equals(bytes) !== true);

@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { gatewayCaller } from '../admin-api-page/run-section.ts';
 import { readAll } from '../clients/kcat.ts';
+import type { ClusterOptions, Cluster } from '../cluster.ts';
 import { expect, until, withDetails } from '../process.ts';
 import { administer } from '../tiered-storage/restore.ts';
 import { startSourceKafka } from './source-kafka.ts';
@@ -11,13 +12,14 @@ const LINK = 'prod';
 const LINK_NAME = `mirrorLinks/${LINK}`;
 const WITHIN_MS = 90_000;
 
-/**
- * Starts both clusters, runs `work`, and stops them. The link does not exist until `createLink`.
- * @param {{ startCluster: Function, source?: Parameters<typeof startSourceKafka>[0],
- *   cluster?: import('../cluster.ts').ClusterOptions }} options
- * @param {(clusters: LinkedClusters) => Promise<void>} work
- */
-export async function withLinkedClusters({ startCluster, ...options }, work) {
+/** Starts both clusters, runs `work`, and stops them. The link does not exist until `createLink`. */
+export async function withLinkedClusters(
+  {
+    startCluster,
+    ...options
+  }: { startCluster: Function; source?: Parameters<typeof startSourceKafka>[0]; cluster?: ClusterOptions },
+  work: (clusters: LinkedClusters) => Promise<void>,
+) {
   const source = await startSourceKafka(options.source);
   let cluster;
   try {
@@ -32,18 +34,14 @@ export async function withLinkedClusters({ startCluster, ...options }, work) {
 }
 
 export class LinkedClusters {
-  /**
-   * @param {Awaited<ReturnType<typeof startSourceKafka>>} source
-   * @param {import('../cluster.ts').Cluster} cluster
-   */
-  constructor(source, cluster) {
+  constructor(source: Awaited<ReturnType<typeof startSourceKafka>>, cluster: Cluster) {
     this.source = source;
     this.cluster = cluster;
     this.call = gatewayCaller(cluster);
   }
 
   /** Runs `milena mirror COMMAND LINK OPTION…`, given without the link, and returns its output and error output. */
-  async mirror(words, exitCode = 0) {
+  async mirror(words: string, exitCode = 0) {
     const [command, ...options] = words.split(' ');
     const args = ['mirror', command, LINK, ...options];
     const { code, stdout, stderr } = await administer(this.cluster, args, { anyExit: true });
@@ -58,7 +56,7 @@ export class LinkedClusters {
   }
 
   /** Creates topics at the source, from their names to their configs, and waits for their leaders. */
-  async createSourceTopics(configs, layout = /** @type {object} */ ({ numPartitions: 1 })) {
+  async createSourceTopics(configs, layout = { numPartitions: 1 } as object) {
     const entries = (config) => Object.entries(config).map(([name, value]) => ({ name, value }));
     const topics = Object.entries(configs).map(([topic, config]) => ({
       topic,
@@ -73,7 +71,7 @@ export class LinkedClusters {
   }
 
   /** Writes one batch with these values to partition 0 of a source topic. */
-  async produce(topic, ...values) {
+  async produce(topic: string, ...values: string[]) {
     const producer = this.source.client.producer({ createPartitioner: kafkajs.Partitioners.DefaultPartitioner });
     await producer.connect();
     const messages = values.map((value) => ({ partition: 0, value }));
@@ -81,7 +79,7 @@ export class LinkedClusters {
   }
 
   /** The committed records of a mirror topic, as `OFFSET VALUE`. */
-  async read(topic) {
+  async read(topic: string) {
     return (await readAll(this.cluster.bootstrap, topic, { timeoutMs: WITHIN_MS })).map(
       ([, offset, value]) => `${offset} ${value}`,
     );
@@ -107,7 +105,7 @@ export class LinkedClusters {
   }
 
   /** The partitions of a topic as ListMirrorPartitions returns them; none before the topic is mirrored. */
-  async partitions(topic) {
+  async partitions(topic: string) {
     const { mirrorPartitions = [] } = await this.call('MirrorService/ListMirrorPartitions', { parent: LINK_NAME });
     return mirrorPartitions.filter((partition) => partition.topic === `topics/${topic}`);
   }
@@ -116,17 +114,17 @@ export class LinkedClusters {
     return untilStatus('the link', () => this.link(), condition);
   }
 
-  untilTopic(topic, condition) {
+  untilTopic(topic: string, condition) {
     return untilStatus(topic, async () => (await this.topics())[topic], condition);
   }
 
   /** Waits for the status of partition 0. */
-  untilPartition(topic, condition) {
+  untilPartition(topic: string, condition) {
     return untilStatus(`${topic}-0`, async () => (await this.partitions(topic))[0], condition);
   }
 
   /** Waits until the high watermarks of a topic have reached those that the source has now. */
-  async untilMirrored(topic) {
+  async untilMirrored(topic: string) {
     const ends = await this.source.admin.fetchTopicOffsets(topic);
     const isMirrored = (partitions) =>
       ends.every(({ partition, high }) => Number(partitions[partition]?.endOffset) >= Number(high));
@@ -135,7 +133,7 @@ export class LinkedClusters {
 }
 
 /** Polls until the status meets `condition`, and returns it. A failure shows the condition and the last status. */
-export function untilStatus(subject, read, condition) {
+export function untilStatus(subject: string, read, condition) {
   let last;
   return until(`${condition} of ${subject}`, WITHIN_MS, async () => {
     last = await read().catch((error) => error);

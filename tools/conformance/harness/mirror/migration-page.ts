@@ -34,7 +34,7 @@ export function preparePage({ source, target, directory }) {
 }
 
 /** Writes a record to Kafka as a user to whom its ACLs apply. */
-export async function writeToKafka(source, directory, topic = 'orders') {
+export async function writeToKafka(source, directory: string, topic = 'orders') {
   await source.cli(['user', 'set', 'billing', '--password-stdin'], PASSWORD);
   const login = { address: source.secureBootstrap, ca: join(directory, 'kafka-ca.crt'), mechanism: 'scram-sha-512' };
   const producer = kafkajsClient({ ...login, user: 'billing', password: PASSWORD }).producer();

@@ -9,14 +9,14 @@ export const MIRRORED_RECORDS = 5;
 /** The source may have more brokers than the target. */
 const ACCEPT = ['--accept', 'DURABILITY_REDUCED'];
 
-/** @param {OperatedCluster} target The cluster that gets the link. */
-export async function startMilenaSource(target, { brokers = 1 } = {}) {
+/** @param target The cluster that gets the link. */
+export async function startMilenaSource(target: OperatedCluster, { brokers = 1 } = {}) {
   const set = ['offsets.topic.replication.factor=1', 'offsets.topic.num.partitions=1'];
   const cluster = await startCluster({ controllers: 1, brokers, gateways: 1, set, readyWithinMs: 2 * WITHIN_MS });
   const source = new OperatedCluster(cluster);
 
   /** Waits until partition 0 of a mirror topic ends at `endOffset`. */
-  const untilMirrored = (topic, endOffset) =>
+  const untilMirrored = (topic: string, endOffset: number) =>
     until(`the mirror of ${topic} to end at ${endOffset}`, WITHIN_MS, async () => {
       const request = { parent: 'mirrorLinks/prod' };
       const { mirrorPartitions = [] } = await target.call('MirrorService/ListMirrorPartitions', request);
@@ -26,7 +26,7 @@ export async function startMilenaSource(target, { brokers = 1 } = {}) {
   return {
     source,
     untilMirrored,
-    createLink: (...options) =>
+    createLink: (...options: string[]) =>
       target.milena([
         'mirror',
         'create',
@@ -39,14 +39,14 @@ export async function startMilenaSource(target, { brokers = 1 } = {}) {
         ...options,
       ]),
     /** Creates a source topic with a replica on every broker, and waits until the link has mirrored its records. */
-    async createMirroredTopic(topic, partitions = 1) {
+    async createMirroredTopic(topic: string, partitions = 1) {
       const configs = { 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' };
       await source.createTopic(topic, Array(partitions).fill(cluster.ids('broker')), configs);
       await source.produce(topic, MIRRORED_RECORDS);
       await untilMirrored(topic, MIRRORED_RECORDS);
     },
     /** Mirrors `count` more records of partition 0, which the source then loses in an unclean election. Needs two brokers. */
-    async loseRecords(topic, count) {
+    async loseRecords(topic: string, count: number) {
       await cluster.inEveryIsr(topic, 2, WITHIN_MS);
       await source.stop(2);
       await source.produce(topic, count);

@@ -7,7 +7,7 @@ import { streamsClassPath } from '../prerequisites.ts';
 import { expect } from '../process.ts';
 import { javaSecurityFile } from '../secured/client-security.ts';
 import { sourceDirectory, untilIdentical } from './compare-replicas.ts';
-import { untilStatus } from './linked-clusters.ts';
+import { untilStatus, type LinkedClusters } from './linked-clusters.ts';
 import { Workload, WORKLOAD_TOPICS } from './workload.ts';
 
 const CHANGELOG = 'ledger-totals-changelog';
@@ -17,11 +17,15 @@ const COMPACTED = ['profiles', CHANGELOG];
 
 /**
  * Runs the migration. `underLoad` runs while the applications use the source, `whilePromoting` after the promotion has begun.
- * @param {import('./linked-clusters.ts').LinkedClusters} clusters
- * @param {(text: string) => void} note
- * @param {{ underLoad?: (workload: Workload) => Promise<void>, whilePromoting?: () => Promise<unknown> }} [faults]
  */
-export async function moveApplications(clusters, note, { underLoad, whilePromoting } = {}) {
+export async function moveApplications(
+  clusters: LinkedClusters,
+  note: (text: string) => void,
+  {
+    underLoad,
+    whilePromoting,
+  }: { underLoad?: (workload: Workload) => Promise<void>; whilePromoting?: () => Promise<unknown> } = {},
+) {
   const { source, cluster } = clusters;
   const workload = new Workload();
   try {
@@ -57,7 +61,7 @@ export async function moveApplications(clusters, note, { underLoad, whilePromoti
 }
 
 /** Waits for a gap in the offsets, so that the mirror also fetches batches that the log cleaner has rewritten. */
-function untilCleaned(source, topic) {
+function untilCleaned(source, topic: string) {
   const batches = async () => batchesIn(await sourceDirectory(source, topic, 0));
   const recordCount = (all) => all.reduce((sum, { bytes }) => sum + bytes.readInt32BE(57), 0);
   const gaps = () => batches().then((all) => (all.at(-1)?.nextOffset ?? 0) - recordCount(all));
@@ -72,7 +76,7 @@ async function expectProducerRejected(cluster) {
   match(await producer.send('events', 10).finally(producer.stop), /PolicyViolationException: .*'events'.*promote/);
 }
 
-async function compareWithSource(clusters) {
+async function compareWithSource(clusters: LinkedClusters) {
   let identical = 0;
   for (const topic of TOPICS) {
     await clusters.untilMirrored(topic);

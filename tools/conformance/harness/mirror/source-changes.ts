@@ -4,16 +4,17 @@ import { closeSync, openSync, writeSync } from 'node:fs';
 import { crc32c } from '@node-rs/crc32';
 import kafkajs from 'kafkajs';
 import { batchesIn, flip } from '../bit-rot/segment-bytes.ts';
+import type { Note } from '../case-context.ts';
 import { produceLines } from '../clients/kcat.ts';
 import { rawClient } from '../prerequisites.ts';
 import { expect, run } from '../process.ts';
 import { kafkajsSecurity } from '../secured/client-security.ts';
 import { administer } from '../tiered-storage/restore.ts';
 import { compareReplicas, sourceDirectory, untilIdentical } from './compare-replicas.ts';
-import { untilStatus } from './linked-clusters.ts';
+import { untilStatus, type LinkedClusters } from './linked-clusters.ts';
 import { linkAcl } from './source-kafka.ts';
 
-/** @typedef {(clusters: import('./linked-clusters.ts').LinkedClusters, topic: string) => Promise<void>} Scenario */
+export type Scenario = (clusters: LinkedClusters, topic: string) => Promise<void>;
 
 /** The exit code of `milena mirror verify` if it has found a difference. */
 const DIFFERS = 4;
@@ -27,21 +28,21 @@ export const SOURCE_SETTINGS = {
 };
 
 /** Creates a topic on the first two brokers of the source, and waits until its records `ORIGINAL` are mirrored. */
-async function mirrorTopic(clusters, topic, config = {}) {
+async function mirrorTopic(clusters: LinkedClusters, topic: string, config = {}) {
   await clusters.createSourceTopics({ [topic]: config }, { replicaAssignment: [{ partition: 0, replicas: [1, 2] }] });
   await clusters.produce(topic, 'a', 'b', 'c');
   await clusters.untilMirrored(topic);
 }
 
 /** Runs `work` while the topic is paused. */
-async function whilePaused(clusters, topic, work) {
+async function whilePaused(clusters, topic: string, work) {
   await clusters.mirror(`pause --topic ${topic}`);
   await clusters.untilSynced();
   await work();
   await clusters.mirror(`resume --topic ${topic}`);
 }
 
-async function deleteRecords({ source }, topic, offset) {
+async function deleteRecords({ source }, topic: string, offset: number) {
   await source.admin.fetchTopicOffsets(topic); // KafkaJS needs the topic in its metadata cache
   await source.admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: `${offset}` }] });
 }
@@ -65,7 +66,7 @@ async function withAdmin({ cluster }, use) {
   return use(admin).finally(() => admin.disconnect());
 }
 
-function committedOffset(clusters, groupId, topic) {
+function committedOffset(clusters, groupId: string, topic: string) {
   return withAdmin(
     clusters,
     async (admin) => (await admin.fetchOffsets({ groupId, topics: [topic] }))[0].partitions[0].offset,
@@ -73,7 +74,7 @@ function committedOffset(clusters, groupId, topic) {
 }
 
 /** @type {Scenario} */
-async function partitionsAndConfigs(clusters, topic) {
+async function partitionsAndConfigs(clusters: LinkedClusters, topic: string) {
   const { admin } = clusters.source;
   await mirrorTopic(clusters, topic, { 'retention.ms': '-1' });
   await admin.createPartitions({ topicPartitions: [{ topic, count: 2 }] });
@@ -105,7 +106,7 @@ async function partitionsAndConfigs(clusters, topic) {
 }
 
 /** @type {Scenario} */
-async function localTopicWithTheSameName(clusters, topic) {
+async function localTopicWithTheSameName(clusters, topic: string) {
   await administer(clusters.cluster, ['topic', 'create', topic]);
   await produceLines(clusters.cluster.bootstrap, topic, 'local\n');
   await clusters.createSourceTopics({ [topic]: {} });
@@ -118,7 +119,7 @@ async function localTopicWithTheSameName(clusters, topic) {
 }
 
 /** @type {Scenario} */
-async function logStartInsideABatch(clusters, topic) {
+async function logStartInsideABatch(clusters, topic: string) {
   await mirrorTopic(clusters, topic);
   await deleteRecords(clusters, topic, 1);
   const { missedOffsetCount } = await clusters.untilPartition(topic, ({ startOffset }) => startOffset === '1');
@@ -134,7 +135,7 @@ async function logStartInsideABatch(clusters, topic) {
 }
 
 /** @type {Scenario} */
-async function behindRetention(clusters, topic) {
+async function behindRetention(clusters, topic: string) {
   await mirrorTopic(clusters, topic);
   await whilePaused(clusters, topic, async () => {
     await clusters.produce(topic, 'd', 'e');
@@ -148,7 +149,7 @@ async function behindRetention(clusters, topic) {
 }
 
 /** @type {Scenario} */
-async function missingPermission(clusters, topic) {
+async function missingPermission(clusters, topic: string) {
   await mirrorTopic(clusters, topic);
   const acl = linkAcl(`DENY ALL TOPIC ${topic}`);
   await clusters.source.admin.createAcls({ acl: [acl] });
@@ -165,7 +166,7 @@ async function missingPermission(clusters, topic) {
  * Kafka responds to a fetch that exceeds a quota without any partition, and then mutes the connection.
  * @type {Scenario}
  */
-async function consumerQuota(clusters, topic) {
+async function consumerQuota(clusters, topic: string) {
   await mirrorTopic(clusters, topic);
   await alterQuota(clusters, { Value: 100_000 });
   for (let batch = 0; batch < 3; batch += 1) await clusters.produce(topic, 'x'.repeat(400_000));
@@ -175,7 +176,7 @@ async function consumerQuota(clusters, topic) {
 }
 
 /** @type {Scenario} */
-async function deletedTopic(clusters, topic) {
+async function deletedTopic(clusters, topic: string) {
   await mirrorTopic(clusters, topic);
   await clusters.source.admin.deleteTopics({ topics: [topic] });
   match((await clusters.untilTopic(topic, ({ state }) => state === 'STATE_FAILED')).errorMessage, /deleted/);
@@ -189,7 +190,7 @@ async function deletedTopic(clusters, topic) {
  * The new topic has the same leader epoch, and a batch at the mirror's end offset: only its id tells it apart.
  * @type {Scenario}
  */
-async function recreatedTopic(clusters, topic) {
+async function recreatedTopic(clusters, topic: string) {
   const { admin } = clusters.source;
   await mirrorTopic(clusters, topic);
   await clusters.mirror('pause');
@@ -209,10 +210,9 @@ async function recreatedTopic(clusters, topic) {
 }
 
 /** @type {Scenario} */
-async function corruptBatch(clusters, topic) {
+async function corruptBatch(clusters, topic: string) {
   await mirrorTopic(clusters, topic);
-  /** @type {any} */
-  let batch;
+  let batch: any;
   await whilePaused(clusters, topic, async () => {
     await clusters.produce(topic, 'd');
     batch = batchesIn(await sourceDirectory(clusters.source, topic, 0))[1];
@@ -228,7 +228,7 @@ async function corruptBatch(clusters, topic) {
  * A record that differs under a valid CRC, with the same offset and leader epoch: both comparisons must fail.
  * @type {Scenario}
  */
-async function alteredBatch(clusters, topic) {
+async function alteredBatch(clusters, topic: string) {
   await mirrorTopic(clusters, topic);
   for (const value of ['d', 'e']) await clusters.produce(topic, value);
   await untilIdentical(clusters, topic);
@@ -249,7 +249,7 @@ async function alteredBatch(clusters, topic) {
 }
 
 /** @type {Scenario} */
-async function offsetBeyondTheMirror(clusters, topic) {
+async function offsetBeyondTheMirror(clusters, topic: string) {
   const groupId = 'ahead';
   const committed = () => committedOffset(clusters, groupId, topic);
   await mirrorTopic(clusters, topic);
@@ -265,7 +265,7 @@ async function offsetBeyondTheMirror(clusters, topic) {
 }
 
 /** Opens a transaction at the source, with one record or else an offset of `groupId`. `end` commits it. */
-async function openTransaction({ source }, topic, groupId = '') {
+async function openTransaction({ source }, topic: string, groupId = '') {
   const producer = source.client.producer({
     transactionalId: topic,
     transactionTimeout: 600_000,
@@ -280,7 +280,7 @@ async function openTransaction({ source }, topic, groupId = '') {
 }
 
 /** @type {Scenario} */
-async function promotionWithOpenTransaction(clusters, topic) {
+async function promotionWithOpenTransaction(clusters, topic: string) {
   await mirrorTopic(clusters, topic);
   const transaction = await openTransaction(clusters, topic);
   await clusters.mirror(`promote --topic ${topic} --idle 1s --no-wait`);
@@ -298,7 +298,7 @@ async function promotionWithOpenTransaction(clusters, topic) {
  * Kafka reports the pending offset of a partition without a committed one only if the request names the partition.
  * @type {Scenario}
  */
-async function promotionWithPendingFirstOffset(clusters, topic) {
+async function promotionWithPendingFirstOffset(clusters, topic: string) {
   await mirrorTopic(clusters, topic);
   const transaction = await openTransaction(clusters, topic, 'pending');
   await clusters.mirror(`promote --topic ${topic} --idle 1s --no-wait`);
@@ -309,15 +309,15 @@ async function promotionWithPendingFirstOffset(clusters, topic) {
 }
 
 /** @type {Scenario} */
-async function expiredTombstone(clusters, topic) {
+async function expiredTombstone(clusters, topic: string) {
   const { source } = clusters;
   const config = { 'delete.retention.ms': '100', 'segment.ms': '100', 'min.cleanable.dirty.ratio': '0' };
   await clusters.createSourceTopics({
     [topic]: { 'cleanup.policy': 'compact', 'segment.bytes': '1048576', ...config },
   });
-  const kcat = (args, input) =>
+  const kcat = (args: string[], input?: string) =>
     run('kcat', ['-b', source.nodes[0].address, '-t', topic, ...args], { input, env: { KCAT_CONFIG: undefined } });
-  const write = (line) => kcat(['-P', '-K:', '-Z'], line);
+  const write = (line: string) => kcat(['-P', '-K:', '-Z'], line);
   const sourceKeys = async () => (await kcat(['-C', '-e', '-q', '-f', '%k '])).stdout;
   await write('deleted:a\n');
   await clusters.untilMirrored(topic);
@@ -343,7 +343,7 @@ async function expiredTombstone(clusters, topic) {
 }
 
 /** @type {Scenario} */
-async function failoverWithOpenTransaction(clusters, topic) {
+async function failoverWithOpenTransaction(clusters, topic: string) {
   await mirrorTopic(clusters, topic);
   const transaction = await openTransaction(clusters, topic);
   await clusters.untilPartition(topic, ({ endOffset }) => endOffset === '4');
@@ -354,7 +354,7 @@ async function failoverWithOpenTransaction(clusters, topic) {
 }
 
 /** @type {Scenario} */
-async function uncleanElection(clusters, topic) {
+async function uncleanElection(clusters, topic: string) {
   const [leader, follower] = clusters.source.nodes;
   const untilSource = (condition) => {
     const read = async () =>
@@ -386,7 +386,7 @@ async function uncleanElection(clusters, topic) {
 }
 
 /** @type {Scenario} */
-async function oldMessageFormat(clusters, topic) {
+async function oldMessageFormat(clusters, topic: string) {
   await clusters.createSourceTopics({ [topic]: { 'message.format.version': '0.10.2' } });
   await clusters.produce(topic, 'a');
   const { stop, errorMessage } = await clusters.untilPartition(topic, (partition) => partition.stop !== undefined);
@@ -415,7 +415,7 @@ const SCENARIOS = [
 ];
 
 /** Runs every scenario, also after one has failed. The source needs two brokers, and a quorum without one of them. */
-export async function checkSourceChanges(clusters, note) {
+export async function checkSourceChanges(clusters: LinkedClusters, note: Note) {
   await clusters.createLink();
   const failures = [];
   for (const scenario of clusters.source.version === '2.8' ? [oldMessageFormat, ...SCENARIOS] : SCENARIOS) {

@@ -28,7 +28,7 @@ const ACCESS = {
 };
 
 /** An ACL of the link's user as KafkaJS takes it, from words such as `ALLOW READ TOPIC *`. */
-export function linkAcl(words) {
+export function linkAcl(words: string) {
   const [permission, operation, resourceType, resourceName] = words.split(' ');
   const acl = {
     principal: `User:${LINK_USER}`,
@@ -40,7 +40,7 @@ export function linkAcl(words) {
     resourcePatternType: kafkajs.ResourcePatternTypes.LITERAL,
   };
   // KafkaJS declares numeric enums, whose index by a string has the type of a reverse lookup.
-  return /** @type {any} */ (acl);
+  return acl as any;
 }
 
 const LINK_ACLS = ['ALLOW READ TOPIC *', 'ALLOW DESCRIBE_CONFIGS TOPIC *', 'ALLOW DESCRIBE GROUP *'].map(linkAcl);
@@ -49,14 +49,21 @@ const LINK_ACLS = ['ALLOW READ TOPIC *', 'ALLOW DESCRIBE_CONFIGS TOPIC *', 'ALLO
  * Starts a source, and resolves when the link's user can authenticate at every broker. The case `needs` `kafkaTools`
  * for version 4.4, `kafka3` for 3.9, and `kafka2` and `zookeeperTools` for 2.8, which runs with ZooKeeper.
  * `access` is what a user without ACLs may do; only a source that is `closed` gets ACLs for the link's user.
- * @param {{ version?: '2.8' | '3.9' | '4.4', brokers?: number, access?: keyof typeof ACCESS,
- *   set?: Record<string, string> }} [options]
  */
-export async function startSourceKafka({ version = '4.4', brokers = 1, access = 'closed', set = {} } = {}) {
+export async function startSourceKafka({
+  version = '4.4',
+  brokers = 1,
+  access = 'closed',
+  set = {},
+}: {
+  version?: '2.8' | '3.9' | '4.4';
+  brokers?: number;
+  access?: keyof typeof ACCESS;
+  set?: Record<string, string>;
+} = {}) {
   const { classPath, hasZookeeper, authorizer } = VERSIONS[version];
   const security = await makeSecurityDirectory();
-  /** @type {(() => unknown)[]} */
-  const cleanUps = [security.remove];
+  const cleanUps: (() => unknown)[] = [security.remove];
   const stop = async () => {
     for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
   };
@@ -104,7 +111,7 @@ async function issueKeystore(security) {
   return { 'ssl.keystore.type': 'PKCS12', 'ssl.keystore.location': keystore, 'ssl.keystore.password': 'source' };
 }
 
-const brokerProperties = (brokers, authorizer) => ({
+const brokerProperties = (brokers: number, authorizer: string) => ({
   'inter.broker.listener.name': 'PLAINTEXT',
   'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
   'listener.name.secure.scram-sha-512.sasl.jaas.config': `${SCRAM_MODULE} required;`,
@@ -141,7 +148,7 @@ function describeSource({ kafka, security, secureAddresses, access }) {
     retry: { retries: 30, maxRetryTime: 2_000 },
   });
   // The environment may hold the credentials for a secured Milena cluster.
-  const cli = (args, input, bootstrap = kafka.address) =>
+  const cli = (args: string[], input?: string, bootstrap = kafka.address) =>
     run(process.execPath, [milena, ...args, '-b', bootstrap], { input, env: { MILENA_COMMAND_CONFIG: '' } });
   return {
     /** The plaintext listeners. */

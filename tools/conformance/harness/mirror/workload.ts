@@ -22,14 +22,18 @@ export const WORKLOAD_TOPICS = {
 
 /** The applications, and what they have reported in all their runs. */
 export class Workload {
-  /** @type {Record<string, { topic: string, key: string, value: string }[]>} */
-  #reports = { acked: [], consumed: [], mirrored: [], stopped: [] };
+  #reports: Record<string, { topic: string; key: string; value: string }[]> = {
+    acked: [],
+    consumed: [],
+    mirrored: [],
+    stopped: [],
+  };
   #stateDirectory = mkdtempSync(join(tmpdir(), 'milena-streams-'));
   #processes = [];
   #errors = '';
 
   /** Starts the applications. Only `bootstrap` and the optional `securityFile` differ between runs. */
-  start(bootstrap, securityFile = '') {
+  start(bootstrap: string, securityFile = '') {
     const java = ['-Xmx384m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', streamsClassPath()];
     const program = [join(import.meta.dirname, 'MirrorWorkload.java'), bootstrap, `run${this.#processes.length}-`];
     const env = { ...process.env, MILENA_COMMAND_CONFIG: securityFile };
@@ -44,19 +48,19 @@ export class Workload {
   }
 
   /** Starts a consumer of the mirror, which runs until `kill`. */
-  readMirror(bootstrap, securityFile = '') {
+  readMirror(bootstrap: string, securityFile = '') {
     this.#processes.at(-1).stdin.write(`read ${bootstrap} ${securityFile}\n`);
   }
 
   /** Waits until the producers (`acked`) or the group (`consumed`) have handled more records of each of `topics`. */
-  async advances(event, topics = ['events', 'payments']) {
+  async advances(event: string, topics = ['events', 'payments']) {
     const start = this.#reports[event].length;
-    const hasAdvanced = (topic) => this.#of(event, topic, start).length >= 100;
+    const hasAdvanced = (topic: string) => this.#of(event, topic, start).length >= 100;
     await this.#until(`more ${event} records`, () => topics.every(hasAdvanced));
   }
 
   /** Stops the `producers` or the `consumers` cleanly. */
-  async stop(applications) {
+  async stop(applications: string) {
     const before = this.#reports.stopped.length;
     this.#processes.at(-1).stdin.write(`${applications}\n`);
     await this.#until(`the ${applications} to stop`, () => this.#reports.stopped.length > before);
@@ -68,8 +72,8 @@ export class Workload {
   }
 
   /** Checks the results in the cluster at `bootstrap`, after the producers have stopped. Returns a summary. */
-  async check(bootstrap) {
-    const values = (event) =>
+  async check(bootstrap: string) {
+    const values = (event: string) =>
       ['events', 'payments'].flatMap((topic) => this.#of(event, topic).map(({ value }) => value));
     const acked = values('acked');
     const payments = this.#of('acked', 'payments');
@@ -94,11 +98,11 @@ export class Workload {
     rmSync(this.#stateDirectory, { recursive: true, force: true, maxRetries: 3 });
   }
 
-  #of(event, topic, start = 0) {
+  #of(event: string, topic: string, start = 0) {
     return this.#reports[event].slice(start).filter((each) => each.topic === topic);
   }
 
-  #until(what, condition) {
+  #until(what: string, condition) {
     return until(what, WITHIN_MS, () => {
       const areRunning = this.#processes.every(({ exitCode }) => exitCode === null);
       expect(areRunning, `the Java applications have failed:\n${this.#errors}`);
@@ -108,10 +112,10 @@ export class Workload {
 }
 
 /** `expected` has no duplicates. */
-function expectSameValues(application, actual, expected) {
+function expectSameValues(application: string, actual, expected: string[]) {
   const missing = new Set(expected);
   const extra = actual.filter((value) => !missing.delete(value));
-  const some = (values) => `${values.length} (${values.slice(0, 5).join(', ')})`;
+  const some = (values: string[]) => `${values.length} (${values.slice(0, 5).join(', ')})`;
   expect(
     missing.size + extra.length === 0,
     `${application} lost ${some([...missing])} and repeated or invented ${some(extra)}`,

@@ -11,9 +11,9 @@ export const hasCgroupsV1 = () =>
   existsSync('/proc/self/cgroup') && /^\d+:cpuacct:/m.test(readFileSync('/proc/self/cgroup', 'utf8'));
 
 /** The last lines of the logs in the state directory. */
-function recentLogs(state) {
+function recentLogs(state: string) {
   const names = existsSync(state) ? readdirSync(state).filter((name) => name.endsWith('.log')) : [];
-  const tail = (name) => readFileSync(join(state, name), 'utf8').trim().split('\n').slice(-5).join('\n');
+  const tail = (name: string) => readFileSync(join(state, name), 'utf8').trim().split('\n').slice(-5).join('\n');
   return names.map((name) => `--- ${name}\n${tail(name)}`).join('\n');
 }
 
@@ -22,11 +22,12 @@ function recentLogs(state) {
  * its state directory, and returns the result of `connect`. All its processes end and its files are removed on
  * `stop()`, when this process ends, or after `lifetimeMs`.
  * @template {Record<string, unknown>} Clients
- * @param {{ name: string, script: string, path: string[], lifetimeMs: number }} options
- * @param {(started: { state: string, pid: string }) => Promise<Clients>} connect `pid` is a target for nsenter.
- * @returns {Promise<Clients & { stop: () => Promise<void> }>}
+ * @param connect `pid` is a target for nsenter.
  */
-export async function startInNamespaces({ name, script, path, lifetimeMs }, connect) {
+export async function startInNamespaces(
+  { name, script, path, lifetimeMs }: { name: string; script: string; path: string[]; lifetimeMs: number },
+  connect: (started: { state: string; pid: string }) => Promise<Clients>,
+): Promise<Clients & { stop: () => Promise<void> }> {
   const state = mkdtempSync(join(tmpdir(), `milena-${name}-`));
   const args = [join(import.meta.dirname, 'supervise.sh'), script, state, `${Math.ceil(lifetimeMs / 1000)}`];
   // The supervisor does not inherit the case's environment, so the runner does not kill it before it has cleaned up.

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { until } from '../process.ts';
 
 const patiently = { timeout: '60s' };
-const numbered = (count) => Array.from({ length: count }, (_, index) => `${index}`);
+const numbered = (count: number) => Array.from({ length: count }, (_, index) => `${index}`);
 const same = (found, wanted) =>
   assert.ok(JSON.stringify(found) === JSON.stringify(wanted), `found ${JSON.stringify(found).slice(0, 200)}`);
 const each = (table, make) => Object.fromEntries(Object.entries(table).map(([name, value]) => [name, make(value)]));
@@ -21,8 +21,8 @@ const named = {
 };
 
 /** The fixture of a behaviour. */
-export function fixtureOf(kafka, client, topic) {
-  const call = (action, options) =>
+export function fixtureOf(kafka, client, topic: string) {
+  const call = (action: string, options) =>
     client.call(action, {
       ...Object.fromEntries((named[action] ?? ['topic']).map((name) => [name, topic])),
       ...options,

@@ -3,13 +3,15 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
+import type { Note } from '../case-context.ts';
 import { root } from '../cluster.ts';
 import { capture, expect, run } from '../process.ts';
 
 /** Sets the log level, because npm would otherwise inherit it from `npm run --silent` and print nothing. */
 const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=warn'];
 
-export const npm = (cwd, ...args) => run('npm', [...args, '--prefix', cwd, ...flags], { cwd, timeoutMs: 300_000 });
+export const npm = (cwd: string, ...args: string[]) =>
+  run('npm', [...args, '--prefix', cwd, ...flags], { cwd, timeoutMs: 300_000 });
 
 /** Runs `use` with a project that has milena-kafka and kafkajs, and with npm's output from packing and installing. */
 export async function withPackage(use) {
@@ -33,7 +35,7 @@ export async function withPackage(use) {
 }
 
 /** Runs a test file of the project with `node`, and notes what it has measured. Resolves to the number of passed tests. */
-export async function runTests(node, file, options, note) {
+export async function runTests(node: string, file: string, options, note: Note) {
   const args = ['--expose-gc', '--test-reporter=tap', `${file}.test.mjs`];
   const { code, stdout, stderr } = await run(node, args, { timeoutMs: 400_000, ...options, anyExit: true });
   const failures = stdout.match(/not ok[^]*?\n *\.\.\./g)?.join('\n') ?? stdout.slice(-1_000);

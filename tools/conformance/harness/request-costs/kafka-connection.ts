@@ -1,7 +1,7 @@
 import { connectToBroker } from '../secured/connect-to-broker.ts';
 
 /** A connection that sends one request at a time, encoded with Milena's own schemas in the newest version of the API. */
-export async function kafkaConnection(address, connectTo = connectToBroker) {
+export async function kafkaConnection(address: string, connectTo = connectToBroker) {
   const socket = await connectTo(address);
   const chunks = socket[Symbol.asyncIterator]();
   /** Resolves to the response frame, or to undefined if the server closes the connection. */

@@ -20,10 +20,10 @@ const IDENTIFYING =
 
 /** How the elements of the large array differ: `name` gives the strings of element `index`. */
 const FILLINGS = {
-  distinct: { name: (index) => `name-${index}`, isDistinct: true },
+  distinct: { name: (index: number) => `name-${index}`, isDistinct: true },
   repeated: { name: () => '', isDistinct: false },
-  denied: { name: (index) => `${DENIED_PREFIX}-${index}`, isDistinct: true },
-  'long-named': { name: (index) => `${index}`.padStart(LONG_NAME_BYTES, 'x'), isDistinct: true },
+  denied: { name: (index: number) => `${DENIED_PREFIX}-${index}`, isDistinct: true },
+  'long-named': { name: (index: number) => `${index}`.padStart(LONG_NAME_BYTES, 'x'), isDistinct: true },
 };
 
 const fieldsIn = (fields, version) =>
@@ -44,7 +44,7 @@ function arrayPaths(fields, version) {
  */
 export function requestBuilder({ api, version, existing, values = {} }) {
   const valid = { ...validValues(api.name), ...values };
-  function scalar(name, type, element) {
+  function scalar(name: string, type, element) {
     if (element?.filling.isDistinct) {
       if (type === 'string') return element.filling.name(element.index);
       if (type === 'uuid') return `${element.index}`.padStart(21, 'B') + 'A';

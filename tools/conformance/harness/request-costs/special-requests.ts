@@ -9,7 +9,7 @@ const DECOMPRESSED_BYTES = 63 * 2 ** 20;
 const BATCH_BYTES = 1_000_000;
 
 /** Writes a non-negative zigzag varint and returns the position after it. */
-function writeVarint(bytes, start, number) {
+function writeVarint(bytes: Buffer, start: number, number: number) {
   let at = start;
   let rest = number * 2;
   for (; rest > 0x7f; rest >>>= 7) bytes[at++] = (rest & 0x7f) | 0x80;
@@ -18,7 +18,7 @@ function writeVarint(bytes, start, number) {
 }
 
 /** A batch of as many records without key and value as fit into `bytesMax`. */
-function tinyRecords(bytesMax, header = {}) {
+function tinyRecords(bytesMax: number, header = {}) {
   const bytes = Buffer.alloc(bytesMax);
   let at = 0;
   let count = 0;
@@ -32,7 +32,7 @@ function tinyRecords(bytesMax, header = {}) {
 }
 
 /** A gzip batch of one record that consists of empty headers, which compress to almost nothing. */
-function emptyHeaders(decompressedBytes) {
+function emptyHeaders(decompressedBytes: number) {
   const count = Math.floor(decompressedBytes / 2);
   const start = Buffer.from([0, 0, 0, 1, 1, 0, 0, 0, 0, 0]);
   const fields = start.subarray(0, writeVarint(start, 5, count));
@@ -42,9 +42,9 @@ function emptyHeaders(decompressedBytes) {
   return recordBatch(['x'], { attributes: GZIP, compress });
 }
 
-const numbers = (length) => Array.from({ length }, (_, index) => index);
+const numbers = (length: number) => Array.from({ length }, (_, index) => index);
 
-const misconfigured = (index) => ({
+const misconfigured = (index: number) => ({
   name: `new-${index}`,
   numPartitions: 1,
   replicationFactor: 1,
@@ -63,12 +63,12 @@ const patterns = {
 
 /** By API: `values` replace those of a request with one element in each array. */
 export function specialRequests(existing) {
-  const produce = (count, records) => () => ({
+  const produce = (count: number, records) => () => ({
     topicData: [{ ...existing, partitionData: new Array(count).fill({ index: 0, records: records() }) }],
   });
-  const withPatterns = (field) =>
+  const withPatterns = (field: string) =>
     Object.entries(patterns).map(([title, pattern]) => ({ title, values: () => ({ [field]: pattern }) }));
-  const skewed = (field) => [
+  const skewed = (field: string) => [
     { ...existing, [field]: numbers(25_000) },
     ...new Array(15_000).fill({ ...existing, [field]: [0] }),
   ];

@@ -10,10 +10,8 @@ import { clientCredentials } from './client-security.ts';
 
 /**
  * Connects to the first address of `bootstrap`. On a secured cluster, the socket uses TLS and is authenticated.
- * @param {string} bootstrap
- * @param {string} [localAddress]
  */
-export async function connectToBroker(bootstrap, localAddress) {
+export async function connectToBroker(bootstrap: string, localAddress?: string) {
   const [host, port] = bootstrap.split(',')[0].split(':');
   const socket = connect({ host, port: Number(port), noDelay: true, localAddress });
   await once(socket, 'connect');
@@ -25,7 +23,7 @@ export async function connectToBroker(bootstrap, localAddress) {
 }
 
 /** Sends a SASL request, and returns its response as text. The SCRAM message, if there is one, is at its end. */
-async function exchange(socket, request) {
+async function exchange(socket, request: Buffer) {
   socket.write(request);
   let frame = Buffer.alloc(0);
   for await (const chunk of socket.iterator({ destroyOnReturn: false })) {

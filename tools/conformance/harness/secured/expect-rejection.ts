@@ -3,7 +3,7 @@ import { expect, until } from '../process.ts';
 /**
  * Expects `attempt` to fail with an error that matches `expected`, and the audit log to get a line that matches `noted`.
  */
-export async function expectRejection({ audit }, attempt, expected, noted = expected) {
+export async function expectRejection({ audit }, attempt, expected: RegExp, noted = expected) {
   const before = audit().length;
   const actual = await attempt().then(() => undefined, String);
   expect(

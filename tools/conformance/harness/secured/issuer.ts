@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 
 const alg = 'RS256';
@@ -31,7 +32,7 @@ export async function startIssuer() {
 
   const server = createServer((request, response) => void serve(request, response));
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  const { port } = server.address() as AddressInfo;
   const url = `http://127.0.0.1:${port}`;
   const keys = {
     'sasl.oauthbearer.jwks.endpoint.url': `${url}/keys`,

@@ -39,8 +39,10 @@ async function kcat(login) {
   );
 }
 
-/** @param {Record<string, any>} login */
-export function kafkajsClient({ address, ca, pem, mechanism, user: username, password, token }, more = {}) {
+export function kafkajsClient(
+  { address, ca, pem, mechanism, user: username, password, token }: Record<string, any>,
+  more = {},
+) {
   return new Kafka({
     brokers: [address],
     logLevel: logLevel.NOTHING,
@@ -82,7 +84,7 @@ async function kafkajs(login) {
 }
 
 /** One of Kafka's tools; gives what it has printed. */
-export async function javaTool(login, tool, words) {
+export async function javaTool(login, tool: string, words: string) {
   const { address, ca, pem, mechanism, user, password, tokenUrl } = login;
   const security = 'org.apache.kafka.common.security';
   const module = mechanism === 'PLAIN' ? 'plain.PlainLoginModule' : 'scram.ScramLoginModule';

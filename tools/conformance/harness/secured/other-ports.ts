@@ -1,7 +1,7 @@
 // Security checks on the gateway, inter-service and ZooKeeper ports. `fixture` belongs to
 // `security/authentication`.
 import { readFileSync } from 'node:fs';
-import { request } from 'node:https';
+import { request, type RequestOptions } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { zookeeperMain } from '../clients/zkcli.ts';
 import { milenaJson } from '../cluster.ts';
@@ -10,21 +10,17 @@ import { expect, run } from '../process.ts';
 import { expectRejection } from './expect-rejection.ts';
 
 const showing = (pem) => ['-cert', pem, '-key', pem];
-const basic = (user, password) => ['-H', `authorization: Basic ${btoa(`${user}:${password}`)}`];
+const basic = (user: string, password) => ['-H', `authorization: Basic ${btoa(`${user}:${password}`)}`];
 
 const caller =
-  ({ directory, node }, listener) =>
+  ({ directory, node }, listener: string) =>
   async (as, method, body = {}) => {
     const args = ['-cacert', directory.file('ca.crt'), ...as, '-d', JSON.stringify(body)];
     return JSON.parse((await run(grpcurl(), [...args, node.at[listener], `milena.${method}`])).stdout);
   };
 
 /** Sends an HTTPS request, a POST if there is a `body`, and returns the response body. */
-export function https(
-  { directory },
-  url,
-  /** @type {import('node:https').RequestOptions & { body?: string }} */ { body, ...options } = {},
-) {
+export function https({ directory }, url: string, { body, ...options }: RequestOptions & { body?: string } = {}) {
   const posted = body && { method: 'POST', headers: { 'content-type': 'application/json' } };
   return new Promise((resolve, reject) =>
     request(`https://${url}`, { ca: readFileSync(directory.file('ca.crt')), ...posted, ...options }, (incoming) =>
@@ -37,7 +33,7 @@ export function https(
 
 export async function gateway(fixture) {
   const { ways, issuer, directory, node, password, canary } = fixture;
-  const call = (as, method, body) => caller(fixture, 'GRPC')(as, `admin.v1.${method}`, body);
+  const call = (as, method: string, body) => caller(fixture, 'GRPC')(as, `admin.v1.${method}`, body);
   const alice = [
     showing(ways.mTLS.pem),
     ['-H', `authorization: Bearer ${await issuer.token('alice')}`],
@@ -96,8 +92,7 @@ export async function betweenServices(fixture) {
   const controller = caller(fixture, 'CONTROLLER');
   const broker = caller(fixture, 'INTERNAL');
   for (const pem of [ways.mTLS.pem, await directory.certificate('shim', '--role', 'zookeeper')]) {
-    /** @type {[typeof controller, string][]} */
-    const calls = [
+    const calls: [typeof controller, string][] = [
       [controller, 'raft.v1.RaftService/Vote'],
       [controller, 'controller.v1.ControllerService/AlterAcls'],
       [broker, 'replica.v1.ReplicaService/Fetch'],

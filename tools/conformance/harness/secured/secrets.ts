@@ -31,7 +31,7 @@ export async function secretKeys({ directory, canary }) {
     passphrase,
   });
   canary(key.toString().split('\n')[5]);
-  const of = (listener, keys) =>
+  const of = (listener: string, keys) =>
     Object.entries(keys).map(([name, text]) => [`listener.name.${listener}.${name}`, text.replaceAll('\n', ' ')]);
   return Object.fromEntries([
     ...of('mtls.ssl.keystore', { type: 'PKCS12', location: keystore, password: own }),
@@ -64,7 +64,7 @@ export async function secretsByRequests({ node, directory, ways, canary, seen })
 
 export async function nothingLeaked(fixture) {
   const { node, directory, issuer, canary, canaries, seen, audit } = fixture;
-  const command = async (...args) => (await run(process.execPath, [milena, ...args])).stdout;
+  const command = async (...args: string[]) => (await run(process.execPath, [milena, ...args])).stdout;
   for (const secret of [directory.admin['sasl.password'], ...issuer.issued.map((token) => token.slice(-40))])
     canary(secret);
   await until('traces of the gateway', 20_000, () => seen.traces.includes('CreateAcl'));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setDefaultCACertificates } from 'node:tls';
 import kafkajs from 'kafkajs';
 import { metadataOf } from '../clients/kcat.ts';
-import { milena, startCluster } from '../cluster.ts';
+import { milena, startCluster, type ClusterOptions, type Cluster } from '../cluster.ts';
 import { run, until } from '../process.ts';
 import { readProperties, writeProperties } from '../properties.ts';
 import { fetchFrom } from './client-security.ts';
@@ -28,12 +28,11 @@ const APPLIED_WITHIN_MS = 60_000;
 /**
  * Starts a cluster with TLS on every listener, also between the nodes, and with SCRAM and ACLs. From then on the clients
  * of this process and of its children authenticate as the user `app`, so a case can use one such cluster at a time.
- * @param {import('../cluster.ts').ClusterOptions} [options]
  */
-export async function startSecuredCluster(options = {}) {
+export async function startSecuredCluster(options: ClusterOptions = {}) {
   const gateways = options.gateways || (options.registries ? 1 : 0);
   const cluster = await startCluster({ ...options, gateways, secure: true });
-  const file = (name) => join(cluster.data, 'security', name);
+  const file = (name: string) => join(cluster.data, 'security', name);
   try {
     // In this order, a node that knows the user also knows all of its ACLs.
     await createAcls(cluster.bootstrap, file);
@@ -49,14 +48,13 @@ export async function startSecuredCluster(options = {}) {
   return cluster;
 }
 
-/**
- * An ACL of the user, as KafkaJS takes it.
- * @param {keyof typeof kafkajs.AclPermissionTypes} permission
- * @param {keyof typeof kafkajs.AclOperationTypes} operation
- * @param {keyof typeof kafkajs.AclResourceTypes} resourceType
- * @param {string} resourceName
- */
-function acl(permission, operation, resourceType, resourceName) {
+/** An ACL of the user, as KafkaJS takes it. */
+function acl(
+  permission: keyof typeof kafkajs.AclPermissionTypes,
+  operation: keyof typeof kafkajs.AclOperationTypes,
+  resourceType: keyof typeof kafkajs.AclResourceTypes,
+  resourceName: string,
+) {
   return {
     principal: `User:${USER}`,
     host: '*',
@@ -69,7 +67,7 @@ function acl(permission, operation, resourceType, resourceName) {
 }
 
 /** Creates the ACLs as the administrator. One KafkaJS request takes much less time than a `milena acl` command each. */
-async function createAcls(bootstrap, file) {
+async function createAcls(bootstrap: string, file) {
   const admin = kafkajsClient({
     address: bootstrap.split(',')[0],
     ca: file('ca.crt'),
@@ -82,14 +80,14 @@ async function createAcls(bootstrap, file) {
 }
 
 /** Only the admin API creates ACLs on subjects, so a cluster with a registry also has a gateway. */
-async function allowSubjects(cluster, file) {
+async function allowSubjects(cluster: Cluster, file) {
   const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
   const asAdmin = ['--admin-server', gateway, '--command-config', file('admin.properties')];
   await run(process.execPath, [milena, 'acl', 'allow', USER, 'ALL', 'subject', '*', ...asAdmin]);
 }
 
 /** Creates the user as the administrator, and returns its password. */
-async function createUser(bootstrap, file) {
+async function createUser(bootstrap: string, file) {
   const password = randomUUID();
   const asAdmin = ['-b', bootstrap, '--command-config', file('admin.properties')];
   await run(process.execPath, [milena, 'user', 'set', USER, '--password-stdin', ...asAdmin], { input: password });
@@ -97,7 +95,7 @@ async function createUser(bootstrap, file) {
 }
 
 /** Writes the user's configuration files, and sets the variables that client-security.ts and the clients read. */
-function configureClients(file, password) {
+function configureClients(file, password: string) {
   const librdkafka = { ...readProperties(file('admin.kcat.conf')), 'sasl.username': USER, 'sasl.password': password };
   // With Nagle's algorithm, a request of more than one TLS record waits 40 ms for a delayed ACK, also from Kafka.
   writeProperties(file(`${USER}.kcat.conf`), { ...librdkafka, 'socket.nagle.disable': 'true' });
@@ -116,7 +114,7 @@ function configureClients(file, password) {
 }
 
 /** Waits until every broker authenticates the user and denies it a topic, which proves that ACLs decide its access. */
-async function untilAclsApply(cluster) {
+async function untilAclsApply(cluster: Cluster) {
   for (const address of cluster.bootstrap.split(',')) {
     await until(`the broker at ${address} to deny ${DENIED_TOPIC} to ${USER}`, APPLIED_WITHIN_MS, async () => {
       const metadata = await metadataOf(address, DENIED_TOPIC).catch(() => undefined);
@@ -126,7 +124,7 @@ async function untilAclsApply(cluster) {
 }
 
 /** Waits until every schema registry knows the user. */
-async function untilRegistriesAdmit(cluster) {
+async function untilRegistriesAdmit(cluster: Cluster) {
   for (const id of cluster.ids('registry')) {
     const isAdmitted = async () => (await fetchFrom(cluster.listener('registry', id, 'HTTP'), '/subjects')).ok;
     await until(`registry ${id} to admit ${USER}`, APPLIED_WITHIN_MS, isAdmitted);

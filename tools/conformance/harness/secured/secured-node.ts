@@ -19,7 +19,7 @@ const names = [
 ];
 
 function configuration({ keys }, at) {
-  const text = (...some) => some.map((name) => `${name}://${at[name]}`).join();
+  const text = (...some: string[]) => some.map((name) => `${name}://${at[name]}`).join();
   const listeners = text('CLIENTS', 'MTLS', 'CONTROLLER', 'INTERNAL');
   return {
     ...keys,
@@ -65,7 +65,7 @@ export async function startSecuredNode(directory, { set = {}, env = {} } = {}) {
     log,
   });
   const asAdmin = ['-b', at.CLIENTS, '--command-config', directory.file('admin.properties')];
-  const admin = async (words, options) =>
+  const admin = async (words: string, options) =>
     (await run(process.execPath, [milena, ...words.split(' '), ...asAdmin], options)).stdout.trim();
   const node = { at, log: '', admin, pid: cluster.restart('broker', 1).pid, stop: () => cluster.stop() };
   await until('the node to serve', 30_000, () => node.log.includes('broker started')).catch(async (error) => {

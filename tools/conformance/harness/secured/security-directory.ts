@@ -8,7 +8,7 @@ import { readProperties } from '../properties.ts';
 
 export async function makeSecurityDirectory() {
   const directory = mkdtempSync(join(tmpdir(), 'milena-secured-'));
-  const file = (name) => join(directory, name);
+  const file = (name: string) => join(directory, name);
   await run(process.execPath, [milena, 'init', directory]);
   const keys = readProperties(file('server.properties'));
   return {
@@ -19,7 +19,7 @@ export async function makeSecurityDirectory() {
     /** librdkafka settings that authenticate as the administrator. */
     admin: readProperties(file('admin.kcat.conf')),
     /** Issues a certificate and returns the path of its file. */
-    certificate: async (...args) =>
+    certificate: async (...args: string[]) =>
       (await run(process.execPath, [milena, 'certificate', directory, ...args])).stdout.trim(),
     remove: () => rmSync(directory, { recursive: true, force: true }),
   };

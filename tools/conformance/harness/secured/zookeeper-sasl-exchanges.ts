@@ -5,11 +5,11 @@ import { capture } from '../process.ts';
 
 export const users = { ann: 'pencil', bob: 'two words', jo: 'grün', li: 'ключ' };
 
-const md5 = (...parts) => hash('md5', Buffer.concat(parts.map((part) => Buffer.from(part))), 'buffer');
+const md5 = (...parts: string[]) => hash('md5', Buffer.concat(parts.map((part) => Buffer.from(part))), 'buffer');
 const hex = (...parts) => md5(...parts).toString('hex');
 
 /** The response to a challenge, and the `rspauth` that the server must return for it. */
-function respond(challenge, { password = users.ann, ...changes }) {
+function respond(challenge: string, { password = users.ann, ...changes }) {
   const usual = {
     charset: 'utf-8',
     username: 'ann',
@@ -18,8 +18,7 @@ function respond(challenge, { password = users.ann, ...changes }) {
     cnonce: 'mine',
     qop: 'auth',
   };
-  /** @type {Record<string, string | undefined>} */
-  const fields = {
+  const fields: Record<string, string | undefined> = {
     ...usual,
     nonce: capture(/nonce="(.*?)"/, challenge),
     'digest-uri': 'zookeeper/zk-sasl-md5',
@@ -27,7 +26,7 @@ function respond(challenge, { password = users.ann, ...changes }) {
   };
   const { username, realm, nonce, nc, cnonce, qop = 'auth', authzid, 'digest-uri': uri } = fields;
   const key = hex(md5(`${username}:${realm}:`, password), `:${nonce}:${cnonce}`, authzid ? `:${authzid}` : '');
-  const proof = (method) => hex(`${key}:${nonce}:${nc}:${cnonce}:${qop}:${hex(`${method}:${uri}`)}`);
+  const proof = (method: string) => hex(`${key}:${nonce}:${nc}:${cnonce}:${qop}:${hex(`${method}:${uri}`)}`);
   const directives = Object.entries({ ...fields, response: proof('AUTHENTICATE') }).filter(
     ([, text]) => text !== undefined,
   );
@@ -35,19 +34,19 @@ function respond(challenge, { password = users.ann, ...changes }) {
 }
 
 /** Authenticates with `changes` applied to the directives and `spoil` applied to their text. */
-async function logIn(session, changes = {}, spoil = (text) => text) {
+async function logIn(session: ZookeeperSession, changes = {}, spoil = (text) => text) {
   const challenge = `${(await session.request('sasl', { token: Buffer.alloc(0) })).token}`;
   const { text, rspauth } = respond(challenge, changes);
   const { error, zxid, token } = await session.request('sasl', { token: Buffer.from(spoil(text)) });
   return { challenge: challenge.replace(/nonce=".*?"/, 'nonce'), error, zxid, isProven: `${token}` === rspauth };
 }
 
-const only = (scheme, id) => [{ permissions: 31, scheme, id }];
+const only = (scheme: string, id: string) => [{ permissions: 31, scheme, id }];
 const trying = (changes, spoil) => async (session) => [await logIn(session, changes, spoil)];
 
 /** Scenarios that return the responses to compare. The result of a final `whoAmI`, or the disconnect, is appended. */
 const scenarios = {
-  'a login, and znodes for the user alone': async (session) => [
+  'a login, and znodes for the user alone': async (session: ZookeeperSession) => [
     await logIn(session),
     await session.request('create', { path: '/named', acl: only('sasl', 'ann') }),
     await session.request('create', { path: '/own', acl: only('auth', '') }),
@@ -93,7 +92,7 @@ const comparable = (response) =>
   response?.zxid === undefined ? response : { ...response, zxid: Number(response.zxid) === 0, rest: undefined };
 
 /** Runs every scenario against the server at `address` and returns the responses by scenario. */
-export async function runSaslExchanges(address) {
+export async function runSaslExchanges(address: string) {
   const results = {};
   for (const [name, scenario] of Object.entries(scenarios)) {
     const session = new ZookeeperSession(address);

@@ -24,7 +24,7 @@ function newClient() {
   });
 }
 
-async function register(subject, { type: schemaType, schemas }) {
+async function register(subject: string, { type: schemaType, schemas }) {
   const client = newClient();
   let references = [];
   for (const { name, text } of schemas.slice(0, -1)) {

@@ -5,17 +5,17 @@ import { root } from '../cluster.ts';
 import { run } from '../process.ts';
 
 const directory = join(import.meta.dirname, 'schemas');
-const schema = (file, name = file) => ({ name, text: readFileSync(join(directory, file), 'utf8') });
+const schema = (file: string, name = file) => ({ name, text: readFileSync(join(directory, file), 'utf8') });
 const customer = { name: 'Zoë', address: { city: '서울' } };
 const order = { tags: ['new', 'paid'], weight: 1.5, customer };
 
 /** Returns the formats, each with its `name` and a `value` whose `name` the caller sets. buf writes a file into `scratch`. */
-export async function loadFormats(scratch) {
+export async function loadFormats(scratch: string) {
   const buf = join(root, 'node_modules', '@bufbuild', 'buf', 'bin', 'buf');
   const output = join(scratch, 'descriptors.binpb');
   const flags = ['--as-file-descriptor-set', '--exclude-source-info', '-o', output];
   await run(process.execPath, [buf, 'build', '--config', '{"version":"v2"}', ...flags], { cwd: directory });
-  const protobuf = (message, ...files) => ({
+  const protobuf = (message: string, ...files: string[]) => ({
     type: 'PROTOBUF',
     schemas: ['address.proto', ...files].map((file) => schema(file)),
     message,

@@ -6,7 +6,7 @@ const { SchemaRegistry } = loadPackage('@kafkajs/confluent-schema-registry');
 /** Each action has a new client, so that no cache hides a request. */
 const newClient = () => new SchemaRegistry({ host: registry.url, auth: registry.credentials, agent: registry.agent });
 
-async function register(subject, { type, schemas }) {
+async function register(subject: string, { type, schemas }) {
   const client = newClient();
   let references = [];
   for (const { name, text } of schemas.slice(0, -1)) {

@@ -11,9 +11,11 @@ import * as znodes from './areas/znodes.ts';
 
 /**
  * The content of a stored data directory, in the order in which it is written and checked. Archives have these names.
- * @type {Record<string, { write(stored: any): Promise<unknown>, check(stored: any, written: any): Promise<void> }>}
  */
-export const AREAS = {
+export const AREAS: Record<
+  string,
+  { write(stored: any): Promise<unknown>; check(stored: any, written: any): Promise<void> }
+> = {
   brokers,
   records,
   transactions,

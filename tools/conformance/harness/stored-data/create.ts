@@ -12,18 +12,19 @@ import {
   VERSIONS,
   WITHIN_MS,
   WRITTEN_MS,
+  type StoredCluster,
 } from './stored-cluster.ts';
 
 /** Configurations, locks, RocksDB's own log and options, and the files that reserve disk space. */
 const OMITTED = /^(\w+-\d+\.properties|\.lock(\.holder)?|LOCK|LOG(\.old.*)?|OPTIONS-\d+|reserve)$/;
 
-const filesOf = (directory) =>
+const filesOf = (directory: string) =>
   readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name));
 
 /** Restarts the controller, so that it alone writes a snapshot of all metadata. */
-async function snapshotController(stored) {
+async function snapshotController(stored: StoredCluster) {
   const { cluster } = stored;
   cluster.signal('controller', 101, 'SIGTERM');
   await cluster.exited('controller', 101, WITHIN_MS);
@@ -40,7 +41,7 @@ async function stopNodes({ cluster }) {
   await cluster.exited('controller', 101, WITHIN_MS);
 }
 
-async function writeArchive(data, archive) {
+async function writeArchive(data: string, archive: string) {
   rmSync(join(data, 'broker-3'), { recursive: true });
   const layout = join(data, 'cluster.json');
   const withoutPorts = (key, value) => (key === 'listeners' ? {} : value);

@@ -2,7 +2,7 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { milena, root, startCluster } from '../cluster.ts';
+import { milena, root, startCluster, type ClusterOptions, type Cluster } from '../cluster.ts';
 import { recordBatch } from '../differential/kafka-protocol/record-batch.ts';
 import { RecordingKafkaClient } from '../differential/kafka-protocol/recording-kafka-client.ts';
 import { recordsTo } from '../differential/kafka-protocol/topics.ts';
@@ -42,7 +42,7 @@ const RETRIED = [3, 5, 6, 14, 15, 16, 51, 100];
 export const newDirectory = () => mkdtempSync(join(tmpdir(), 'milena-stored-'));
 
 /** Counts the records in the metadata log of a stopped cluster by their type. */
-export async function metadataRecordTypes(data) {
+export async function metadataRecordTypes(data: string) {
   const dump = ['metadata', 'dump', join(data, 'controller-101'), '-o', 'ndjson'];
   const { stdout } = await run(process.execPath, [milena, ...dump]);
   const records = stdout
@@ -53,11 +53,8 @@ export async function metadataRecordTypes(data) {
   return Object.fromEntries(byType.map(([type, ofType]) => [type, ofType?.length]));
 }
 
-/**
- * Starts a cluster in the directory `data`, whose clock begins at `startMs`.
- * @param {import('../cluster.ts').ClusterOptions & { startMs: number }} options
- */
-export async function startStoredCluster({ startMs, set = [], ...options }) {
+/** Starts a cluster in the directory `data`, whose clock begins at `startMs`. */
+export async function startStoredCluster({ startMs, set = [], ...options }: ClusterOptions & { startMs: number }) {
   const shiftMs = startMs - Date.now();
   const clock = encodeURIComponent(`const { now } = Date; Date.now = () => now() + ${shiftMs};`);
   const env = { NODE_OPTIONS: `--import=data:text/javascript,${clock}` };
@@ -69,11 +66,7 @@ export async function startStoredCluster({ startMs, set = [], ...options }) {
 export class StoredCluster {
   #kafka;
 
-  /**
-   * @param {import('../cluster.ts').Cluster} cluster
-   * @param {number} shiftMs
-   */
-  constructor(cluster, shiftMs) {
+  constructor(cluster: Cluster, shiftMs: number) {
     this.cluster = cluster;
     /** The nodes' time. */
     this.now = () => Date.now() + shiftMs;
@@ -81,7 +74,7 @@ export class StoredCluster {
   }
 
   /** Runs a command of the CLI, whose arguments have no spaces, and returns its standard output. */
-  async milena(line, /** @type {string | undefined} */ input = undefined) {
+  async milena(line: string, input: string | undefined = undefined) {
     const env = {
       ...this.cluster.environment,
       MILENA_BOOTSTRAP_SERVER: this.cluster.listener('broker', 1, 'PLAINTEXT'),
@@ -91,7 +84,7 @@ export class StoredCluster {
   }
 
   /** Sends a request to broker 1, and throws unless all error codes of the response are 0 or `expected`. */
-  request(api, version, body, expected = 0) {
+  request(api: string, version: number, body, expected = 0) {
     return until(`a response to ${api}`, WITHIN_MS, async () => {
       const response = await this.#kafka.request(api, version, body, { timeoutMs: WITHIN_MS });
       const text = JSON.stringify(response);
@@ -104,21 +97,21 @@ export class StoredCluster {
   }
 
   /** Creates a topic with one partition, and returns its id. */
-  async createTopic(topic, configs = {}) {
+  async createTopic(topic: string, configs = {}) {
     const Configs = Object.entries(configs).map(([Name, Value]) => ({ Name, Value }));
     const Topics = [{ Topic: topic, NumPartitions: 1, ReplicationFactor: -1, Configs }];
     return (await this.request('CreateTopics', 7, { TimeoutMillis: WITHIN_MS, Topics })).Topics[0].TopicID;
   }
 
   /** Produces one `recordBatch` to partition 0, and returns its offset. `error` is the expected error code. */
-  async produce(topic, records, /** @type {Record<string, any>} */ { transactionalId, error, ...header } = {}) {
+  async produce(topic: string, records, { transactionalId, error, ...header }: Record<string, any> = {}) {
     const batch = recordBatch(records, { firstTimestamp: this.now(), ...header });
     const body = { ...recordsTo(topic, batch), TimeoutMillis: WITHIN_MS, TransactionID: transactionalId };
     return (await this.request('Produce', 12, body, error)).Topics[0].Partitions[0].BaseOffset;
   }
 
   /** Reads a topic with kcat, and returns one line in kcat's `format` per record. */
-  async read(topic, { format = '%o %s', isolation = 'read_committed' } = {}) {
+  async read(topic: string, { format = '%o %s', isolation = 'read_committed' } = {}) {
     const settings = ['check.crcs=true', `isolation.level=${isolation}`, 'fetch.wait.max.ms=50'];
     const args = ['-C', '-b', this.cluster.bootstrap, '-t', topic, '-e', '-q', '-Z', '-f', `${format}\n`];
     const { stdout } = await run('kcat', [...args, ...settings.flatMap((each) => ['-X', each])]);
@@ -126,12 +119,12 @@ export class StoredCluster {
   }
 
   /** Creates the topic of a coordinator type if it is missing: 0 for groups, 1 for transactions. */
-  findCoordinator(CoordinatorType, key) {
+  findCoordinator(CoordinatorType: number, key: string) {
     return this.request('FindCoordinator', 4, { CoordinatorType, CoordinatorKeys: [key] });
   }
 
   /** Returns the committed offset of a group in partition 0, with its metadata. */
-  async committed(Group, Topic) {
+  async committed(Group: string, Topic: string) {
     const { Topics } = await this.request('OffsetFetch', 7, { Group, Topics: [{ Topic, Partitions: [0] }] });
     const [{ Offset, Metadata }] = Topics[0].Partitions;
     return [Offset, Metadata];

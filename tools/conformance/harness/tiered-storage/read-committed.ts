@@ -10,11 +10,11 @@ const READ_WITHIN_MS = 600_000;
 
 /** The command line of each consumer. Both check the batches' CRCs, and fail if offset 0 is out of range. */
 const CONSUMERS = {
-  librdkafka: (bootstrap, topic) => [
+  librdkafka: (bootstrap: string, topic: string) => [
     ...['kcat', '-C', '-b', bootstrap, '-t', topic, '-o', '0', '-e', '-q', '-f', '%p %o %S %k\n'],
     ...['isolation.level=read_committed', 'auto.offset.reset=error', 'check.crcs=true'].flatMap((each) => ['-X', each]),
   ],
-  Java: (bootstrap, topic) => [
+  Java: (bootstrap: string, topic: string) => [
     ...['java', '-Xmx256m', '-XX:+UseSerialGC', '-cp', kafkaClassPath()],
     ...[join(import.meta.dirname, 'CommittedReader.java'), bootstrap, topic],
   ],
@@ -23,7 +23,7 @@ const CONSUMERS = {
 export const CONSUMER_NAMES = Object.keys(CONSUMERS);
 
 /** Calls `onRecord` with the partition, offset, key and value size of each record that the consumer `name` receives. */
-export async function readCommitted(name, { bootstrap, topic }, onRecord) {
+export async function readCommitted(name: string, { bootstrap, topic }, onRecord) {
   const [command, ...args] = CONSUMERS[name](bootstrap, topic);
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'], timeout: READ_WITHIN_MS });
   const closed = once(child, 'close');

@@ -6,16 +6,18 @@ import { expect } from '../process.ts';
 import { administer, backUp, populateAndBackUp, restore, restoredEnds } from './restore.ts';
 
 /** The offset after the last uploaded record of each partition, according to Kafka's tool. */
-async function remoteEnds(cluster, topic) {
+async function remoteEnds(cluster, topic: string) {
   const lines = await kafkaTool('kafka-get-offsets', cluster.bootstrap, '--topic', topic, '--time', 'latest-tiered');
   return [...lines.matchAll(/:\d+:(\d+)$/gm)].map(([, offset]) => Number(offset) + 1);
 }
 
 /**
  * `options` are those with which `source` was started. `verify(bootstrap, endOffsets)` checks the records of `topic`.
- * @param {(text: string) => void} note
  */
-export async function restoreAfterLoss(note, { startCluster, store, options, source, topic, verify }) {
+export async function restoreAfterLoss(
+  note: (text: string) => void,
+  { startCluster, store, options, source, topic, verify },
+) {
   const verifyRestored = await populateAndBackUp(source, topic);
   const uploaded = await remoteEnds(source, topic);
   for (const { role, id } of source.ready.processes) await source.kill9(role, id);

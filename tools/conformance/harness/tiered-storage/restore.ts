@@ -3,7 +3,7 @@ import { deepStrictEqual, equal, match } from 'node:assert/strict';
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
 import { produceLines, readAll } from '../clients/kcat.ts';
-import { milena } from '../cluster.ts';
+import { milena, type Cluster } from '../cluster.ts';
 import { expect, run, until } from '../process.ts';
 import { writeProperties } from '../properties.ts';
 import { registryCalls } from '../schema-registry.ts';
@@ -17,7 +17,7 @@ const ALICE = { 'sasl.username': 'alice', 'sasl.password': 'password-of-alice' }
 const SCHEMAS = ['"string"', '"int"', '"long"'];
 
 /** Runs a command of the CLI as the cluster's administrator. */
-export function administer(cluster, args, options = {}) {
+export function administer(cluster: Cluster, args, options = {}) {
   const env = {
     MILENA_BOOTSTRAP_SERVER: cluster.bootstrap,
     MILENA_ADMIN_SERVER: cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC'),
@@ -27,17 +27,17 @@ export function administer(cluster, args, options = {}) {
 }
 
 /** Runs `milena restore` with these options, and returns its report. */
-export async function restore(cluster, ...options) {
+export async function restore(cluster: Cluster, ...options: string[]) {
   return JSON.parse((await administer(cluster, ['restore', ...options, '-o', 'json'])).stdout);
 }
 
 /** The end offset of each partition of a topic in the report of a restore. */
-export function restoredEnds(report, topic) {
+export function restoredEnds(report, topic: string) {
   return report.topics.find(({ name }) => name === `topics/${topic}`).partitions.map((each) => Number(each.endOffset));
 }
 
 /** Repeats `milena backup create` until it succeeds: a coordinator that has just moved is still loading. */
-export function backUp(cluster) {
+export function backUp(cluster: Cluster) {
   return until(
     'a backup',
     60_000,
@@ -53,7 +53,7 @@ async function withAdmin(cluster, use) {
 }
 
 /** Returns the offset of the next record that a consumer of `group` gets from partition 0, with KIP-320's validation. */
-async function resumedOffset(cluster, group, topic) {
+async function resumedOffset(cluster, group: string, topic: string) {
   const consume = ['-C', '-b', cluster.bootstrap, '-t', topic, '-p', '0', '-o', 'stored', '-c', '1', '-f', '%o'];
   const settings = [`group.id=${group}`, 'auto.offset.reset=error', 'isolation.level=read_uncommitted'];
   return Number((await run('kcat', [...consume, ...settings.flatMap((each) => ['-X', each])])).stdout);
@@ -63,12 +63,12 @@ async function resumedOffset(cluster, group, topic) {
  * Gives a cluster with a gateway and a registry an untiered topic, schemas, a user with an ACL, and two groups in
  * partition 0 of `topic`. Then backs it up, and returns the check of a restored cluster whose partition 0 ends at `end`.
  */
-export async function populateAndBackUp(source, topic) {
+export async function populateAndBackUp(source: Cluster, topic: string) {
   await administer(source, ['topic', 'create', UNTIERED, '--partitions', '2', '--config', 'retention.ms=123456789']);
   await produceLines(source.bootstrap, UNTIERED, 'lost\n');
   await administer(source, ['user', 'set', 'alice', '--password-stdin'], { input: ALICE['sasl.password'] });
   if (clientCredentials() !== undefined) await administer(source, ['acl', 'allow', 'alice', 'READ', 'topic', topic]);
-  const register = (cluster, index) =>
+  const register = (cluster: Cluster, index: number) =>
     registryCalls(cluster)('POST', `/subjects/subject-${index}/versions`, { schema: SCHEMAS[index] });
   const ids = [(await register(source, 0)).body.id, (await register(source, 1)).body.id];
   await administer(source, ['group', 'reset-offsets', 'behind', topic, '--to', '2']);
@@ -96,7 +96,7 @@ export async function populateAndBackUp(source, topic) {
     if (clientCredentials() === undefined) return;
     const aliceFile = join(cluster.data, 'alice.kcat.conf');
     writeProperties(aliceFile, { ...librdkafkaSecurity(), ...ALICE });
-    const readAsAlice = (name) =>
+    const readAsAlice = (name: string) =>
       run('kcat', ['-F', aliceFile, '-C', '-b', cluster.bootstrap, '-t', name, '-c', '1', '-e', '-f', '%o'], {
         anyExit: true,
       });

@@ -1,20 +1,28 @@
 // An HTTP proxy in front of an S3 service, which counts the requests and injects latency and faults.
 import { once } from 'node:events';
-import { Agent, createServer, request } from 'node:http';
+import { Agent, createServer, request, type IncomingHttpHeaders, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { pipeline } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { reservePort } from '../properties.ts';
 
 /**
- * @typedef {'throttled' | 'denied' | 'not-implemented' | 'hang' | 'reset' | 'reset-in-body' | 'lost-response'} S3Fault
- *   The first three are S3's 503, 403 and 501. `reset-in-body` resets the connection after half of the request's body, or
- *   of the response's if the request has none. With `lost-response` the request takes effect, and so does one without a
- *   body with `reset-in-body`; with the others it does not.
- * @typedef {{ operation: S3Operation, method: string, path: string, headers: import('node:http').IncomingHttpHeaders }} S3Request
- * @typedef {{ key: string, cert: string }} TlsIdentity
- * @typedef {'put' | 'get' | 'list' | 'delete' | 'copy'} S3Operation
+ * The first three are S3's 503, 403 and 501. `reset-in-body` resets the connection after half of the request's
+ * body, or of the response's if the request has none. With `lost-response` the request takes effect, and so does
+ * one without a body with `reset-in-body`; with the others it does not.
  */
+export type S3Fault = 'throttled' | 'denied' | 'not-implemented' | 'hang' | 'reset' | 'reset-in-body' | 'lost-response';
+export interface S3Request {
+  operation: S3Operation;
+  method: string;
+  path: string;
+  headers: IncomingHttpHeaders;
+}
+export interface TlsIdentity {
+  key: string;
+  cert: string;
+}
+export type S3Operation = 'put' | 'get' | 'list' | 'delete' | 'copy';
 
 const ERRORS = {
   throttled: { status: 503, code: 'SlowDown', message: 'Please reduce your request rate.' },
@@ -22,8 +30,7 @@ const ERRORS = {
   'not-implemented': { status: 501, code: 'NotImplemented', message: 'The store lacks this functionality.' },
 };
 
-/** @returns {S3Operation} */
-function operationOf({ method, url, headers }) {
+function operationOf({ method, url, headers }): S3Operation {
   if (method === 'PUT') return 'x-amz-copy-source' in headers ? 'copy' : 'put';
   if (method === 'POST' || method === 'DELETE') return 'delete';
   return url.includes('list-type=') ? 'list' : 'get';
@@ -34,7 +41,7 @@ const bodyBytesOf = ({ headers }) => Number(headers['content-length'] ?? 0);
 /** Forwards the first half of the body of `message` to `target`, and then resets the client's connection. */
 function forwardHalf(message, target, response) {
   let restBytes = Math.floor(bodyBytesOf(message) / 2);
-  message.on('data', (/** @type {Buffer} */ piece) => {
+  message.on('data', (piece: Buffer) => {
     if (restBytes < 0) return;
     if (piece.length > restBytes) target.write(piece.subarray(0, restBytes), () => response.destroy());
     else if (!target.write(piece)) {
@@ -49,22 +56,17 @@ function forwardHalf(message, target, response) {
 class S3Proxy {
   /** Delays every request, as the distance to a real store does. */
   latencyMs = 0;
-  /**
-   * The fault of every request, or a function that chooses the fault of each.
-   * @type {S3Fault | undefined | ((request: S3Request) => S3Fault | undefined)}
-   */
-  fault;
+  /** The fault of every request, or a function that chooses the fault of each. */
+  fault: S3Fault | undefined | ((request: S3Request) => S3Fault | undefined);
   /** The requests so far, including those that failed. */
   requests = { put: 0, get: 0, list: 0, delete: 0, copy: 0 };
   /** The bytes of request bodies that have arrived so far, including those of requests that failed. */
   receivedBytes = 0;
-  /** @type {import('node:http').ServerResponse[]} */
-  #hung = [];
+  #hung: ServerResponse[] = [];
   #agent = new Agent({ keepAlive: true });
   #server;
 
-  /** @param {{ target: string, host: string, port: number, tls?: TlsIdentity }} options */
-  constructor({ target, host, port, tls }) {
+  constructor({ target, host, port, tls }: { target: string; host: string; port: number; tls?: TlsIdentity }) {
     const options = { noDelay: true, requestTimeout: 0, keepAliveTimeout: 20_000 };
     const serve = (incoming, response) => void this.#serve(incoming, response);
     this.#server = tls === undefined ? createServer(options, serve) : createTlsServer({ ...options, ...tls }, serve);
@@ -117,10 +119,9 @@ class S3Proxy {
 
 /**
  * Starts a proxy on `host` to the S3 endpoint `target`. While the target is down, the proxy resets each connection.
- * @param {string} target
- * @param {{ host: string, tls?: TlsIdentity }} options With `tls`, the proxy serves HTTPS.
+ * @param options With `tls`, the proxy serves HTTPS.
  */
-export async function startS3Proxy(target, { host, tls }) {
+export async function startS3Proxy(target: string, { host, tls }: { host: string; tls?: TlsIdentity }) {
   const proxy = new S3Proxy({ target, host, tls, port: await reservePort() });
   await proxy.listening;
   return proxy;

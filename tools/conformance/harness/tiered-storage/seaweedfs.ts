@@ -1,5 +1,5 @@
 // SeaweedFS as the S3 service of a case: one process, which the case can kill and restart.
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,13 +31,11 @@ export function s3Client(endpoint) {
 }
 
 class Seaweedfs {
-  /** @type {import('node:child_process').ChildProcess | undefined} */
-  #child;
+  #child: ChildProcess | undefined;
   #log = '';
   #hasBucket = false;
 
-  /** @param {{ directory: string, endpoint: string, args: string[] }} options */
-  constructor({ directory, endpoint, args }) {
+  constructor({ directory, endpoint, args }: { directory: string; endpoint: string; args: string[] }) {
     this.directory = directory;
     this.endpoint = endpoint;
     this.args = args;

@@ -3,11 +3,11 @@ import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { metadataOf } from '../clients/kcat.ts';
-import { WITHIN_MS } from '../health-findings/operated-cluster.ts';
+import { WITHIN_MS, type OperatedCluster } from '../health-findings/operated-cluster.ts';
 import { until, withDetails } from '../process.ts';
 
 /** Waits until `milena cluster tiered-storage` shows `state`, such as `DIVERGED`, for every broker. Returns its report. */
-export function untilStoreState(operated, state) {
+export function untilStoreState(operated: OperatedCluster, state: string) {
   let report;
   return until(`the store's state ${state}`, WITHIN_MS, async () => {
     report = JSON.parse(await operated.milena(['cluster', 'tiered-storage', '-o', 'json']));
@@ -17,7 +17,7 @@ export function untilStoreState(operated, state) {
 }
 
 /** Gives partition 0 of a topic these replicas, and moves its leadership to the first with a preferred election. */
-export async function electFirst(operated, topic, replicas) {
+export async function electFirst(operated: OperatedCluster, topic: string, replicas: number[]) {
   await operated.milena(['topic', 'reassign', topic, `0=${replicas}`, '--wait']);
   await operated.milena(['topic', 'elect-leader', topic]);
   await until(`broker ${replicas[0]} to lead ${topic}`, WITHIN_MS, async () => {
@@ -27,11 +27,11 @@ export async function electFirst(operated, topic, replicas) {
 }
 
 /** Stops all nodes, and copies their log directories. Returns the copy, as the `data` of another cluster. */
-export async function takeColdBackup(operated) {
+export async function takeColdBackup(operated: OperatedCluster) {
   const { cluster } = operated;
   const copy = mkdtempSync(join(tmpdir(), 'milena-cold-backup-'));
   for (const role of ['gateway', 'broker', 'controller']) for (const id of cluster.ids(role)) await operated.stop(id);
-  const filter = (path) => !/(-\d+\.properties|\.lock(\.holder)?)$/.test(path);
+  const filter = (path: string) => !/(-\d+\.properties|\.lock(\.holder)?)$/.test(path);
   cpSync(cluster.data, copy, { recursive: true, preserveTimestamps: true, filter });
   // `milena dev` then gives the copy configuration files and ports of its own.
   const layout = join(copy, 'cluster.json');

@@ -7,8 +7,9 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { loadSource } from '../../../generate/load-source.ts';
+import type { ClusterOptions } from '../cluster.ts';
 import { expect } from '../process.ts';
-import { startS3Proxy } from './s3-proxy.ts';
+import { startS3Proxy, type TlsIdentity } from './s3-proxy.ts';
 import { BUCKET, S3_CREDENTIALS, startSeaweedfs } from './seaweedfs.ts';
 
 const { openObjectStore } = await loadSource('libs/adapter/object-store/src/index.ts');
@@ -26,8 +27,17 @@ const SHORT_INTERVALS = [
 export const waitForDeletions = () => delay(5_000);
 
 class TestStore {
-  /** @param {{ baseUrl: string, endpoint?: string, brokerEndpoint?: string, stop: () => Promise<void> }} options */
-  constructor({ baseUrl, endpoint, brokerEndpoint, stop }) {
+  constructor({
+    baseUrl,
+    endpoint,
+    brokerEndpoint,
+    stop,
+  }: {
+    baseUrl: string;
+    endpoint?: string;
+    brokerEndpoint?: string;
+    stop: () => Promise<void>;
+  }) {
     this.baseUrl = baseUrl;
     this.endpoint = endpoint;
     this.brokerEndpoint = brokerEndpoint;
@@ -42,10 +52,8 @@ class TestStore {
 
   /**
    * Adds tiered storage in this store, below `prefix`, to the options of `startCluster`. Entries of `set` take precedence.
-   * @param {import('../cluster.ts').ClusterOptions & { prefix?: string }} [options]
-   * @returns {import('../cluster.ts').ClusterOptions}
    */
-  clusterOptions({ prefix, set = [], ...options } = {}) {
+  clusterOptions({ prefix, set = [], ...options }: ClusterOptions & { prefix?: string } = {}): ClusterOptions {
     const endpoint = this.brokerEndpoint === undefined ? [] : [`remote.log.storage.s3.endpoint=${this.brokerEndpoint}`];
     const store = ['remote.log.storage.system.enable=true', `remote.log.storage.url=${this.url(prefix)}`, ...endpoint];
     return { ...options, set: [...store, ...SHORT_INTERVALS, ...set] };
@@ -56,11 +64,8 @@ class TestStore {
     return openObjectStore({ url: this.url(prefix), timeoutMs: 30_000, s3: { endpoint } });
   }
 
-  /**
-   * Lists the objects of the cluster with `prefix` whose keys begin with `keyPrefix`.
-   * @returns {Promise<{ key: string, sizeBytes: number }[]>}
-   */
-  async objects(keyPrefix = '', prefix = DEFAULT_PREFIX) {
+  /** Lists the objects of the cluster with `prefix` whose keys begin with `keyPrefix`. */
+  async objects(keyPrefix = '', prefix = DEFAULT_PREFIX): Promise<{ key: string; sizeBytes: number }[]> {
     const store = this.open(prefix);
     const objects = [];
     for (let hasMore = true; hasMore;) {
@@ -83,9 +88,12 @@ export function startDirectoryStore() {
 /**
  * Starts SeaweedFS (`server`) and a proxy (`proxy`), which the brokers use unless `isProxied` is false. Puts the
  * credentials into the environment of this process and its children. The case must list `seaweedfs` in its `needs`.
- * @param {{ isProxied?: boolean, proxyHost?: string, proxyTls?: import('./s3-proxy.ts').TlsIdentity }} [options]
  */
-export async function startS3Store({ isProxied = true, proxyHost = '127.0.0.1', proxyTls } = {}) {
+export async function startS3Store({
+  isProxied = true,
+  proxyHost = '127.0.0.1',
+  proxyTls,
+}: { isProxied?: boolean; proxyHost?: string; proxyTls?: TlsIdentity } = {}) {
   for (const name of Object.keys(process.env)) if (name.startsWith('AWS_')) delete process.env[name];
   Object.assign(process.env, S3_CREDENTIALS);
   const server = await startSeaweedfs();

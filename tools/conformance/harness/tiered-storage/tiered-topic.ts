@@ -2,7 +2,7 @@
 import { globSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { produceLines, readAll } from '../clients/kcat.ts';
-import { milenaJson } from '../cluster.ts';
+import { milenaJson, type Cluster } from '../cluster.ts';
 import { expect, until } from '../process.ts';
 
 /** The smallest `segment.bytes`. */
@@ -11,11 +11,12 @@ const LINE_BYTES = 1024;
 
 /**
  * Creates a tiered topic with a replica on up to three brokers. By default each replica retains about one segment of 1 MiB.
- * @param {any} cluster
- * @param {string} topic
- * @param {{ partitions?: number, configs?: Record<string, string | number> }} [options]
  */
-export async function createTieredTopic(cluster, topic, { partitions = 1, configs = {} } = {}) {
+export async function createTieredTopic(
+  cluster: any,
+  topic: string,
+  { partitions = 1, configs = {} }: { partitions?: number; configs?: Record<string, string | number> } = {},
+) {
   const all = { 'remote.storage.enable': true, 'segment.bytes': MIB, 'local.retention.bytes': 1, ...configs };
   const shape = [
     '--partitions',
@@ -28,14 +29,14 @@ export async function createTieredTopic(cluster, topic, { partitions = 1, config
 }
 
 /** The bytes of a topic's segment files on the broker that has most of them, including files that await deletion. */
-export function localBytes(cluster, topic) {
-  const sizeOf = (path) => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-  const bytesOf = (id) => globSync(join(cluster.data, `broker-${id}`, `${topic}-*`, '*.log*')).map(sizeOf);
+export function localBytes(cluster: Cluster, topic: string) {
+  const sizeOf = (path: string) => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  const bytesOf = (id: number) => globSync(join(cluster.data, `broker-${id}`, `${topic}-*`, '*.log*')).map(sizeOf);
   return Math.max(...cluster.ids('broker').map((id) => bytesOf(id).reduce((sum, bytes) => sum + bytes, 0)));
 }
 
 /** Waits until no broker has more than `bytesMax` of a topic on its disk. */
-export function untilTiered(cluster, topic, { bytesMax = MIB, timeoutMs = 90_000 } = {}) {
+export function untilTiered(cluster: Cluster, topic: string, { bytesMax = MIB, timeoutMs = 90_000 } = {}) {
   return until(`at most ${bytesMax} local bytes of ${topic}`, timeoutMs, () => localBytes(cluster, topic) <= bytesMax);
 }
 
@@ -48,13 +49,13 @@ export async function remoteBytes(store) {
 const lineOf = (offset) => `${offset}`.padEnd(LINE_BYTES, '.');
 
 /** Appends `count` records of 1 KiB to a topic of one partition that ends at offset `from`. Each names its offset. */
-export function appendNumbered(cluster, topic, { from, count }) {
+export function appendNumbered(cluster: Cluster, topic: string, { from, count }) {
   const lines = Array.from({ length: count }, (_, index) => `${lineOf(from + index)}\n`);
   return produceLines(cluster.bootstrap, topic, lines.join(''), { batchRecords: 100, timeoutMs: 30_000 });
 }
 
 /** Checks that a topic which `appendNumbered` wrote has exactly the offsets from `from` up to `end`. */
-export async function expectNumbered(cluster, topic, { from, end }) {
+export async function expectNumbered(cluster: Cluster, topic: string, { from, end }) {
   const rows = await readAll(cluster.bootstrap, topic, { timeoutMs: 120_000 });
   const wrong = rows.findIndex(([, offset, value], index) => offset !== from + index || value !== lineOf(offset));
   expect(wrong < 0, `${topic} has offset ${rows[wrong]?.[1]} where ${from + wrong} should be, or a wrong value`);
@@ -62,7 +63,7 @@ export async function expectNumbered(cluster, topic, { from, end }) {
 }
 
 /** Waits until the controller has committed the upload of a topic of one partition up to at least `endOffset`. */
-export function untilUploaded(cluster, topic, endOffset) {
+export function untilUploaded(cluster, topic: string, endOffset: number) {
   return until(`the upload of ${topic} up to offset ${endOffset}`, 90_000, async () => {
     const [{ partitions }] = await milenaJson('topic', 'describe', topic, '-b', cluster.bootstrap);
     return Number(partitions[0].tiering?.remoteEndOffset) >= endOffset;

@@ -17,12 +17,11 @@ const WRITERS = ['first', 'second', 'third'];
 const TRANSACTION_SIZES = [3, 400, 1_500, 40, 800, 200, 4_500];
 const ABORTED_EVERY = 5;
 const BACK_WITHIN_MS = 90_000;
-const megabytesOf = (bytes) => Math.round(bytes / 1e6);
+const megabytesOf = (bytes: number) => Math.round(bytes / 1e6);
 
 /** Writes transactions until they hold `bytes`, spread over at least `seconds`. Returns them by their number. */
-async function writeTransactions(bootstrap, { bytes, seconds }) {
-  /** @type {{ records: number, outcome: string }[]} */
-  const transactions = [];
+async function writeTransactions(bootstrap: string, { bytes, seconds }) {
+  const transactions: { records: number; outcome: string }[] = [];
   const startMs = performance.now();
   let sentBytes = 0;
   const write = async (id) => {
@@ -76,12 +75,13 @@ async function killStore(store, { stepBytes, killsMax }, isOver) {
  * Reads the topic with one consumer, and checks that the records of each transaction come once, in order, and only if it
  * may have committed. Returns the number of records of each transaction, and the offsets of each partition.
  */
-async function readLedger(name, bootstrap, transactions) {
+async function readLedger(name: string, bootstrap: string, transactions) {
   const counts = transactions.map(() => Array.from({ length: PARTITIONS }, () => 0));
-  const offsets = Array.from({ length: PARTITIONS }, () => /** @type {number[]} */ ([]));
+  const offsets = Array.from({ length: PARTITIONS }, () => [] as number[]);
   await readCommitted(name, { bootstrap, topic: TOPIC }, ({ partition, offset, key, valueBytes }) => {
     const [number, index] = key.split(':').map(Number);
-    const problem = (text) => new Error(`${name} read ${key} at offset ${offset} of partition ${partition}, ${text}`);
+    const problem = (text: string) =>
+      new Error(`${name} read ${key} at offset ${offset} of partition ${partition}, ${text}`);
     if (transactions[number].outcome === 'aborted') throw problem('which was aborted');
     if (index !== partition + PARTITIONS * counts[number][partition]++) throw problem('which is not the next record');
     if (valueBytes !== RECORD_BYTES) throw problem(`with ${valueBytes} bytes`);
@@ -91,7 +91,7 @@ async function readLedger(name, bootstrap, transactions) {
 }
 
 /** Checks with both consumers that the topic has every committed record once. Returns the offsets of each partition. */
-async function verifyComplete(bootstrap, transactions) {
+async function verifyComplete(bootstrap: string, transactions) {
   const reads = await Promise.all(CONSUMER_NAMES.map((name) => readLedger(name, bootstrap, transactions)));
   for (const [at, { counts }] of reads.entries()) {
     for (const [number, { records, outcome }] of transactions.entries()) {
@@ -104,8 +104,8 @@ async function verifyComplete(bootstrap, transactions) {
 }
 
 /** Checks with both consumers that each partition has exactly the `expected` offsets. */
-async function verifyOffsets(bootstrap, transactions, expected) {
-  const verifyWith = async (name) => {
+async function verifyOffsets(bootstrap: string, transactions, expected) {
+  const verifyWith = async (name: string) => {
     const { offsets } = await readLedger(name, bootstrap, transactions);
     for (const [partition, read] of offsets.entries()) {
       const wanted = expected[partition];
@@ -120,8 +120,8 @@ async function verifyOffsets(bootstrap, transactions, expected) {
 }
 
 /** Waits until the markers of the last transactions are written, which happens after EndTxn has returned. */
-function untilStable(bootstrap) {
-  const endsAt = async (isolation) => {
+function untilStable(bootstrap: string) {
+  const endsAt = async (isolation: string) => {
     const partitions = Array.from({ length: PARTITIONS }, (_, partition) => ['-t', `${TOPIC}:${partition}:-1`]).flat();
     const { stdout } = await run('kcat', ['-Q', '-b', bootstrap, '-X', `isolation.level=${isolation}`, ...partitions]);
     return `${stdout.split('\n').sort()}`;
@@ -134,10 +134,18 @@ function untilStable(bootstrap) {
  * Runs the scenario on a cluster of three brokers that uses `store`, an S3 store. `localMegabytes` is the local retention
  * of all partitions together. Returns `verify(bootstrap, endOffsets)`, which checks that a cluster has exactly the
  * committed records below the end offset of each partition.
- * @param {(text: string) => void} note
- * @param {{ cluster: any, store: any, megabytes: number, localMegabytes: number, seconds: number, storeKills: number }} options
  */
-export async function transactionsUnderKills(note, { cluster, store, megabytes, localMegabytes, seconds, storeKills }) {
+export async function transactionsUnderKills(
+  note: (text: string) => void,
+  {
+    cluster,
+    store,
+    megabytes,
+    localMegabytes,
+    seconds,
+    storeKills,
+  }: { cluster: any; store: any; megabytes: number; localMegabytes: number; seconds: number; storeKills: number },
+) {
   const { bootstrap } = cluster;
   const bytes = megabytes * 1e6;
   const retentionBytes = (localMegabytes * 1e6) / PARTITIONS;
@@ -151,7 +159,7 @@ export async function transactionsUnderKills(note, { cluster, store, megabytes, 
     killStore(store, { stepBytes: bytes / (storeKills + 1) / 4, killsMax: storeKills }, () => isOver),
   ]).finally(() => (isOver = true));
   expect(brokerKills > 0 && killsOfStore > 0, `${brokerKills} kills of brokers and ${killsOfStore} of the store`);
-  const count = (wanted) => transactions.filter(({ outcome }) => outcome === wanted).length;
+  const count = (wanted: string) => transactions.filter(({ outcome }) => outcome === wanted).length;
   expect(count('committed') > transactions.length / 2, `only ${count('committed')} transactions were committed`);
   note(`${count('committed')} transactions committed, ${count('aborted')} aborted, ${count('unknown')} unknown`);
   note(`${brokerKills} kills of brokers, ${killsOfStore} of the store`);

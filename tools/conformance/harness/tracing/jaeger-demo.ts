@@ -8,7 +8,7 @@ import { capture, expect, until, withDetails } from '../process.ts';
 import { reservePort } from '../properties.ts';
 
 /** Whether a process, or with a negative id a process group, exists. */
-function exists(pid) {
+function exists(pid: number) {
   try {
     return process.kill(pid, 0);
   } catch {
@@ -17,7 +17,7 @@ function exists(pid) {
 }
 
 /** Waits until the trace that the banner links to has each of `names` as a service or as an operation. */
-async function expectLinkedTrace(banner, name, names) {
+async function expectLinkedTrace(banner: string, name: string, names: string[]) {
   const link = capture(new RegExp(`^  ${name} +(http://\\S+/trace/\\w+)$`, 'm'), banner);
   await until(`spans of ${names} at ${link}`, 20_000, async () => {
     const trace = await (await fetch(link.replace('/trace/', '/api/traces/'))).text();
@@ -29,7 +29,7 @@ async function expectLinkedTrace(banner, name, names) {
  * Runs `work({banner, port})` on a demo that has the Jaeger at `binary` on its PATH. Checks the demo's links before
  * that, and afterwards that Ctrl-C leaves nothing behind.
  */
-export async function withDemo(binary, work) {
+export async function withDemo(binary: string, work) {
   const [bin, temporary] = ['bin', 'tmp'].map((name) => mkdtempSync(join(tmpdir(), `milena-${name}-`)));
   symlinkSync(binary, join(bin, basename(binary)));
   const port = `${await reservePort()}`;

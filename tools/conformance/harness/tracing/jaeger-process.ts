@@ -1,5 +1,5 @@
 // Starts Jaeger v1, v2 or a container of v2, with in-memory storage and with every listener on loopback.
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { run } from '../process.ts';
 import { reservePort } from '../properties.ts';
@@ -20,17 +20,19 @@ const unusedListeners = [
   'processor.zipkin-compact.server-host-port',
 ];
 
-/**
- * @typedef {object} JaegerProcess
- * @property {import('node:child_process').ChildProcess} child Its standard error is a pipe.
- * @property {string} otlp The `host:port` that receives OTLP over HTTP.
- * @property {string} protocol The value of OTEL_EXPORTER_OTLP_PROTOCOL for that address.
- * @property {() => void} kill
- */
+export interface JaegerProcess {
+  /** Its standard error is a pipe. */
+  child: ChildProcess;
+  /** The `host:port` that receives OTLP over HTTP. */
+  otlp: string;
+  /** The value of OTEL_EXPORTER_OTLP_PROTOCOL for that address. */
+  protocol: string;
+  kill: () => void;
+}
 
 const freeAddress = async () => `127.0.0.1:${await reservePort()}`;
 
-const start = (command, args) =>
+const start = (command: string, args: string[]) =>
   spawn(command, args, {
     stdio: ['ignore', 'ignore', 'pipe'],
     // Jaeger would otherwise trace its own queries.
@@ -40,10 +42,18 @@ const start = (command, args) =>
 /**
  * Starts the Jaeger at `binary`, or a container of `image`, with its UI and API on `uiPort`.
  * `staticFiles` is the directory of the UI, for a v2 binary that was built without one.
- * @param {{ binary?: string, image?: string, staticFiles?: string, uiPort: number }} options
- * @returns {Promise<JaegerProcess>}
  */
-export async function startJaegerProcess({ binary = 'jaeger', image, staticFiles, uiPort }) {
+export async function startJaegerProcess({
+  binary = 'jaeger',
+  image,
+  staticFiles,
+  uiPort,
+}: {
+  binary?: string;
+  image?: string;
+  staticFiles?: string;
+  uiPort: number;
+}): Promise<JaegerProcess> {
   if (image !== undefined) return startContainer(image, uiPort);
   const { stdout: help } = await run(binary, ['--help']).catch((error) => {
     throw new Error(`failed to run Jaeger at ${binary}: ${error.message}`);
@@ -55,7 +65,7 @@ export async function startJaegerProcess({ binary = 'jaeger', image, staticFiles
   return { child, otlp, protocol: 'http/protobuf', kill: () => child.kill('SIGKILL') };
 }
 
-async function startContainer(image, uiPort) {
+async function startContainer(image: string, uiPort: number) {
   const name = `milena-jaeger-${randomUUID().slice(0, 8)}`;
   const otlp = await freeAddress();
   const ports = ['--publish', `127.0.0.1:${uiPort}:16686`, '--publish', `${otlp}:4318`];

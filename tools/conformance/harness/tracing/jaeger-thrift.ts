@@ -14,7 +14,7 @@ const STATUS_ERROR = 2;
 const FOLLOWS_FROM = 1;
 const SAMPLED = 1;
 
-function written(size, write) {
+function written(size: number, write) {
   const bytes = Buffer.alloc(size);
   write(bytes);
   return bytes;
@@ -22,10 +22,10 @@ function written(size, write) {
 
 const bool = (value) => ({ type: BOOL, bytes: Buffer.of(value ? 1 : 0) });
 const double = (value) => ({ type: DOUBLE, bytes: written(8, (bytes) => bytes.writeDoubleBE(value)) });
-const i32 = (value) => ({ type: I32, bytes: written(4, (bytes) => bytes.writeInt32BE(value)) });
-const i64 = (value) => ({ type: I64, bytes: written(8, (bytes) => bytes.writeBigInt64BE(BigInt(value))) });
-const id = (hex) => i64(BigInt.asIntN(64, BigInt(`0x0${hex}`)));
-const string = (text) => ({
+const i32 = (value: number) => ({ type: I32, bytes: written(4, (bytes) => bytes.writeInt32BE(value)) });
+const i64 = (value: bigint) => ({ type: I64, bytes: written(8, (bytes) => bytes.writeBigInt64BE(BigInt(value))) });
+const id = (hex: string) => i64(BigInt.asIntN(64, BigInt(`0x0${hex}`)));
+const string = (text: string) => ({
   type: STRING,
   bytes: Buffer.concat([i32(Buffer.byteLength(text)).bytes, Buffer.from(text)]),
 });

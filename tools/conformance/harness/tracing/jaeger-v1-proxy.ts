@@ -7,7 +7,7 @@ import { ICON_STYLE } from './jaeger-icons.ts';
 import { thriftBatch } from './jaeger-thrift.ts';
 
 async function exportSpans(collector, request, response) {
-  const { resourceSpans } = /** @type {{ resourceSpans: any[] }} */ (await json(request));
+  const { resourceSpans } = (await json(request)) as { resourceSpans: any[] };
   for (const body of resourceSpans.map(thriftBatch)) {
     const headers = { 'content-type': 'application/x-thrift' };
     const result = await fetch(`http://${collector}/api/traces`, { method: 'POST', headers, body });

@@ -12,18 +12,20 @@ export async function startJaeger() {
   return launchJaeger({ binary: jaeger(), staticFiles: jaegerUi() });
 }
 
-/**
- * Starts Jaeger with the options of `startJaegerProcess`, and resolves when it responds.
- * @param {{ binary?: string, image?: string, staticFiles?: string, uiPort?: number }} options
- */
-export async function launchJaeger(options) {
+/** Starts Jaeger with the options of `startJaegerProcess`, and resolves when it responds. */
+export async function launchJaeger(options: {
+  binary?: string;
+  image?: string;
+  staticFiles?: string;
+  uiPort?: number;
+}) {
   const uiPort = options.uiPort ?? (await reservePort());
   const url = `http://127.0.0.1:${uiPort}`;
   const { child, otlp, protocol, kill } = await startJaegerProcess({ ...options, uiPort });
   let stderr = '';
   child.stderr?.on('data', (chunk) => (stderr = (stderr + chunk).slice(-4_000)));
 
-  async function get(path) {
+  async function get(path: string) {
     const response = await fetch(`${url}${path}`, { signal: AbortSignal.timeout(10_000) });
     if (response.status === 404) return [];
     if (!response.ok) throw new Error(`Jaeger responded to ${path} with ${response.status}: ${await response.text()}`);
@@ -42,7 +44,7 @@ export async function launchJaeger(options) {
   });
 
   /** Calls `query` for the service of each node that has this role, and returns all results in one list. */
-  async function ofRole(role, query) {
+  async function ofRole(role: string, query) {
     const nodes = (await get('/api/services')).filter((service) => roleOf(service) === role);
     return (await Promise.all(nodes.map(query))).flat();
   }
@@ -58,7 +60,7 @@ export async function launchJaeger(options) {
      * Searches each node of a role as Jaeger's UI does, and returns each trace as spans. `role` is `controller`,
      * `broker`, `gateway`, `shim` or `registry`. An empty `operation` matches all.
      */
-    async find(role, operation = '', tags = {}) {
+    async find(role: string, operation = '', tags = {}) {
       const search = { operation, tags: JSON.stringify(tags), lookback: '1h', limit: '200' };
       const traces = await ofRole(role, (service) => get(`/api/traces?${new URLSearchParams({ service, ...search })}`));
       return [...new Map(traces.map((trace) => [trace.traceID, trace])).values()].map(spansOf);

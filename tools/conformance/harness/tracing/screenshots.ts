@@ -1,4 +1,5 @@
 // Screenshots of Jaeger's UI, cropped to their content. The selectors are those of the UI that prerequisites.ts pins.
+import type { Page } from '../admin-api-page/run-section.ts';
 import { withBrowser } from '../browser.ts';
 import { expect, until } from '../process.ts';
 
@@ -20,7 +21,7 @@ const CUT_OFF_ROWS = `[...document.querySelectorAll('.span-name')]
   .map((name) => name.textContent)`;
 
 /** Saves the timeline of the trace with these `spans` as the PNG `file`. Fails if the name of a span is cut off. */
-export function screenshotTrace(jaeger, spans, file) {
+export function screenshotTrace(jaeger, spans, file: string) {
   return withBrowser(async (browser) => {
     const page = await browser.newPage();
     // The UI renders only the rows that are in the viewport.
@@ -41,7 +42,7 @@ export function screenshotTrace(jaeger, spans, file) {
  * Opens a trace on a small laptop screen. Returns `rows`, the operations that are visible without scrolling, and
  * `externalUrls`, which the page has requested from other hosts.
  */
-export function firstScreen(traceUrl) {
+export function firstScreen(traceUrl: string) {
   return withBrowser(async (browser) => {
     const page = await browser.newPage();
     const urls = [];
@@ -49,15 +50,14 @@ export function firstScreen(traceUrl) {
     await open(page, traceUrl, { width: WIDTH_PX, height: HEIGHT_PX });
     await element(page, '.span-row');
     await page.evaluate('document.fonts.ready');
-    /** @type {string[]} */
-    const rows = await page.evaluate(`[...document.querySelectorAll('.span-row')]
+    const rows: string[] = await page.evaluate(`[...document.querySelectorAll('.span-row')]
       .filter((row) => row.getBoundingClientRect().bottom <= innerHeight)
       .map((row) => row.querySelector('.endpoint-name').textContent)`);
     return { rows, externalUrls: urls.filter((url) => new URL(url).origin !== new URL(traceUrl).origin) };
   });
 }
 
-async function open(page, url, size) {
+async function open(page: Page, url: string, size) {
   await page.setViewportSize(size);
   await page.goto(url, { waitUntil: 'domcontentloaded' });
   await element(page, '#jaeger-ui-root *');
@@ -65,12 +65,12 @@ async function open(page, url, size) {
 }
 
 /** Waits for an element, and returns its bounding rectangle. */
-function element(page, selector) {
+function element(page: Page, selector: string) {
   const rectangle = `document.querySelector('${selector}')?.getBoundingClientRect().toJSON()`;
   return until(`${selector} in Jaeger's UI`, 60_000, () => page.evaluate(rectangle));
 }
 
-async function save(page, file, clip) {
+async function save(page: Page, file: string, clip) {
   await page.evaluate('new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))');
   await page.screenshot({ path: file, clip });
 }

@@ -1,6 +1,12 @@
 import { violatedRules } from './trace-rules.ts';
 
-const span = (id, parent, operation, tags = {}) => ({ id, parent, service: 'controller-101', operation, tags });
+const span = (id: string, parent, operation: string, tags = {}) => ({
+  id,
+  parent,
+  service: 'controller-101',
+  operation,
+  tags,
+});
 const rpc = { 'rpc.method': 'milena.raft.v1.RaftService/Vote' };
 const root = span('a', undefined, 'controller election');
 

@@ -31,7 +31,7 @@ export async function withTracedCluster({ startCluster = startPlaintextCluster, 
 
 /** Renders a trace as text: one line per span with its start and duration, and children below their parent. */
 export function outline(spans) {
-  const lines = (span, indent) => [
+  const lines = (span, indent: string) => [
     `${(span.startMs - spans[0].startMs).toFixed(1).padStart(8)} ${span.durationMs.toFixed(1).padStart(8)} ms  ` +
       `${indent}${span.service}  ${span.operation}${span.tags.error ? ` [${span.tags['error.type']}]` : ''}`,
     ...spans.filter(({ parent }) => parent === span.id).flatMap((child) => lines(child, `${indent}  `)),

@@ -11,7 +11,7 @@ export async function setUp({ substitute, defer }) {
 }
 
 /** Waits until `count` topics of the link match `filter`. */
-function topicsMatch({ call }, count, filter) {
+function topicsMatch({ call }, count: number, filter: string) {
   return until(`${count} mirror topics with ${filter}`, 60_000, async () => {
     const { totalSize } = await call('MirrorService/ListMirrorTopics', { parent: 'mirrorLinks/prod', filter });
     return totalSize === count;

@@ -4,7 +4,7 @@ import { expect } from '../../process.ts';
 /** The page has deleted its quotas, so the CLI must list only the one that it sets. */
 export async function tearDown({ cluster }) {
   const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
-  const quota = (...args) => milenaJson('quota', ...args, '--admin-server', gateway);
+  const quota = (...args: string[]) => milenaJson('quota', ...args, '--admin-server', gateway);
   const entity = ['--default-user', '--client-id', 'reports'];
   await quota('set', ...entity, 'request_percentage=12.5');
   const listed = await quota('list');

@@ -7,7 +7,7 @@ import { expect } from '../../process.ts';
 const name = 'topics/ledger';
 const partition = `${name}/partitions/0`;
 
-const transactionCommand = (cluster, ...args) =>
+const transactionCommand = (cluster, ...args: string[]) =>
   milenaJson('transaction', ...args, '--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC'));
 
 export const setUp = hangTransaction;

@@ -18,7 +18,7 @@ await admin.connect();
 
 const producers = new Map();
 
-async function producer(name, options) {
+async function producer(name: string, options) {
   if (!producers.has(name)) {
     const made = kafka.producer({ maxInFlightRequests: 1, ...options });
     await made.connect();
@@ -54,7 +54,7 @@ const members = new Map();
 async function join({ member, group, topic, protocol }) {
   if (protocol !== 'classic') throw new Missing('it speaks the classic group protocol only');
   const consumer = kafka.consumer({ groupId: group, heartbeatInterval: 500, maxWaitTimeInMs: 100 });
-  const state = { consumer, partitions: 0, values: /** @type {string[]} */ ([]) };
+  const state = { consumer, partitions: 0, values: [] as string[] };
   members.set(member, state);
   consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {
     state.partitions = payload.memberAssignment[topic]?.length ?? 0;

@@ -33,12 +33,13 @@ function producer(options) {
 
 const consumer = (options) =>
   new Consumer({ ...address, deserializers: stringDeserializers, maxWaitTime: 100, ...options });
-const messagesOf = (topic, values) => values.map((value) => ({ topic, value }));
+const messagesOf = (topic: string, values) => values.map((value) => ({ topic, value }));
 
 async function read({ topic, committed = false, timestamp }) {
   const { READ_COMMITTED, READ_UNCOMMITTED } = FetchIsolationLevels;
   const reader = consumer({ groupId: randomUUID(), isolationLevel: committed ? READ_COMMITTED : READ_UNCOMMITTED });
-  const offsetsAt = async (time) => (await reader.listOffsets({ topics: [topic], timestamp: BigInt(time) })).get(topic);
+  const offsetsAt = async (time: number) =>
+    (await reader.listOffsets({ topics: [topic], timestamp: BigInt(time) })).get(topic);
   const starts = await offsetsAt(timestamp ?? -2);
   const ends = await offsetsAt(-1);
   if (starts === undefined || ends === undefined) throw new Error(`no offsets for topic ${topic}`);
@@ -56,7 +57,7 @@ const members = new Map();
 async function join({ member, group, topic, protocol }) {
   const timing = protocol === 'classic' ? { heartbeatInterval: 500 } : {};
   const reader = consumer({ groupId: group, groupProtocol: protocol, autocommit: false, ...timing });
-  const state = { reader, values: /** @type {unknown[]} */ ([]) };
+  const state = { reader, values: [] as unknown[] };
   members.set(member, state);
   const stream = await reader.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' });
   state.reading = (async () => {
@@ -87,7 +88,7 @@ async function transact({ id, topic, values, commit, group, offset }) {
   await reader.close(true);
 }
 
-const topicResource = (topic) => ({ resourceType: ConfigResourceTypes.TOPIC, resourceName: topic });
+const topicResource = (topic: string) => ({ resourceType: ConfigResourceTypes.TOPIC, resourceName: topic });
 
 await serve({
   createTopic: ({ topic, partitions, replicas }) => admin.createTopics({ topics: [topic], partitions, replicas }),

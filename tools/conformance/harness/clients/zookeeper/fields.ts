@@ -4,11 +4,11 @@
 export class Input {
   #bytes;
 
-  constructor(bytes) {
+  constructor(bytes: Buffer) {
     this.#bytes = bytes;
   }
 
-  take(size) {
+  take(size: number) {
     if (size > this.#bytes.length) throw new Error(`${size} bytes expected, ${this.#bytes.length} are there`);
     const taken = this.#bytes.subarray(0, size);
     this.#bytes = this.#bytes.subarray(size);
@@ -20,13 +20,13 @@ export class Input {
   }
 }
 
-const number = (size, /** @type {string} */ write, read) => ({
+const number = (size: number, write: string, read: string) => ({
   write(value) {
     const bytes = Buffer.allocUnsafe(size);
     bytes[write](value);
     return bytes;
   },
-  read: (input) => input.take(size)[read](),
+  read: (input: Input) => input.take(size)[read](),
 });
 
 export const int = number(4, 'writeInt32BE', 'readInt32BE');
@@ -62,5 +62,5 @@ export const record = (fields) => ({
     if (unknown.length > 0) throw new Error(`no such field: ${unknown}`);
     return Buffer.concat(Object.entries(fields).map(([name, type]) => type.write(value[name])));
   },
-  read: (input) => Object.fromEntries(Object.entries(fields).map(([name, type]) => [name, type.read(input)])),
+  read: (input: Input) => Object.fromEntries(Object.entries(fields).map(([name, type]) => [name, type.read(input)])),
 });

@@ -1,5 +1,5 @@
 // The ZooKeeper operations, each as `[opcode, request fields, response fields]`.
-import { bytes, flag, int, list, long, record, text } from './fields.ts';
+import { bytes, flag, int, list, long, record, text, type Input } from './fields.ts';
 
 const texts = list(text);
 const acl = list(record({ permissions: int, scheme: text, id: text }));
@@ -88,7 +88,7 @@ const anyone = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
 /** Default values of request fields. */
 const usual = { data: 'x', acl: anyone, flags: 0, version: -1, watch: 0, type: 0, zxid: 0 };
 
-function writeBody(name, body) {
+function writeBody(name: string, body) {
   const fields = operations[name][1];
   const output = Object.entries(usual).filter(([field]) => field in fields);
   return record(fields).write({ ...Object.fromEntries(output), ...body });
@@ -97,11 +97,11 @@ function writeBody(name, body) {
 const requestHeader = record({ xid: int, type: int });
 
 /** A request's bytes without their length. */
-export const writeRequest = (name, body, xid) =>
+export const writeRequest = (name: string, body, xid: number) =>
   Buffer.concat([requestHeader.write({ xid, type: operations[name][0] }), writeBody(name, body)]);
 
 /** The fixed xid of an operation; undefined if it uses the session's counter. */
-export const ownXid = (name) => ownXids[name];
+export const ownXid = (name: string) => ownXids[name];
 
 /** Reads the body of a successful response. */
-export const readResponse = (name, input) => record(operations[name][2]).read(input);
+export const readResponse = (name: string, input: Input) => record(operations[name][2]).read(input);

@@ -21,7 +21,7 @@ export class ZookeeperSession {
   #waiting = [];
   #xid = 0;
 
-  constructor(address) {
+  constructor(address: string) {
     const split = address.lastIndexOf(':');
     this.#socket = connect({ host: address.slice(0, split), port: Number(address.slice(split + 1)), noDelay: true });
     this.#socket.on('data', (chunk) => this.#take(chunk));
@@ -33,7 +33,7 @@ export class ZookeeperSession {
   }
 
   /** Performs the handshake. `readOnly` adds the byte of later versions. A session ID and password resume a session. */
-  async begin(/** @type {{ readOnly?: boolean, [field: string]: unknown }} */ { readOnly, ...more } = {}) {
+  async begin({ readOnly, ...more }: { readOnly?: boolean; [field: string]: unknown } = {}) {
     const fields = readOnly === undefined ? connectRequest : { ...connectRequest, readOnly: flag };
     const request = { ...newSession, ...more, ...(readOnly === undefined ? {} : { readOnly }) };
     return this.exchange(record(fields).write(request), (packet) => {
@@ -44,7 +44,7 @@ export class ZookeeperSession {
   }
 
   /** Sends a request. Returns the response with its `error` and `zxid`, and the `events` that preceded it. */
-  request(operation, body = {}) {
+  request(operation: string, body = {}) {
     const xid = ownXid(operation) ?? (this.#xid += 1);
     return this.exchange(writeRequest(operation, body, xid), (packet) => readReply(packet, operation, xid));
   }
@@ -53,12 +53,12 @@ export class ZookeeperSession {
    * Sends an arbitrary packet and parses the next non-event packet with `read`. Returns `closed` if the server
    * disconnects.
    */
-  exchange(payload, /** @type {(packet: Buffer) => object} */ read = (packet) => readReply(packet)) {
+  exchange(payload: Buffer, read: (packet: Buffer) => object = (packet) => readReply(packet)) {
     return this.exchangeBytes(Buffer.concat([int.write(payload.length), payload]), read);
   }
 
   /** Sends raw bytes without a length prefix, and parses the next non-event packet with `read`. */
-  exchangeBytes(sent, /** @type {(packet: Buffer) => object} */ read = (packet) => readReply(packet)) {
+  exchangeBytes(sent: Buffer, read: (packet: Buffer) => object = (packet) => readReply(packet)) {
     if (this.isClosed) return Promise.resolve({ events: [], closed: true });
     this.#socket.write(sent);
     return new Promise((resolve) => this.#waiting.push({ read, resolve }));
@@ -69,7 +69,7 @@ export class ZookeeperSession {
     this.#socket.destroy();
   }
 
-  #take(chunk) {
+  #take(chunk: Buffer) {
     this.#pieces.push(chunk);
     this.#size += chunk.length;
     if (this.#size < 4) return;
@@ -83,7 +83,7 @@ export class ZookeeperSession {
     this.#size = all.length;
   }
 
-  #packet(packet) {
+  #packet(packet: Buffer) {
     if (packet.readInt32BE() === eventXid) {
       const input = new Input(packet);
       const { zxid } = replyHeader.read(input);
@@ -96,7 +96,7 @@ export class ZookeeperSession {
 }
 
 /** Parses a reply. `xid` and `rest` are set only for an unexpected xid or trailing bytes. */
-function readReply(packet, operation, expected) {
+function readReply(packet: Buffer, operation, expected) {
   const input = new Input(packet);
   const { xid, zxid, error } = replyHeader.read(input);
   const body = error === 0 && operation !== undefined ? readResponse(operation, input) : {};

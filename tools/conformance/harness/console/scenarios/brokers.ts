@@ -1,13 +1,11 @@
 // The brokers: their views, a balance that is cancelled and one that completes, a decommission, and maintenance mode.
 import { expect, run as runCommand } from '../../process.ts';
+import type { Scenario } from '../run-scenarios.ts';
 
 const TOPIC = 'brokers-skewed';
 const THROTTLE = 'replica.reassignment.max.bytes.per.second';
 
-/** @typedef {import('../run-scenarios.ts').Scenario} Scenario */
-
-/** @param {Scenario} scenario */
-export async function run(scenario) {
+export async function run(scenario: Scenario) {
   const { admin, cluster } = scenario;
   // The decommission and the balance need a cluster without other topics. A restarted registry creates its topic again.
   const [registry] = cluster.ids('registry');
@@ -29,8 +27,7 @@ export async function run(scenario) {
   await cluster.isReady('registry', registry, 60_000);
 }
 
-/** @param {Scenario} scenario */
-async function views({ page, visit, check, openDialog }) {
+async function views({ page, visit, check, openDialog }: Scenario) {
   await visit('/brokers');
   await page
     .getByRole('row', { name: 'Broker 1' })
@@ -48,8 +45,7 @@ async function views({ page, visit, check, openDialog }) {
   await page.getByRole('row', { name: THROTTLE }).getByText('1 KiB/s').waitFor();
 }
 
-/** @param {Scenario} scenario */
-async function decommission({ page, check, openDialog, submitDialog, admin }) {
+async function decommission({ page, check, openDialog, submitDialog, admin }: Scenario) {
   const dialog = await openDialog('Decommission');
   await dialog.getByLabel('to confirm').fill('Broker 1');
   await submitDialog();
@@ -61,8 +57,7 @@ async function decommission({ page, check, openDialog, submitDialog, admin }) {
   expect(broker.mode === 'MODE_NORMAL', `broker 1 is in ${broker.mode} after the recommission`);
 }
 
-/** @param {Scenario} scenario */
-async function balance({ page, visit, check, openDialog, submitDialog, admin }) {
+async function balance({ page, visit, check, openDialog, submitDialog, admin }: Scenario) {
   await visit('/brokers/balance');
   await page.getByRole('grid', { name: 'Planned moves' }).getByRole('link', { name: TOPIC }).nth(1).waitFor();
   await (await openDialog('Execute plan')).getByLabel('Concurrent moves').fill('1');
@@ -83,8 +78,7 @@ async function balance({ page, visit, check, openDialog, submitDialog, admin }) 
   expect(isAsRequested, `the balance is ${JSON.stringify(done)}`);
 }
 
-/** @param {Scenario} scenario */
-async function maintenance({ page, visit, check, openDialog, submitDialog, admin }) {
+async function maintenance({ page, visit, check, openDialog, submitDialog, admin }: Scenario) {
   await visit('/brokers/2');
   await openDialog('Start maintenance');
   await submitDialog();

@@ -2,14 +2,14 @@
 import { startMember } from '../../clients/group-member.ts';
 import { produceLines } from '../../clients/kcat.ts';
 import { expect, until } from '../../process.ts';
+import type { Scenario } from '../run-scenarios.ts';
 import { tableRow } from '../table-row.ts';
 
 const group = '../<img src=x onerror=alert(1)>/%2F 100% &id=a#"\\..';
 const name = `groups/${group}`;
 const topic = 'group-input';
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-export async function run(scenario) {
+export async function run(scenario: Scenario) {
   const { page, visit, check, admin, cluster } = scenario;
   await admin('TopicService/CreateTopic', { topic: { name: `topics/${topic}`, partitionCount: 1 } });
   await produceLines(cluster.bootstrap, topic, (stdin) => stdin.end('record\n'.repeat(10)));
@@ -39,8 +39,7 @@ export async function run(scenario) {
   await deleteGroup(scenario);
 }
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-async function resetOffsets({ page, check, openDialog, submitDialog, admin }) {
+async function resetOffsets({ page, check, openDialog, submitDialog, admin }: Scenario) {
   const dialog = await openDialog('Reset offsets');
   const submit = dialog.locator('button[type=submit]');
   await dialog.getByLabel('to confirm').fill(group);
@@ -66,8 +65,7 @@ async function resetOffsets({ page, check, openDialog, submitDialog, admin }) {
   await tableRow(page, [topic, '0', 'no member', '0', '10', '10']).waitFor();
 }
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-async function deleteGroup({ page, check, openDialog, submitDialog, withFailedRequests, admin }) {
+async function deleteGroup({ page, check, openDialog, submitDialog, withFailedRequests, admin }: Scenario) {
   await (await openDialog('Delete offsets')).getByLabel('to confirm').fill(group);
   await submitDialog();
   await page.getByText('The group has no offsets').waitFor();

@@ -1,13 +1,13 @@
 // A new topic appears in the live metadata log, and is absent from the state at the offset before it.
 import { expect } from '../../process.ts';
+import type { Scenario } from '../run-scenarios.ts';
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-export async function run({ page, visit, check, admin }) {
-  const create = (name, partitionCount) =>
+export async function run({ page, visit, check, admin }: Scenario) {
+  const create = (name: string, partitionCount: number) =>
     admin('TopicService/CreateTopic', { topic: { name: `topics/${name}`, partitionCount, replicationFactor: 1 } });
-  const row = (text) => page.getByRole('row').filter({ hasText: text });
-  const press = (name) => page.getByRole('button', { name, exact: true }).click();
-  const enter = async (label, text) => {
+  const row = (text: string) => page.getByRole('row').filter({ hasText: text });
+  const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
+  const enter = async (label: string, text: string) => {
     await page.getByRole('textbox', { name: label }).fill(text);
     await page.keyboard.press('Enter');
   };

@@ -1,8 +1,8 @@
 // The first page: health with and without a finding, the throughput of a producer, and a log level.
 import { expect, run as runCommand, until } from '../../process.ts';
+import type { Scenario } from '../run-scenarios.ts';
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-export async function run({ page, visit, check, openDialog, submitDialog, admin, cluster }) {
+export async function run({ page, visit, check, openDialog, submitDialog, admin, cluster }: Scenario) {
   await admin('TopicService/CreateTopic', {
     topic: { name: 'topics/overview-busy', partitionCount: 1, replicationFactor: 3 },
   });

@@ -1,13 +1,14 @@
 // The quorum's diagram and timeline follow an election and the failure of a broker without a reload.
+import type { Locator } from 'playwright-core';
 import { expect } from '../../process.ts';
+import type { Scenario } from '../run-scenarios.ts';
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-export async function run({ page, visit, check, withFailedRequests, admin, cluster }) {
+export async function run({ page, visit, check, withFailedRequests, admin, cluster }: Scenario) {
   const voters = page.getByRole('list', { name: 'Voters' }).getByRole('listitem');
   const events = page.getByRole('list', { name: 'Events' }).getByRole('listitem');
-  const voter = (id, state) => voters.filter({ hasText: `Controller ${id}${state}` });
+  const voter = (id, state: string) => voters.filter({ hasText: `Controller ${id}${state}` });
   const quorum = async () => (await admin('QuorumService/GetQuorum')).quorum;
-  const expectTraceLink = async (event) => {
+  const expectTraceLink = async (event: Locator) => {
     const href = await event.getByRole('link', { name: /^Trace/ }).getAttribute('href');
     expect(/^http:\/\/jaeger\.example\/trace\/[\da-f]{32}$/.test(href), `the trace link is ${href}`);
   };

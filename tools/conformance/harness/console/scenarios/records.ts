@@ -1,18 +1,18 @@
 // The record browser at its limits: many partitions, paging in both directions, a large record, an offline partition.
+import type { Page } from '../../admin-api-page/run-section.ts';
 import { milena } from '../../cluster.ts';
 import { expect, run as runCommand, until } from '../../process.ts';
+import type { Scenario } from '../run-scenarios.ts';
 
 const PAGE_SIZE = 25;
 /** More than the browser holds. */
 const PAGED_RECORDS = 550;
 
-/** @typedef {import('../run-scenarios.ts').Scenario} Scenario */
+const values = (count: number) => Array.from({ length: count }, (_, index) => `value-${index}`);
+const shownValues = (page: Page) =>
+  page.getByRole('grid', { name: 'Records' }).locator('td:nth-child(5)').allInnerTexts();
 
-const values = (count) => Array.from({ length: count }, (_, index) => `value-${index}`);
-const shownValues = (page) => page.getByRole('grid', { name: 'Records' }).locator('td:nth-child(5)').allInnerTexts();
-
-/** @param {Scenario} scenario */
-export async function run(scenario) {
+export async function run(scenario: Scenario) {
   await manyPartitions(scenario);
   await pageBothWays(scenario);
   await largeRecord(scenario);
@@ -20,8 +20,7 @@ export async function run(scenario) {
   await scenario.admin('TopicService/DeleteTopic', { name: 'topics/records-paged' });
 }
 
-/** @param {Scenario} scenario */
-async function manyPartitions({ page, visit, admin }) {
+async function manyPartitions({ page, visit, admin }: Scenario) {
   const name = 'topics/records-wide';
   await admin('TopicService/CreateTopic', { topic: { name, partitionCount: 2_000, replicationFactor: 1 } });
   const records = values(50).map((value) => ({ partitionIndex: 1_234, value }));
@@ -34,8 +33,7 @@ async function manyPartitions({ page, visit, admin }) {
   await admin('TopicService/DeleteTopic', { name });
 }
 
-/** @param {Scenario} scenario */
-async function pageBothWays({ page, visit, check, admin }) {
+async function pageBothWays({ page, visit, check, admin }: Scenario) {
   const name = 'topics/records-paged';
   await admin('TopicService/CreateTopic', { topic: { name, partitionCount: 3, replicationFactor: 1 } });
   const startMs = Date.now() - 60_000;
@@ -46,7 +44,7 @@ async function pageBothWays({ page, visit, check, admin }) {
   }));
   await admin('RecordService/ProduceRecords', { parent: name, records });
   const newestFirst = values(PAGED_RECORDS).toReversed();
-  const expectPage = async (first) => {
+  const expectPage = async (first: number) => {
     await page.getByText(new RegExp(`^${first + 1}–${first + PAGE_SIZE}\\b`)).waitFor();
     const shown = await shownValues(page);
     expect(shown.join() === newestFirst.slice(first, first + PAGE_SIZE).join(), `after ${first} records come ${shown}`);
@@ -71,8 +69,7 @@ async function pageBothWays({ page, visit, check, admin }) {
   expect(before.join() === values(4).toReversed().join(), `the records before the time are ${before}`);
 }
 
-/** @param {Scenario} scenario */
-async function largeRecord({ page, visit, check, openDialog, admin, cluster }) {
+async function largeRecord({ page, visit, check, openDialog, admin, cluster }: Scenario) {
   const topic = 'records-large';
   const create = ['topic', 'create', topic, '-b', cluster.bootstrap, '--config', 'max.message.bytes=4MiB'];
   await runCommand(process.execPath, [milena, ...create]);
@@ -100,8 +97,7 @@ async function largeRecord({ page, visit, check, openDialog, admin, cluster }) {
   await admin('TopicService/DeleteTopic', { name: `topics/${topic}` });
 }
 
-/** @param {Scenario} scenario */
-async function offlinePartition({ page, visit, admin, cluster }) {
+async function offlinePartition({ page, visit, admin, cluster }: Scenario) {
   const parent = 'topics/records-paged';
   const leaderIds = async () =>
     (await admin('TopicService/ListPartitions', { parent })).partitions.map((each) => each.leaderId);

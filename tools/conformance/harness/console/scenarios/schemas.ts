@@ -1,6 +1,7 @@
 // /schemas: a subject from its registration to its permanent deletion, 10,000 subjects, and a cluster without a registry.
 import { expect } from '../../process.ts';
 import { orderSchema, seedVersions } from '../../seed-schemas.ts';
+import type { Scenario } from '../run-scenarios.ts';
 import { tableRow } from '../table-row.ts';
 
 const SUBJECT = 'invoices-value';
@@ -8,13 +9,11 @@ const SUBJECT = 'invoices-value';
 const REFERENCED = 'shop/../money 100%?#';
 const TOTAL = { name: 'total', type: 'Money' };
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-export async function run(scenario) {
+export async function run(scenario: Scenario) {
   for (const step of [register, evolve, configure, remove, listMany, stopRegistry]) await step(scenario);
 }
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-async function register({ page, visit, check, openDialog, submitDialog, admin }) {
+async function register({ page, visit, check, openDialog, submitDialog, admin }: Scenario) {
   const text = '{"type":"record","name":"Money","fields":[{"name":"cents","type":"long","default":9007199254740993}]}';
   await admin('SchemaService/RegisterSchema', { name: `subjects/${REFERENCED}`, schema: { text } });
   await admin('TopicService/CreateTopic', { topic: { name: 'topics/invoices', replicationFactor: 3 } });
@@ -35,8 +34,7 @@ async function register({ page, visit, check, openDialog, submitDialog, admin })
   await tableRow(page, [SUBJECT, 'Avro', 'BACKWARD']).getByRole('link').click();
 }
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-async function evolve({ page, check, openDialog, submitDialog }) {
+async function evolve({ page, check, openDialog, submitDialog }: Scenario) {
   await page.getByRole('link', { name: 'Compatibility check' }).click();
   const editor = page.getByRole('textbox', { name: 'Schema', exact: true });
   await editor.fill(orderSchema(TOTAL, { name: 'note', type: 'string' }));
@@ -64,8 +62,7 @@ async function evolve({ page, check, openDialog, submitDialog }) {
   }
 }
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-async function configure({ page, check, openDialog, submitDialog, admin }) {
+async function configure({ page, check, openDialog, submitDialog, admin }: Scenario) {
   const configOf = async () => (await admin('SchemaService/GetSubjectConfig', { name: `subjects/${SUBJECT}` })).config;
   await (await openDialog('Set compatibility')).getByRole('combobox').selectOption('FULL');
   await check();
@@ -80,9 +77,8 @@ async function configure({ page, check, openDialog, submitDialog, admin }) {
   expect((await configOf()).modeInherited === true, 'the subject still has a mode of its own');
 }
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-async function remove({ page, visit, check, openDialog, submitDialog }) {
-  const confirm = async (button) => {
+async function remove({ page, visit, check, openDialog, submitDialog }: Scenario) {
+  const confirm = async (button: string) => {
     await (await openDialog(button)).getByLabel('to confirm').fill(SUBJECT);
     await submitDialog();
   };
@@ -107,8 +103,7 @@ async function remove({ page, visit, check, openDialog, submitDialog }) {
   await page.getByText('No subject matches the search.').waitFor();
 }
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-async function listMany({ page, visit, cluster }) {
+async function listMany({ page, visit, cluster }: Scenario) {
   const versions = Array.from({ length: 10_000 }, (_, index) => ({ subject: `many-${index}`, version: 1 }));
   await seedVersions(cluster, versions, 1_000);
   await visit('/schemas?q=many-');
@@ -121,8 +116,7 @@ async function listMany({ page, visit, cluster }) {
   await tableRow(page, ['many-7', '1']).waitFor();
 }
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-async function stopRegistry({ page, visit, withFailedRequests, cluster }) {
+async function stopRegistry({ page, visit, withFailedRequests, cluster }: Scenario) {
   const [id] = cluster.ids('registry');
   await withFailedRequests(async () => {
     await cluster.kill9('registry', id);

@@ -1,12 +1,12 @@
 // /security: creates and deletes a user, an ACL and a quota, and explains access before and after the ACL.
 import { expect } from '../../process.ts';
+import type { Scenario } from '../run-scenarios.ts';
 import { tableRow } from '../table-row.ts';
 
 const user = 'app/<b>1%';
 const principal = `User:${user}`;
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-export async function run(scenario) {
+export async function run(scenario: Scenario) {
   await scenario.visit('/security');
   await scenario.page.getByText('Everything, because you are in super.users.').waitFor();
   await manageUser(scenario);
@@ -14,8 +14,7 @@ export async function run(scenario) {
   await manageQuota(scenario);
 }
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-async function manageUser({ page, visit, check, openDialog, submitDialog }) {
+async function manageUser({ page, visit, check, openDialog, submitDialog }: Scenario) {
   await visit('/security/users?search=app');
   const dialog = await openDialog('Create user');
   // A pasted name often ends with a space.
@@ -42,8 +41,7 @@ async function manageUser({ page, visit, check, openDialog, submitDialog }) {
   await page.getByText('No user matches the search.').waitFor();
 }
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-async function manageAcl({ page, visit, check, openDialog, submitDialog, withFailedRequests }) {
+async function manageAcl({ page, visit, check, openDialog, submitDialog, withFailedRequests }: Scenario) {
   const acls = `/security/acls?${new URLSearchParams({ search: principal, type: 'TOPIC' })}`;
   await page.getByRole('link', { name: 'Explain access' }).click();
   await page.getByLabel('Principal').fill(principal);
@@ -81,8 +79,7 @@ async function manageAcl({ page, visit, check, openDialog, submitDialog, withFai
   });
 }
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-async function manageQuota({ page, visit, check, openDialog, submitDialog }) {
+async function manageQuota({ page, visit, check, openDialog, submitDialog }: Scenario) {
   const entity = `user ${user}, default client id`;
   await visit('/security/quotas?search=app');
   const dialog = await openDialog('Set quota');

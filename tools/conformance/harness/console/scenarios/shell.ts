@@ -1,8 +1,8 @@
 // The frame around the pages: navigation by keyboard, both themes, the menu on a phone, and an unknown address.
 import { expect } from '../../process.ts';
+import type { Scenario } from '../run-scenarios.ts';
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-export async function run({ page, visit, check }) {
+export async function run({ page, visit, check }: Scenario) {
   await visit('/no-such-page');
   await page.getByRole('heading', { name: 'Page not found' }).waitFor();
 

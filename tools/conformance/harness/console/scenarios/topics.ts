@@ -1,16 +1,14 @@
 // /topics: create a topic, produce, search, tail and export records, change the topic, and delete it.
 import { readFile } from 'node:fs/promises';
 import { expect, run as runCommand } from '../../process.ts';
+import type { Scenario } from '../run-scenarios.ts';
 
 const TOPIC = 'console-topics';
 const BURST = 30_000;
 const JSON_VALUE = '{"id":9007199254740993,"id":1.10,"__proto__":{"note":"needle"}}';
 const HTML = '</code><img src=x onerror=alert(1)><script>alert(2)</script><a href="javascript:alert(3)">x</a>';
 
-/** @typedef {import('../run-scenarios.ts').Scenario} Scenario */
-
-/** @param {Scenario} scenario */
-export async function run(scenario) {
+export async function run(scenario: Scenario) {
   const { page, visit, openDialog, submitDialog } = scenario;
   await visit('/topics');
   const dialog = await openDialog('Create topic');
@@ -30,8 +28,8 @@ export async function run(scenario) {
   await deleteTopic(scenario);
 }
 
-/** The list survives an unknown order in its URL, and a gateway that computes no lag. @param {Scenario} scenario */
-async function listTopics({ page, visit, withFailedRequests }) {
+/** The list survives an unknown order in its URL, and a gateway that computes no lag. */
+async function listTopics({ page, visit, withFailedRequests }: Scenario) {
   const link = page.getByRole('link', { name: TOPIC });
   const lagColumn = page.getByRole('columnheader', { name: 'Highest lag' });
   await visit(`/topics?q=${TOPIC}&order=no_such_field`);
@@ -46,8 +44,8 @@ async function listTopics({ page, visit, withFailedRequests }) {
   });
 }
 
-/** Fills the fields of the form, by label, and produces the record to partition 0. @param {Scenario} scenario */
-async function produce({ page, openDialog }, fields) {
+/** Fills the fields of the form, by label, and produces the record to partition 0. */
+async function produce({ page, openDialog }: Scenario, fields) {
   const dialog = await openDialog('Produce');
   for (const [label, text] of Object.entries({ ...fields, Partition: '0' }))
     await dialog.getByLabel(label, { exact: true }).fill(text);
@@ -56,8 +54,7 @@ async function produce({ page, openDialog }, fields) {
   await page.getByRole('dialog').waitFor({ state: 'detached' });
 }
 
-/** @param {Scenario} scenario */
-async function findRecords(scenario) {
+async function findRecords(scenario: Scenario) {
   const { page, visit, check, openDialog } = scenario;
   await produce(scenario, { Key: 'order-1', Value: JSON_VALUE });
   await produce(scenario, { Key: HTML, Value: HTML, Headers: `<b>name</b>=${HTML}` });
@@ -80,8 +77,7 @@ async function findRecords(scenario) {
   await page.keyboard.press('Escape');
 }
 
-/** @param {Scenario} scenario */
-async function tailAndExport(scenario) {
+async function tailAndExport(scenario: Scenario) {
   const { page, check } = scenario;
   await page.getByLabel('Start').selectOption('live');
   await page.getByText('Live', { exact: true }).waitFor();
@@ -94,7 +90,7 @@ async function tailAndExport(scenario) {
   await page.getByText('Live 2 records received').waitFor();
   await check();
 
-  const exported = async (name) => {
+  const exported = async (name: string) => {
     const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name }).click()]);
     return readFile(await download.path(), 'utf8');
   };
@@ -104,8 +100,8 @@ async function tailAndExport(scenario) {
   expect(csv.includes(`,"'=1+1",`), `the formula is not escaped in ${csv}`);
 }
 
-/** The tail ends at the last record of a burst, and accounts for every record. @param {Scenario} scenario */
-async function tailBurst({ page, cluster }) {
+/** The tail ends at the last record of a burst, and accounts for every record. */
+async function tailBurst({ page, cluster }: Scenario) {
   const lines = Array.from({ length: BURST }, (_, index) => `burst-${index}`.padEnd(100, '.'));
   await runCommand('kcat', ['-P', '-b', cluster.bootstrap, '-t', TOPIC, '-p', '0'], {
     input: lines.join('\n'),
@@ -118,11 +114,11 @@ async function tailBurst({ page, cluster }) {
   expect(received + skipped === BURST + 2, `the tail received ${received} records and skipped ${skipped}`);
 }
 
-/** @param {Scenario} scenario */
-async function changeTopic({ page, visit, admin, cluster, check, openDialog, submitDialog }) {
+async function changeTopic({ page, visit, admin, cluster, check, openDialog, submitDialog }: Scenario) {
   const dialog = page.getByRole('dialog');
-  const openView = (name) => page.getByRole('navigation', { name: 'Views' }).getByRole('link', { name }).click();
-  const submitAndSee = async (result) => {
+  const openView = (name: string) =>
+    page.getByRole('navigation', { name: 'Views' }).getByRole('link', { name }).click();
+  const submitAndSee = async (result: string) => {
     await dialog.locator('button[type=submit]').click();
     await dialog.getByText(result).waitFor();
     await dialog.getByRole('button', { name: 'Done' }).click();
@@ -183,8 +179,7 @@ async function changeTopic({ page, visit, admin, cluster, check, openDialog, sub
   await page.getByRole('gridcell', { name: '2h', exact: true }).waitFor({ state: 'detached' });
 }
 
-/** @param {Scenario} scenario */
-async function deleteTopic({ page, visit, openDialog, submitDialog, withFailedRequests }) {
+async function deleteTopic({ page, visit, openDialog, submitDialog, withFailedRequests }: Scenario) {
   await visit(`/topics?q=${TOPIC}`);
   // The lag of the group.
   await page.getByRole('gridcell', { name: BURST.toLocaleString('en-US') }).waitFor();

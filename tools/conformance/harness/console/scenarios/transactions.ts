@@ -2,10 +2,10 @@
 import { readAll } from '../../clients/kcat.ts';
 import { hangTransaction } from '../../hang-transaction.ts';
 import { expect } from '../../process.ts';
+import type { Scenario } from '../run-scenarios.ts';
 import { tableRow } from '../table-row.ts';
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-export async function run({ page, visit, check, openDialog, submitDialog, admin, cluster }) {
+export async function run({ page, visit, check, openDialog, submitDialog, admin, cluster }: Scenario) {
   await hangTransaction({ cluster, call: admin });
 
   await visit('/transactions?state=ongoing');

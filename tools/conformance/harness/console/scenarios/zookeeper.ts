@@ -1,19 +1,19 @@
 // A znode whose name and data are HTML is shown as text, with its ephemeral owner and a watch.
 import { ZookeeperSession } from '../../clients/zookeeper/session.ts';
 import { expect } from '../../process.ts';
+import type { Scenario } from '../run-scenarios.ts';
 
 const NAME = '<img src=x onerror=alert(1)> & 100%';
 const DATA = '<script>alert(2)</script><b>bold</b>';
 const EPHEMERAL = 1;
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-export async function run(scenario) {
+export async function run(scenario: Scenario) {
   const { cluster } = scenario;
   const session = new ZookeeperSession(cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER'));
   await session.begin();
   const pings = setInterval(() => void session.request('ping'), 2_000);
   const acl = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
-  const create = (path, data = '', flags = 0) => session.request('create', { path, data, acl, flags });
+  const create = (path: string, data = '', flags = 0) => session.request('create', { path, data, acl, flags });
   try {
     await Promise.all([create('/html'), create(`/html/${NAME}`, DATA, EPHEMERAL), create('/many')]);
     await Promise.all(Array.from({ length: 51 }, (_, index) => create(`/many/child-${100 + index}`)));
@@ -25,10 +25,9 @@ export async function run(scenario) {
   }
 }
 
-/** @param {import('../run-scenarios.ts').Scenario} scenario */
-async function browse({ page, visit, check }) {
+async function browse({ page, visit, check }: Scenario) {
   const tree = page.getByRole('treegrid', { name: 'Znodes' });
-  const item = (name) => tree.getByRole('row').filter({ has: page.getByText(name, { exact: true }) });
+  const item = (name: string) => tree.getByRole('row').filter({ has: page.getByText(name, { exact: true }) });
   const watch = page.getByRole('grid', { name: 'Watches' }).getByRole('row').filter({ hasText: NAME });
 
   await visit('/zookeeper');

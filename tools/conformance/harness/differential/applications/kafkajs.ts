@@ -24,7 +24,7 @@ async function connected(client, use) {
 }
 
 /** Resolves to the value of the first record, after committing it. */
-async function consumeOne(consumer, topic) {
+async function consumeOne(consumer, topic: string) {
   await consumer.subscribe({ topics: [topic], fromBeginning: true });
   const { value, offset } = await new Promise((resolve, reject) => {
     consumer.run({ autoCommit: false, eachMessage: async ({ message }) => resolve(message) }).catch(reject);

@@ -8,6 +8,7 @@
 //   transact {topic, value}    commits a record in a transaction
 //   create {topic, replicas}, delete {topic}
 //   describe {topic}           returns the number of partitions, and never creates the topic
+import type { Cluster } from '../../cluster.ts';
 import { until } from '../../process.ts';
 
 const SETTLED_WITHIN_MS = 90_000;
@@ -38,14 +39,14 @@ export const RACES = {
  * Takes an application through all situations. Resolves to the outcome of each step: `ok`, `ok RESULT` or `error TEXT`.
  * `cluster` has one broker, which it can `stop` and `start`.
  */
-export async function goThroughSituations(application, cluster) {
+export async function goThroughSituations(application, cluster: Cluster) {
   const outcomes = new Map();
   const attempt = (action, options) =>
     application.call(action, options).then(
       (result) => (result === null ? 'ok' : `ok ${result}`),
       (error) => `error ${error.message.split('\n')[0].slice(`${action}: `.length)}`,
     );
-  const step = async (title, action, options) => void outcomes.set(title, await attempt(action, options));
+  const step = async (title: string, action, options) => void outcomes.set(title, await attempt(action, options));
   /** Repeats an action until the races are over. */
   async function settle(action, options, isDone = (outcome) => !isError(outcome)) {
     let last;
@@ -96,7 +97,7 @@ async function topicChanges(step, settle) {
   await step('subscribe to the deleted topic', 'subscribe', { ...unused, group: 'late' });
 }
 
-async function restart(step, settle, cluster) {
+async function restart(step, settle, cluster: Cluster) {
   const orders = { topic: 'orders', group: 'billing' };
   await cluster.stop();
   await Promise.all([

@@ -6,7 +6,7 @@ import { until } from '../../process.ts';
 const salt = Buffer.from('salt');
 const iterations = 4_096;
 const salted = pbkdf2Sync('password', salt, iterations, 32, 'sha256');
-const hmac = (key, text) => createHmac('sha256', key).update(text).digest();
+const hmac = (key: Buffer, text: string) => createHmac('sha256', key).update(text).digest();
 const types = { topic: 2, group: 3, cluster: 4, transaction: 5 };
 export const operations =
   'ALL READ WRITE CREATE DELETE ALTER DESCRIBE CLUSTER_ACTION DESCRIBE_CONFIGS ALTER_CONFIGS IDEMPOTENT_WRITE'.split(
@@ -15,7 +15,7 @@ export const operations =
 export const anyAcl = { ResourceType: 1, ResourcePatternType: 1, Operation: 1, PermissionType: 1 };
 
 /** Parses an ACL such as `allow READ topic`, `deny ALL group some*` or `allow READ topic * 10.0.0.1`. */
-export function aclOf(user, sentence) {
+export function aclOf(user: string, sentence) {
   const [verb, operation, type, name = type === 'cluster' ? 'kafka-cluster' : '*', Host = '*'] = sentence.split(' ');
   const prefix = /^(.+)\*$/.exec(name)?.[1];
   return {
@@ -31,7 +31,7 @@ export function aclOf(user, sentence) {
 
 /** Authenticates with SCRAM-SHA-256 and returns whether that succeeded. */
 async function logIn(client, user) {
-  const say = (text) => client.request('SASLAuthenticate', 2, { SASLAuthBytes: btoa(text) });
+  const say = (text: string) => client.request('SASLAuthenticate', 2, { SASLAuthBytes: btoa(text) });
   if ((await client.request('SASLHandshake', 1, { Mechanism: 'SCRAM-SHA-256' })).ErrorCode !== 0) return false;
   const first = `n=${user},r=nonce`;
   const challenge = atob((await say(`n,,${first}`)).SASLAuthBytes ?? '');
@@ -45,7 +45,7 @@ async function logIn(client, user) {
 }
 
 /** Runs `use` with a connection of a new user who has these ACLs. */
-export async function asUser(broker, name, sentences, use) {
+export async function asUser(broker, name: string, sentences, use) {
   const user = broker.named(name);
   if (sentences.length > 0)
     await broker.request('CreateACLs', 3, { Creations: sentences.map((each) => aclOf(user, each)) });

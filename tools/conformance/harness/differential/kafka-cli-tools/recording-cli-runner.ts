@@ -22,7 +22,7 @@ const accidental = [
 ];
 const isChange = / (--create|--alter|--delete|--execute|upgrade)\b/;
 /** Whether a line is blank, part of a stack trace or an SLF4J notice. */
-const isNoise = (line) => line.trim() === '' || /^(SLF4J|\s+at |\s+\.\.\. \d+ more)/.test(line);
+const isNoise = (line: string) => line.trim() === '' || /^(SLF4J|\s+at |\s+\.\.\. \d+ more)/.test(line);
 
 /** Runs Apache Kafka's tools against one broker and records their output in `responses`, by name. */
 export class RecordingCliRunner {
@@ -31,7 +31,7 @@ export class RecordingCliRunner {
   #lines;
   #directory = mkdtempSync(join(tmpdir(), 'tools-'));
 
-  constructor(address) {
+  constructor(address: string) {
     this.address = address;
     const java = ['-Xmx512m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath()];
     this.#child = spawn('java', [...java, join(import.meta.dirname, 'Tools.java')], {
@@ -42,7 +42,7 @@ export class RecordingCliRunner {
   }
 
   /** Writes a file that a tool is given, and gives its path. */
-  file(name, content) {
+  file(name: string, content) {
     const path = join(this.#directory, name);
     writeFileSync(path, typeof content === 'string' ? content : JSON.stringify(content));
     return path;
@@ -51,21 +51,28 @@ export class RecordingCliRunner {
   /**
    * Runs a tool with its command-line arguments, preceded by `--bootstrap-server`. `without` are patterns of measured
    * values to ignore, and `only` selects the lines to compare.
-   * @param {string} title
-   * @param {string} command
-   * @param {{ input?: string, without?: RegExp[], only?: RegExp, addressed?: boolean }} [options]
    */
-  async compare(title, command, { input, without = [], only = /./, addressed } = {}) {
+  async compare(
+    title: string,
+    command: string,
+    {
+      input,
+      without = [],
+      only = /./,
+      addressed,
+    }: { input?: string; without?: RegExp[]; only?: RegExp; addressed?: boolean } = {},
+  ) {
     const { code, output } = await this.#run(command, { input, addressed });
     if (code === 0 && isChange.test(command)) await this.#untilApplied();
     const replaced = [...without.map((pattern) => [pattern, 'MEASURED']), ...accidental];
-    const plain = (line) => replaced.reduce((text, [pattern, name]) => text.replace(pattern, name), line).trim();
+    const plain = (line: string) =>
+      replaced.reduce((text, [pattern, name]) => text.replace(pattern, name), line).trim();
     const lines = output.split('\n').filter((line) => !isNoise(line) && only.test(line));
     this.responses.set(title, { ExitCode: code, Output: lines.map((line) => ({ Name: plain(line) })) });
     return output;
   }
 
-  async #run(command, /** @type {{ input?: string, addressed?: boolean }} */ { input, addressed = true } = {}) {
+  async #run(command: string, { input, addressed = true }: { input?: string; addressed?: boolean } = {}) {
     const [script, ...given] = command.split(' ');
     const args = [...(addressed ? ['--bootstrap-server', this.address] : []), ...given];
     const request = { main: mainClasses[script], args: args.map((arg) => arg.replace('ADDRESS', this.address)), input };

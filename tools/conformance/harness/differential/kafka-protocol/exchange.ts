@@ -3,12 +3,12 @@ import { connect } from 'node:net';
 const responseTimeoutMs = 3_000;
 
 /** Sends bytes on a connection of their own. Gives the first frame that comes back as hex, else 'closed' or 'nothing'. */
-export function exchange(address, bytes) {
+export function exchange(address: string, bytes) {
   const [host, port] = address.split(':');
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port: Number(port) });
     let received = Buffer.alloc(0);
-    const end = (outcome) => (socket.destroy(), resolve(outcome));
+    const end = (outcome: string) => (socket.destroy(), resolve(outcome));
     socket.setTimeout(responseTimeoutMs, () => end('nothing'));
     socket.on('connect', () => socket.write(bytes));
     socket.on('data', (chunk) => {
@@ -17,8 +17,6 @@ export function exchange(address, bytes) {
         end(received.subarray(4).toString('hex'));
     });
     socket.on('close', () => end('closed'));
-    socket.on('error', (/** @type {NodeJS.ErrnoException} */ error) =>
-      error.code === 'ECONNRESET' ? end('closed') : reject(error),
-    );
+    socket.on('error', (error: NodeJS.ErrnoException) => (error.code === 'ECONNRESET' ? end('closed') : reject(error)));
   });
 }

@@ -8,7 +8,7 @@ export const noPartitions = Buffer.from('\0\0\0\0\0\0\xff\xff\xff\xff', 'latin1'
 /**
  * Waits until the group has a coordinator and all groups are loaded, including the empty group ID. Returns its name.
  */
-export async function newGroup(broker, name) {
+export async function newGroup(broker, name: string) {
   const group = broker.named(name);
   await until(`a coordinator of ${group}`, 30_000, async () => {
     const { Coordinators } = await broker.request('FindCoordinator', 4, {
@@ -24,7 +24,7 @@ export async function newGroup(broker, name) {
 }
 
 /** Body of a JoinGroup by a new member of a group of consumers. */
-export const joining = (group, more) => ({
+export const joining = (group: string, more) => ({
   Group: group,
   SessionTimeoutMillis: 10_000,
   RebalanceTimeoutMillis: 10_000,
@@ -35,7 +35,7 @@ export const joining = (group, more) => ({
 });
 
 /** Makes a group with one member that has its assignment; gives what later requests of the member carry. */
-export async function stableGroup(broker, name, more = {}) {
+export async function stableGroup(broker, name: string, more = {}) {
   const group = await newGroup(broker, name);
   const { MemberID: id } = await broker.request('JoinGroup', 5, joining(group, more));
   const { Generation } = await broker.request('JoinGroup', 5, joining(group, { ...more, MemberID: id }));

@@ -10,7 +10,7 @@ const METADATA_WRITES = new Set([
 /** A broker whose every request sees the metadata changes that were requested before it. */
 export class ReadAfterWriteBroker extends RecordingKafkaClient {
   /** @override */
-  async request(api, version, body = {}, options = {}) {
+  async request(api: string, version: number, body = {}, options = {}) {
     const response = await super.request(api, version, body, options);
     if (METADATA_WRITES.has(api) && !body.ValidateOnly && response.failure === undefined) {
       // Changes are applied in order. The marker is removed again, so that no later request finds it.
@@ -21,7 +21,7 @@ export class ReadAfterWriteBroker extends RecordingKafkaClient {
   }
 
   /** Sets or removes a client quota, and waits until the broker reports the change. */
-  async #setMarker(isSet) {
+  async #setMarker(isSet: boolean) {
     const name = this.named('metadata-marker');
     const Ops = [{ Key: 'producer_byte_rate', Value: 1, Remove: !isSet }];
     await super.request('AlterClientQuotas', 1, { Entries: [{ Entity: [{ Type: 'client-id', Name: name }], Ops }] });

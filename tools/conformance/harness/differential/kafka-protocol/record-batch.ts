@@ -2,7 +2,7 @@
 import { crc32c } from '@node-rs/crc32';
 
 /** A signed number as a zigzag varint, of up to 64 bits. */
-function varint(number) {
+function varint(number: number) {
   const bytes = [];
   let rest = number < 0 ? -2n * BigInt(number) - 1n : 2n * BigInt(number);
   for (; rest > 0x7fn; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80);
@@ -22,7 +22,7 @@ function record({ key = null, value = null, timestampDelta = 0, headers = [] }, 
  * A batch of `records`: values, or `{ key, value, timestampDelta, headers }`. Header fields are derived from them
  * unless `header` overrides them; `header.compress` transforms the encoded records.
  */
-export function recordBatch(records, /** @type {Record<string, any>} */ header = {}) {
+export function recordBatch(records, header: Record<string, any> = {}) {
   const normalized = records.map((each) => (typeof each === 'string' ? { value: each } : each));
   const { firstTimestamp = Date.now(), compress = (bytes) => bytes } = header;
   const deltas = normalized.map(({ timestampDelta = 0 }) => timestampDelta);

@@ -7,11 +7,10 @@ import { comparable } from './comparable.ts';
 const responseTimeoutMs = 10_000;
 
 /** Lets a request have 64-bit values as bigints. */
-const writeBigInt = (_key, value) =>
-  typeof value === 'bigint' ? /** @type {any} */ (JSON).rawJSON(String(value)) : value;
+const writeBigInt = (_key, value) => (typeof value === 'bigint' ? (JSON as any).rawJSON(String(value)) : value);
 
 /** Reads an integer beyond 2^53 as its digits, so that rounding hides no difference. */
-function readLargeInteger(_key, value, /** @type {{ source?: string }} */ { source } = {}) {
+function readLargeInteger(_key, value, { source }: { source?: string } = {}) {
   return Number.isInteger(value) && !Number.isSafeInteger(value) ? source : value;
 }
 
@@ -24,7 +23,7 @@ export class RecordingKafkaClient {
   #members = new Map();
 
   /** `run` is a suffix that separates this run's names from those of earlier runs on the same broker. */
-  constructor(address, run) {
+  constructor(address: string, run: string) {
     this.address = address;
     this.run = run;
     this.#client = spawn(rawClient(), [address], { stdio: ['pipe', 'pipe', 'pipe'] });
@@ -34,12 +33,12 @@ export class RecordingKafkaClient {
   }
 
   /** A topic, group or member name that is unique to this run. */
-  named(name) {
+  named(name: string) {
     return `${name}-${this.run}`;
   }
 
   /** Sends one request and gives the response with kmsg's field names, or `{ failure }` when none came. */
-  async request(api, version, body = {}, { timeoutMs = responseTimeoutMs } = {}) {
+  async request(api: string, version: number, body = {}, { timeoutMs = responseTimeoutMs } = {}) {
     this.#client.stdin.write(`${JSON.stringify({ api, version, body, timeoutMs }, writeBigInt)}\n`);
     const { value, done } = await this.#lines.next();
     if (done) throw new Error(`${api} version ${version}: ${this.#complaint.trim()}`);
@@ -47,20 +46,20 @@ export class RecordingKafkaClient {
   }
 
   /** Sends a request and records the response under the name `title` for the comparison. */
-  async compare(title, api, version, body) {
+  async compare(title: string, api, version, body) {
     const response = await this.request(api, version, body);
     this.record(title, response);
     return response;
   }
 
   /** Sends a request and records only the top-level error code. */
-  async compareError(title, api, version, body) {
+  async compareError(title: string, api, version, body) {
     const { ErrorCode, failure } = await this.request(api, version, body);
     this.record(title, failure ?? ErrorCode);
   }
 
   /** Records any other value that both brokers must agree on. */
-  record(title, value) {
+  record(title: string, value) {
     if (this.responses.has(title)) throw new Error(`two requests are named '${title}'`);
     this.responses.set(title, comparable(value, { run: this.run, members: this.#members }));
   }

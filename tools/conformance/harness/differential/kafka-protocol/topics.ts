@@ -1,11 +1,13 @@
 // Helpers for the requests about topics and records.
 import { until } from '../../process.ts';
+import type { ReadAfterWriteBroker } from './read-after-write-broker.ts';
+import type { RecordingKafkaClient } from './recording-kafka-client.ts';
 
 const readyWithinMs = 20_000;
 const mebibyte = 1024 * 1024;
 
 /** Creates a topic and waits until it can be written to; gives its name and id. */
-export async function newTopic(broker, name, { partitions = 1, configs = {} } = {}) {
+export async function newTopic(broker: RecordingKafkaClient, name: string, { partitions = 1, configs = {} } = {}) {
   const topic = broker.named(name);
   const created = await broker.request('CreateTopics', 7, {
     TimeoutMillis: readyWithinMs,
@@ -30,7 +32,7 @@ export async function newTopic(broker, name, { partitions = 1, configs = {} } = 
 }
 
 /** Body of a ListOffsets request. */
-export function offsetOf(topic, timestamp, partitions = [0], more = {}) {
+export function offsetOf(topic: string, timestamp, partitions = [0], more = {}) {
   const requested = partitions.map((index) => ({ Partition: index, CurrentLeaderEpoch: -1, Timestamp: timestamp }));
   return { ReplicaID: -1, Topics: [{ Topic: topic, Partitions: requested }], ...more };
 }
@@ -39,8 +41,13 @@ export function offsetOf(topic, timestamp, partitions = [0], more = {}) {
 export function fetching(
   topic,
   offset,
-  /** @type {Record<string, unknown>} */
-  { partition = 0, epoch = -1, bytesMax = mebibyte, partitionBytesMax = mebibyte, ...more } = {},
+  {
+    partition = 0,
+    epoch = -1,
+    bytesMax = mebibyte,
+    partitionBytesMax = mebibyte,
+    ...more
+  }: Record<string, unknown> = {},
 ) {
   const requested = {
     Partition: partition,
@@ -63,13 +70,13 @@ export function fetching(
 }
 
 /** Body of a Produce request with one piece of `records`: a buffer, or null. */
-export function recordsTo(topic, records, { partition = 0, acks = -1 } = {}) {
+export function recordsTo(topic: string, records: Buffer, { partition = 0, acks = -1 } = {}) {
   const piece = { Partition: partition, Records: records === null ? null : records.toString('base64') };
   return { Acks: acks, TimeoutMillis: 5_000, Topics: [{ Topic: topic, Partitions: [piece] }] };
 }
 
 /** Produces records that a later request needs. Throws on an error. */
-export async function store(broker, topic, records) {
+export async function store(broker: ReadAfterWriteBroker, topic: string, records: Buffer) {
   const { Topics } = await broker.request('Produce', 9, recordsTo(topic, records));
   const [{ ErrorCode }] = Topics[0].Partitions;
   if (ErrorCode !== 0) throw new Error(`records for ${topic} were rejected: ${ErrorCode}`);

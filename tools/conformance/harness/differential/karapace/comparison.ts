@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Note } from '../../case-context.ts';
 import { Comparison } from '../comparison.ts';
 import { RecordingRegistryClient } from './recording-registry-client.ts';
 
@@ -10,7 +11,7 @@ export const RECORDING = join(import.meta.dirname, 'karapace-responses.json');
  * Compares the registry at `milenaUrl` with the Karapace at `karapaceUrl`, or with the recording if that is undefined.
  * Both must be empty. Returns the complaints, and Karapace's responses in the form of the recording.
  */
-export async function compareWithKarapace(karapaceUrl, milenaUrl, print) {
+export async function compareWithKarapace(karapaceUrl, milenaUrl, print: Note) {
   const responses = karapaceUrl === undefined ? JSON.parse(readFileSync(RECORDING, 'utf8')) : {};
   const comparison = new Comparison({
     directory: import.meta.dirname,

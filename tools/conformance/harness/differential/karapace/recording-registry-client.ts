@@ -8,7 +8,7 @@ const sortedKeys = (_key, value) =>
     : value;
 
 /** A schema's text without what registries format differently: white space, and the order of JSON keys. */
-export function withoutLayout(text) {
+export function withoutLayout(text: string) {
   try {
     return JSON.stringify(JSON.parse(text), sortedKeys);
   } catch {
@@ -17,7 +17,7 @@ export function withoutLayout(text) {
 }
 
 /** Sends a request to a schema registry, and resolves to the status and the body, which is parsed if it is JSON. */
-export async function callRegistry(url, method, path, body) {
+export async function callRegistry(url, method, path: string, body) {
   const headers = { 'content-type': 'application/vnd.schemaregistry.v1+json' };
   const response = await fetch(`${url}${path}`, { method, headers, body: JSON.stringify(body) });
   const text = await response.text();
@@ -43,7 +43,7 @@ export class RecordingRegistryClient {
   }
 
   /** Sends `METHOD /path`, and resolves to the body. Messages differ, so it records only codes and verdicts. */
-  async send(title, request, body) {
+  async send(title: string, request: string, body) {
     if (this.url === undefined) return {};
     if (this.responses.has(title)) throw new Error(`two requests have the title '${title}'`);
     const [method, path] = request.split(' ');
@@ -67,7 +67,7 @@ export class RecordingRegistryClient {
   }
 
   /** Checks that a schema in a response has a GUID, which never changes and resolves to the schema's id. */
-  async #checkGuid(title, path, fields) {
+  async #checkGuid(title: string, path, fields) {
     if (fields.id === undefined && fields.schema === undefined) return;
     const { guid, id = Number(/^\/schemas\/ids\/(\d+)/.exec(path)?.[1]) } = fields;
     expect(GUID.test(guid), `${title}: id ${id} has the GUID ${guid}`);
@@ -78,19 +78,19 @@ export class RecordingRegistryClient {
     expect(body[0]?.id === id, `${title}: the GUID of id ${id} resolves to ${JSON.stringify(body)}`);
   }
 
-  register(title, subject, body) {
+  register(title: string, subject: string, body) {
     return this.send(title, `POST /subjects/${subject}/versions`, body);
   }
 
   /** Sends a request that must succeed, and does not record it. */
-  async prepare(request, body) {
+  async prepare(request: string, body) {
     const [method, path] = request.split(' ');
     const response = this.url && (await callRegistry(this.url, method, path, body));
     if (response && response.status !== 200) throw new Error(`${request}: ${JSON.stringify(response.body)}`);
   }
 
   /** Registers `old`, and checks whether `next` can read its data and whether it can read that of `next`. */
-  async checkPair(title, old, next) {
+  async checkPair(title: string, old, next) {
     const subject = `${old.schemaType ?? 'AVRO'}-${title.replaceAll(' ', '-')}`;
     await this.prepare(`POST /subjects/${subject}/versions`, old);
     for (const compatibility of ['BACKWARD', 'FORWARD']) {

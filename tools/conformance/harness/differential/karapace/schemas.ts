@@ -9,7 +9,7 @@ export const protobuf = (text, references) => ({
 });
 
 /** An Avro record. A field is `[name, type]` or `[name, type, default]`. */
-export const record = (name, ...fields) => ({
+export const record = (name: string, ...fields) => ({
   type: 'record',
   name,
   fields: fields.map(([field, type, value]) => ({ name: field, type, default: value })),

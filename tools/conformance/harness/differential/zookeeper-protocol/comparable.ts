@@ -14,7 +14,7 @@ export class Comparable {
   #changes = new Map();
 
   /** `branch` is shown as `~`. */
-  constructor(branch) {
+  constructor(branch: string) {
     this.#branch = branch;
   }
 
@@ -26,7 +26,7 @@ export class Comparable {
   /**
    * Records which request produced a zxid. A request that changed nothing may return the zxid of the previous change.
    */
-  changed(title, zxid) {
+  changed(title: string, zxid) {
     if (!this.#changes.has(zxid)) this.#changes.set(zxid, title);
   }
 
@@ -47,12 +47,12 @@ export class Comparable {
     return Object.fromEntries(entries.map(([name, each]) => [name, this.of(each, name)]));
   }
 
-  #owner(id) {
+  #owner(id: bigint) {
     return this.#sessions.get(id) ?? 'another session';
   }
 
   /** Describes a zxid by the request that produced it, or by the last change before it. */
-  #moment(zxid) {
+  #moment(zxid: bigint) {
     if (zxid <= 0n) return Number(zxid);
     if (this.#changes.has(zxid)) return `at ${this.#changes.get(zxid)}`;
     const before = [...this.#changes.keys()].filter((each) => each < zxid);

@@ -17,7 +17,7 @@ export class RecordingZookeeperClient {
   #sessions = [];
 
   /** `run` separates this run's znodes from those of earlier runs on the same server. */
-  constructor(address, run) {
+  constructor(address: string, run) {
     this.#address = address;
     this.#branch = `/tested-${run}`;
     this.#comparable = new Comparable(this.#branch);
@@ -32,7 +32,7 @@ export class RecordingZookeeperClient {
    * Connects and performs the handshake, for a new session unless `handshake` overrides that. The first session of an
    * area creates the area's subtree, which `~` stands for in paths.
    */
-  async session(name, handshake = {}) {
+  async session(name: string, handshake = {}) {
     const session = this.connection(name);
     const response = await session.begin(handshake);
     if (this.#sessions.length === 1) await session.request('create', '~');
@@ -40,7 +40,7 @@ export class RecordingZookeeperClient {
   }
 
   /** Opens a connection without a handshake. */
-  connection(name) {
+  connection(name: string) {
     const session = new RecordingSession(name, new ZookeeperSession(this.#address), this);
     this.#sessions.push(session);
     return session;
@@ -52,7 +52,7 @@ export class RecordingZookeeperClient {
   }
 
   /** Records a value that both servers must agree on. A repeated name gets a number. */
-  record(title, response) {
+  record(title: string, response) {
     let name = title;
     for (let copy = 2; this.#responses.has(name); copy += 1) name = `${title} (${copy})`;
     this.#responses.set(name, response);
@@ -60,7 +60,7 @@ export class RecordingZookeeperClient {
   }
 
   /** Remembers the zxid of what was changed. */
-  changed(title, zxid) {
+  changed(title: string, zxid) {
     this.#comparable.changed(title, zxid);
   }
 
@@ -83,7 +83,7 @@ export class RecordingZookeeperClient {
 }
 
 const changes = /^(create|delete|set(Data|ACL)$|multi$|closeSession)/;
-const isChange = (operation, { error, steps }) =>
+const isChange = (operation: string, { error, steps }) =>
   changes.test(operation) && error === 0 && !steps?.some((step) => 'error' in step);
 
 /** A session that records every response with the events that preceded it. */
@@ -93,7 +93,7 @@ class RecordingSession {
   #server;
   #isClosed = false;
 
-  constructor(name, session, server) {
+  constructor(name: string, session: ZookeeperSession, server) {
     this.#name = name;
     this.#session = session;
     this.#server = server;
@@ -108,7 +108,7 @@ class RecordingSession {
   }
 
   /** Sends a request and records the response. Most operations have a path: `request('create', '~/a', { flags: 1 })`. */
-  async request(operation, ...rest) {
+  async request(operation: string, ...rest: string[]) {
     const body = typeof rest[0] === 'string' ? { path: rest[0], ...rest[1] } : (rest[0] ?? {});
     const response = await this.#within(this.#session.request(operation, this.#server.placed(body)));
     const title = this.#record(requestName(operation, body), response);
@@ -117,7 +117,7 @@ class RecordingSession {
   }
 
   /** Sends a request whose response is nondeterministic and is not recorded. */
-  send(operation, path, fields) {
+  send(operation, path: string, fields) {
     void this.#session.request(operation, this.#server.placed({ path, ...fields }));
   }
 
@@ -128,14 +128,14 @@ class RecordingSession {
   }
 
   /** Sends a packet of any content. */
-  async packet(what, payload) {
+  async packet(what: string, payload) {
     const response = await this.#within(this.#session.exchange(payload));
     this.#record(what, response);
     return response;
   }
 
   /** Sends bytes that need not be a packet. */
-  async bytes(what, sent) {
+  async bytes(what: string, sent) {
     this.#record(what, await this.#within(this.#session.exchangeBytes(sent)));
   }
 
@@ -143,7 +143,7 @@ class RecordingSession {
     this.#session.drop();
   }
 
-  #record(title, response) {
+  #record(title: string, response) {
     if (this.#isClosed) throw new Error(`cannot send '${title}': ${this.#name} had been closed`);
     this.#isClosed = response.closed === true;
     return this.#server.record(`${this.#name}: ${title}`, response);

@@ -1,7 +1,7 @@
 const shownChars = 40;
 
 /** The name of a request, as used in known-differences.txt: `create ~/a flags=1`. */
-export function requestName(operation, { path, steps, ...rest }) {
+export function requestName(operation: string, { path, steps, ...rest }) {
   const inner = steps?.map(([name, body]) => requestName(name, body));
   // Zxids differ between servers, so they are left out of the name.
   const details = Object.entries(rest).map(([name, value]) =>

@@ -1,12 +1,11 @@
 // A decommissioned broker, a broker in maintenance mode, and added and moved partitions.
 import { deepStrictEqual, match } from 'node:assert/strict';
 import { until } from '../../process.ts';
-import { WITHIN_MS } from '../stored-cluster.ts';
+import { WITHIN_MS, type StoredCluster } from '../stored-cluster.ts';
 
 const VALUES = ['a', 'b', 'c'];
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function write(stored) {
+export async function write(stored: StoredCluster) {
   await stored.milena('topic create moved --partitions 2');
   await stored.milena('topic add-partitions moved --total 3');
   for (const [partition, value] of VALUES.entries()) await stored.milena(`produce moved -p ${partition}`, value);
@@ -17,8 +16,7 @@ export async function write(stored) {
   await stored.milena('broker maintenance 2 --wait');
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function check(stored) {
+export async function check(stored: StoredCluster) {
   await until('all replicas in sync, with broker 1 as their leader', WITHIN_MS, async () => {
     const { Topics } = await stored.request('Metadata', 12, { Topics: null });
     return Topics.flatMap(({ Partitions }) => Partitions).every(

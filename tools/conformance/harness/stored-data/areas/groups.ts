@@ -2,17 +2,17 @@
 import { deepStrictEqual, equal } from 'node:assert/strict';
 import { joining, noPartitions } from '../../differential/kafka-protocol/groups.ts';
 import { until } from '../../process.ts';
-import { DAY_MS, WITHIN_MS } from '../stored-cluster.ts';
+import { DAY_MS, WITHIN_MS, type StoredCluster } from '../stored-cluster.ts';
 
 const TOPIC = 'consumed';
 const NO_TASKS = { ActiveTasks: [], StandbyTasks: [], WarmupTasks: [] };
 
-function commit(stored, member, Offset) {
+function commit(stored: StoredCluster, member, Offset: number) {
   const Partitions = [{ Partition: 0, Offset, LeaderEpoch: -1, Metadata: member.Group }];
   return stored.request('OffsetCommit', 9, { ...member, Topics: [{ Topic: TOPIC, Partitions }] });
 }
 
-async function joinClassic(stored) {
+async function joinClassic(stored: StoredCluster) {
   const more = { InstanceID: 'static', SessionTimeoutMillis: DAY_MS };
   const { MemberID, Generation } = await stored.request('JoinGroup', 5, joining('classic', more));
   const member = { Group: 'classic', MemberID, Generation, InstanceID: 'static' };
@@ -21,7 +21,7 @@ async function joinClassic(stored) {
 }
 
 /** Sends heartbeats until a response has an assignment. */
-async function join(stored, { api, Group, first, isAssigned }) {
+async function join(stored: StoredCluster, { api, Group, first, isAssigned }) {
   const member = { Group, MemberID: 'member' };
   let response = await stored.request(api, 1, { ...member, MemberEpoch: 0, RebalanceTimeoutMillis: DAY_MS, ...first });
   await until(`an assignment in ${Group}`, WITHIN_MS, async () => {
@@ -32,8 +32,7 @@ async function join(stored, { api, Group, first, isAssigned }) {
   return { ...member, Generation: response.MemberEpoch };
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function write(stored) {
+export async function write(stored: StoredCluster) {
   await stored.createTopic(TOPIC);
   await stored.produce(TOPIC, ['a', 'b', 'c']);
   const consumer = await join(stored, {
@@ -55,8 +54,7 @@ export async function write(stored) {
   return { members };
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function check(stored, { members }) {
+export async function check(stored: StoredCluster, { members }) {
   for (const member of members) {
     deepStrictEqual(await stored.committed(member.Group, TOPIC), [1, member.Group]);
     // The coordinator accepts this only from a member with the current generation or epoch.
@@ -65,7 +63,7 @@ export async function check(stored, { members }) {
   }
   equal((await stored.committed('deleted', TOPIC))[0], -1);
   equal((await stored.request('SyncGroup', 4, members[0])).MemberAssignment, noPartitions);
-  const describe = async (api, version, group) =>
+  const describe = async (api: string, version: number, group: string) =>
     (await stored.request(api, version, { Groups: [group] })).Groups[0].Members[0].Assignment;
   deepStrictEqual((await describe('ConsumerGroupDescribe', 1, 'consumer')).TopicPartitions[0].Partitions, [0]);
   deepStrictEqual((await describe('StreamsGroupDescribe', 0, 'streams')).ActiveTasks[0].Partitions, [0]);

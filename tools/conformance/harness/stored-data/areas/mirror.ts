@@ -1,13 +1,12 @@
 // A paused link with a mirror topic, a group's offset, an ACL and a quota; and a deleted link with a promoted topic.
 import { deepStrictEqual, equal, match } from 'node:assert/strict';
 import { until } from '../../process.ts';
-import { newDirectory, startStoredCluster, WITHIN_MS } from '../stored-cluster.ts';
+import { newDirectory, startStoredCluster, WITHIN_MS, type StoredCluster } from '../stored-cluster.ts';
 
 const POLICY_VIOLATION = 44;
 const RECORDS = ['0 a', '1 b'];
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function write(stored) {
+export async function write(stored: StoredCluster) {
   const set = ['default.replication.factor=1', 'offsets.topic.replication.factor=1'];
   const nodes = { brokers: 1, shims: 0, registries: 0 };
   const source = await startStoredCluster({ ...nodes, data: newDirectory(), startMs: stored.now(), set });
@@ -20,7 +19,7 @@ export async function write(stored) {
     await source.milena('acl allow carol READ topic mirrored');
     await source.milena('quota set --user carol consumer_byte_rate=3000');
     const create = `--source ${source.cluster.bootstrap} --replication-factor 2`;
-    const untilMirrored = (topic) =>
+    const untilMirrored = (topic: string) =>
       until(topic, WITHIN_MS, async () => (await stored.read(topic).catch(() => [])).length === RECORDS.length);
     await stored.milena(`mirror create ended ${create} --topics promoted`);
     await untilMirrored('promoted');
@@ -38,8 +37,7 @@ export async function write(stored) {
   }
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function check(stored) {
+export async function check(stored: StoredCluster) {
   match(await stored.milena('mirror list'), /^paused .*paused/im);
   equal((await stored.committed('readers', 'mirrored'))[0], 1);
   for (const list of ['acl list', 'quota list']) match(await stored.milena(list), /carol/);

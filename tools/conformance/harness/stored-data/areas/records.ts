@@ -3,26 +3,25 @@ import { deepStrictEqual, equal } from 'node:assert/strict';
 import { newProducer } from '../../differential/kafka-protocol/producer-ids.ts';
 import { offsetOf } from '../../differential/kafka-protocol/topics.ts';
 import { expect, until } from '../../process.ts';
-import { DAY_MS, WITHIN_MS, WRITTEN_MS } from '../stored-cluster.ts';
+import { DAY_MS, WITHIN_MS, WRITTEN_MS, type StoredCluster } from '../stored-cluster.ts';
 
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 /** Large enough to be compressed, and for entries in the indexes. */
-const valueOf = (codec) => codec.repeat(2_000);
+const valueOf = (codec: string) => codec.repeat(2_000);
 const OUT_OF_ORDER_SEQUENCE_NUMBER = 45;
 const TABLE = ['2 c only', '3 a new', '4 b NULL'];
 
-const row = (key, value) => ({ key, value });
-const readTable = (stored) => stored.read('table', { format: '%o %k %s' });
+const row = (key: string, value) => ({ key, value });
+const readTable = (stored: StoredCluster) => stored.read('table', { format: '%o %k %s' });
 
-async function compactWith(stored, rows, expected) {
+async function compactWith(stored: StoredCluster, rows, expected: string[]) {
   await stored.produce('table', rows);
   // A later timestamp rolls the segment, and the cleaner takes only closed ones.
   await stored.produce('table', [row('d', 'roll')], { firstTimestamp: stored.now() + 1_000 });
   await until('a compaction', WITHIN_MS, async () => `${await readTable(stored)}` === `${expected}`);
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function write(stored) {
+export async function write(stored: StoredCluster) {
   await stored.createTopic('codecs', { 'min.insync.replicas': '2' });
   await stored.produce('codecs', ['deleted']);
   for (const codec of CODECS)
@@ -47,15 +46,14 @@ export async function write(stored) {
   return { producerId };
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function check(stored, { producerId }) {
+export async function check(stored: StoredCluster, { producerId }) {
   const startMs = stored.now();
   equal(await stored.produce('codecs', ['more']), 6);
   deepStrictEqual(await stored.read('codecs', { format: '%o %k %h %s' }), [
     ...CODECS.map((codec, index) => `${index + 1} key codec=${codec} ${valueOf(codec)}`),
     '6 NULL  more',
   ]);
-  const offsetAt = async (timestamp) =>
+  const offsetAt = async (timestamp: number) =>
     (await stored.request('ListOffsets', 8, offsetOf('codecs', timestamp))).Topics[0].Partitions[0].Offset;
   deepStrictEqual([await offsetAt(WRITTEN_MS), await offsetAt(startMs)], [1, 6]);
   await stored.createTopic('deleted');
@@ -64,7 +62,7 @@ export async function check(stored, { producerId }) {
   deepStrictEqual(await readTable(stored), [...TABLE, '5 d roll']);
   await compactWith(stored, [row('c', 'new'), row('d', null)], [...TABLE.slice(1), '6 c new', '7 d NULL', '8 d roll']);
 
-  const produce = (baseSequence, error = 0) =>
+  const produce = (baseSequence: number, error = 0) =>
     stored.produce('idempotent', [`${baseSequence}`], { producerId, producerEpoch: 0, baseSequence, error });
   equal(await produce(1), 1);
   await produce(3, OUT_OF_ORDER_SEQUENCE_NUMBER);

@@ -1,6 +1,7 @@
 // Schemas of each type, a reference, deleted versions, a compatibility level and a mode.
 import { deepStrictEqual, equal } from 'node:assert/strict';
 import { registryCalls } from '../../schema-registry.ts';
+import type { StoredCluster } from '../stored-cluster.ts';
 
 const MONEY = 'syntax = "proto3";\n\nmessage Money {\n  int64 cents = 1;\n}\n';
 const ORDER = 'syntax = "proto3";\n\nimport "money.proto";\n\nmessage Order {\n  Money price = 1;\n}\n';
@@ -14,14 +15,13 @@ const SCHEMAS = Object.entries({
   'permanently-deleted': { schema: '"long"' },
 });
 
-async function call({ cluster }, method, path, /** @type {unknown} */ request = undefined) {
+async function call({ cluster }, method: string, path: string, request: unknown = undefined) {
   const { status, body } = await registryCalls(cluster)(method, path, request);
   equal(status, 200, `${method} ${path}: ${JSON.stringify(body)}`);
   return body;
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function write(stored) {
+export async function write(stored: StoredCluster) {
   for (const [subject, schema] of SCHEMAS) await call(stored, 'POST', `/subjects/${subject}/versions`, schema);
   for (const path of ['soft-deleted', 'permanently-deleted', 'permanently-deleted?permanent=true'])
     await call(stored, 'DELETE', `/subjects/${path}`);
@@ -32,7 +32,7 @@ export async function write(stored) {
 }
 
 /** Checks the registry alone, which a cluster that was restored from the backup has too. */
-export async function checkRegistry(stored) {
+export async function checkRegistry(stored: StoredCluster) {
   for (const [index, [subject, schema]] of SCHEMAS.slice(0, 4).entries()) {
     // A lookup by text also shows that the stored schema still has the same canonical form.
     const { id, version } = await call(stored, 'POST', `/subjects/${subject}`, schema);
@@ -45,8 +45,7 @@ export async function checkRegistry(stored) {
   equal((await call(stored, 'POST', '/subjects/later/versions', { schema: '"double"' })).id, SCHEMAS.length + 1);
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function check(stored) {
+export async function check(stored: StoredCluster) {
   await checkRegistry(stored);
   await stored.milena('produce validated --value-subject validated-value', '{"name":"bob"}');
   equal(await stored.milena('consume validated --exit'), '{"name":"alice"}\n{"name":"bob"}\n');

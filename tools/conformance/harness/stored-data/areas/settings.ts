@@ -2,13 +2,12 @@
 import { deepStrictEqual, doesNotMatch, match } from 'node:assert/strict';
 import { loadSource } from '../../../../generate/load-source.ts';
 import { run } from '../../process.ts';
-import { WITHIN_MS } from '../stored-cluster.ts';
+import { WITHIN_MS, type StoredCluster } from '../stored-cluster.ts';
 
 const PASSWORD = 'password-of-alice';
 const MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function write(stored) {
+export async function write(stored: StoredCluster) {
   for (const user of ['alice', 'bob'])
     await stored.milena(`user set ${user} --password-stdin --mechanism ${MECHANISMS}`, PASSWORD);
   for (const line of [
@@ -27,8 +26,7 @@ export async function write(stored) {
     await stored.milena(line);
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function check(stored) {
+export async function check(stored: StoredCluster) {
   doesNotMatch(await stored.milena('user list'), /bob/);
   match(await stored.milena('acl list --subjects'), /alice.*order|order.*alice/);
   const quotas = await stored.milena('quota list -o json');

@@ -1,7 +1,7 @@
 // A share group with a member, and accepted, released, rejected and undelivered records.
 import { deepStrictEqual } from 'node:assert/strict';
 import { until } from '../../process.ts';
-import { WITHIN_MS } from '../stored-cluster.ts';
+import { WITHIN_MS, type StoredCluster } from '../stored-cluster.ts';
 
 const TOPIC = 'jobs';
 const MEMBER = { GroupID: 'workers', MemberID: 'AAAAAAAAAAAAAAAAAAAAAQ' };
@@ -10,7 +10,7 @@ const RELEASE = 2;
 const REJECT = 3;
 
 /** Acquires records in a new share session, and returns each range with its delivery count. */
-function acquire(stored, TopicID) {
+function acquire(stored: StoredCluster, TopicID) {
   const limits = { MaxWaitMillis: 500, MinBytes: 1, MaxBytes: 1_000_000, MaxRecords: 100, BatchSize: 100 };
   const body = { ...MEMBER, ...limits, ShareSessionEpoch: 0, Topics: [{ TopicID, Partitions: [{ Partition: 0 }] }] };
   return until('records', WITHIN_MS, async () => {
@@ -19,8 +19,7 @@ function acquire(stored, TopicID) {
   });
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function write(stored) {
+export async function write(stored: StoredCluster) {
   const topicId = await stored.createTopic(TOPIC);
   await stored.produce(TOPIC, ['accepted', 'released', 'rejected', 'accepted']);
   await stored.milena('config set group workers share.auto.offset.reset=earliest');
@@ -38,8 +37,7 @@ export async function write(stored) {
   return { topicId, memberEpoch: beat.MemberEpoch };
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function check(stored, { topicId, memberEpoch }) {
+export async function check(stored: StoredCluster, { topicId, memberEpoch }) {
   await stored.request('ShareGroupHeartbeat', 1, { ...MEMBER, MemberEpoch: memberEpoch });
   deepStrictEqual(await acquire(stored, topicId), [
     [1, 1, 2],

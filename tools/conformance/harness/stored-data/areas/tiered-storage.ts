@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { newProducer } from '../../differential/kafka-protocol/producer-ids.ts';
 import { offsetOf } from '../../differential/kafka-protocol/topics.ts';
 import { until } from '../../process.ts';
-import { DAY_MS, newDirectory, startStoredCluster, WITHIN_MS } from '../stored-cluster.ts';
+import { DAY_MS, newDirectory, startStoredCluster, WITHIN_MS, type StoredCluster } from '../stored-cluster.ts';
 import { checkRegistry } from './schemas.ts';
 
 const TOPIC = 'tiered';
@@ -14,15 +14,14 @@ const TIERED = { 'remote.storage.enable': 'true', 'local.retention.ms': '1', 're
 const RECORDS = ['0 first', '3 second'];
 const EARLIEST_LOCAL = -4;
 
-function untilOnlyRemote(stored, topic, endOffset) {
+function untilOnlyRemote(stored: StoredCluster, topic: string, endOffset: number) {
   return until(`the upload of ${topic}`, WITHIN_MS, async () => {
     const { Topics } = await stored.request('ListOffsets', 8, offsetOf(topic, EARLIEST_LOCAL));
     return Topics[0].Partitions[0].Offset === endOffset;
   });
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function write(stored) {
+export async function write(stored: StoredCluster) {
   for (const topic of ['tiered-deleted', TOPIC]) {
     await stored.createTopic(topic, TIERED);
     await stored.produce(topic, ['first']);
@@ -42,8 +41,7 @@ export async function write(stored) {
   await stored.milena('backup create');
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function check(stored) {
+export async function check(stored: StoredCluster) {
   await stored.produce(TOPIC, ['third']);
   await untilOnlyRemote(stored, TOPIC, 5);
   deepStrictEqual(await stored.read(TOPIC), [...RECORDS, '4 third']);
@@ -51,7 +49,7 @@ export async function check(stored) {
 }
 
 /** Restores the backup in the directory `store` into a new cluster, and checks that cluster. */
-export async function checkRestore(store, startMs) {
+export async function checkRestore(store: string, startMs: number) {
   const data = newDirectory();
   mkdirSync(join(data, 'remote'));
   const set = [`remote.log.restore.url=${pathToFileURL(store)}`];

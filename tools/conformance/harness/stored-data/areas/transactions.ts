@@ -2,26 +2,26 @@
 import { deepStrictEqual, equal } from 'node:assert/strict';
 import { newProducer } from '../../differential/kafka-protocol/producer-ids.ts';
 import { until } from '../../process.ts';
-import { DAY_MS, WITHIN_MS } from '../stored-cluster.ts';
+import { DAY_MS, WITHIN_MS, type StoredCluster } from '../stored-cluster.ts';
 
 const TOPIC = 'transactions';
 const GROUP = 'transactional';
 const TRANSACTIONAL = 0x10;
 
-async function initProducer(stored, TransactionalID) {
+async function initProducer(stored: StoredCluster, TransactionalID: string) {
   const body = { ...newProducer, TransactionalID, TransactionTimeoutMillis: DAY_MS };
   const { ProducerID, ProducerEpoch } = await stored.request('InitProducerID', 4, body);
   return { TransactionalID, ProducerID, ProducerEpoch };
 }
 
-function produce(stored, producer, value, baseSequence) {
+function produce(stored: StoredCluster, producer, value: string, baseSequence: number) {
   const { TransactionalID: transactionalId, ProducerID: producerId, ProducerEpoch: producerEpoch } = producer;
   const header = { attributes: TRANSACTIONAL, producerId, producerEpoch, baseSequence };
   return stored.produce(TOPIC, [value], { ...header, transactionalId });
 }
 
 /** Begins a transaction whose record and offset metadata are `name`. */
-async function begin(stored, name) {
+async function begin(stored: StoredCluster, name: string) {
   const producer = await initProducer(stored, name);
   const Offset = await produce(stored, producer, name, 0);
   const Topics = [{ Topic: TOPIC, Partitions: [{ Partition: 0, Offset, LeaderEpoch: -1, Metadata: name }] }];
@@ -29,7 +29,7 @@ async function begin(stored, name) {
   return producer;
 }
 
-async function end(stored, producer, Commit) {
+async function end(stored: StoredCluster, producer, Commit: boolean) {
   await stored.request('EndTxn', 5, { ...producer, Commit });
   await until('the markers', WITHIN_MS, async () => {
     const described = await stored.request('DescribeTransactions', 0, { TransactionalIDs: [producer.TransactionalID] });
@@ -37,8 +37,7 @@ async function end(stored, producer, Commit) {
   });
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function write(stored) {
+export async function write(stored: StoredCluster) {
   await stored.createTopic(TOPIC);
   await stored.findCoordinator(0, GROUP);
   await stored.findCoordinator(1, 'committed');
@@ -50,8 +49,7 @@ export async function write(stored) {
   return { committed, open };
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function check(stored, { committed, open }) {
+export async function check(stored: StoredCluster, { committed, open }) {
   const all = ['0 committed', '2 aborted', '4 open', '5 behind the open one'];
   deepStrictEqual(await stored.read(TOPIC, { isolation: 'read_uncommitted' }), all);
   deepStrictEqual(await stored.read(TOPIC), ['0 committed']);

@@ -1,7 +1,7 @@
 // Persistent, sequential, ephemeral and protected znodes, with an open and a closed session.
 import { deepStrictEqual, equal } from 'node:assert/strict';
 import { ZookeeperSession } from '../../clients/zookeeper/session.ts';
-import { DAY_MS } from '../stored-cluster.ts';
+import { DAY_MS, type StoredCluster } from '../stored-cluster.ts';
 
 const EPHEMERAL = 1;
 const SEQUENTIAL = 2;
@@ -10,7 +10,7 @@ const NO_AUTH = -102;
 async function connect({ cluster }, resumed = {}) {
   const session = new ZookeeperSession(cluster.listener('zookeeper', 301, 'ZOOKEEPER'));
   const { sessionId, password } = await session.begin({ timeoutMs: DAY_MS, ...resumed });
-  const request = async (operation, body = {}, error = 0) => {
+  const request = async (operation: string, body = {}, error = 0) => {
     const response = await session.request(operation, body);
     equal(response.error, error, `${operation} ${body.path}`);
     return response;
@@ -20,8 +20,7 @@ async function connect({ cluster }, resumed = {}) {
 
 const authenticate = ({ request }) => request('auth', { scheme: 'digest', auth: 'alice:secret' });
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function write(stored) {
+export async function write(stored: StoredCluster) {
   const closed = await connect(stored);
   await closed.request('create', { path: '/app', data: 'old' });
   await closed.request('create', { path: '/app/closed', flags: EPHEMERAL });
@@ -39,8 +38,7 @@ export async function write(stored) {
   return { sessionId: `${open.sessionId}`, password: open.password.toString('hex') };
 }
 
-/** @param {import('../stored-cluster.ts').StoredCluster} stored */
-export async function check(stored, { sessionId, password }) {
+export async function check(stored: StoredCluster, { sessionId, password }) {
   const resumed = await connect(stored, { sessionId: BigInt(sessionId), password: Buffer.from(password, 'hex') });
   equal(`${resumed.sessionId}`, sessionId);
   const { data, stat } = await resumed.request('getData', { path: '/app' });

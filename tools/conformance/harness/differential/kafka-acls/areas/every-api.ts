@@ -4,7 +4,7 @@ import { plainRequests } from '../../kafka-protocol/plain-requests.ts';
 import { aclOf, anyAcl, asUser, operations } from '../users.ts';
 
 const kinds = ['topic', 'group', 'cluster', 'transaction'];
-const allBut = (kind) => kinds.filter((each) => each !== kind).map((each) => `allow ALL ${each}`);
+const allBut = (kind?: string) => kinds.filter((each) => each !== kind).map((each) => `allow ALL ${each}`);
 const grants = [
   ['nothing', []],
   ...operations.map((operation) => [`${operation} everywhere`, kinds.map((kind) => `allow ${operation} ${kind}`)]),
@@ -23,7 +23,7 @@ function decided(value, field = '') {
   return /(ErrorCode|AuthorizedOperations|failure)$/.test(field) ? [value] : [];
 }
 
-async function servedVersions(broker, api, body) {
+async function servedVersions(broker, api: string, body) {
   const served = [];
   for (let version = api === 'Produce' ? 3 : 0; version <= 4 || served.at(-1) === version - 1; version += 1) {
     if ((await broker.request(api, version, body)).failure === undefined) served.push(version);

@@ -1,6 +1,6 @@
 // The responses to a client that has not authenticated.
-const handshake = (Mechanism) => ['SASLHandshake', 1, { Mechanism }];
-const say = (text) => ['SASLAuthenticate', 2, { SASLAuthBytes: btoa(text) }];
+const handshake = (Mechanism: string) => ['SASLHandshake', 1, { Mechanism }];
+const say = (text: string) => ['SASLAuthenticate', 2, { SASLAuthBytes: btoa(text) }];
 const scram = handshake('SCRAM-SHA-256');
 const metadata = ['Metadata', 12, { Topics: [] }];
 

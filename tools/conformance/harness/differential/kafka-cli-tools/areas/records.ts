@@ -14,7 +14,7 @@ export async function sendRequests(tools) {
   await tools.compare('offsets of the latest time', `kafka-get-offsets --topic ${topic} --time max-timestamp`, {
     without: [/\d+$/],
   });
-  const before = (offset, partition = 0) =>
+  const before = (offset: number, partition = 0) =>
     tools.file(`before-${offset}.json`, { version: 1, partitions: [{ topic, partition, offset }] });
   await tools.compare('deleted', `kafka-delete-records --offset-json-file ${before(2)}`);
   await tools.compare('deleted past the end', `kafka-delete-records --offset-json-file ${before(99)}`);

@@ -11,7 +11,7 @@ export async function sendRequests(tools) {
   );
   await tools.compare('feature', 'kafka-features upgrade --feature share.version=2');
   const configured = ['share.auto.offset.reset=earliest', `errors.deadletterqueue.topic.name=${letters}`];
-  const alter = (...configs) =>
+  const alter = (...configs: string[]) =>
     `kafka-configs --entity-type groups --entity-name ${group} --alter --add-config ${configs.join(',')}`;
   await tools.compare('group configured', alter(...configured));
   const keyed = '--reader-property parse.key=true --reader-property key.separator=:';

@@ -10,7 +10,8 @@ export async function sendRequests(broker) {
     broker.record('supported features', SupportedFeatures);
     broker.record('finalized features', FinalizedFeatures);
   }
-  const versions = (title, version, more) => broker.compareError(title, 'ApiVersions', version, { ...client, ...more });
+  const versions = (title: string, version: number, more) =>
+    broker.compareError(title, 'ApiVersions', version, { ...client, ...more });
   await versions('an empty client name', 3, { ClientSoftwareName: '' });
   await versions('a blank client version', 3, { ClientSoftwareVersion: ' ' });
   await versions('a name with signs', 3, { ClientSoftwareName: 'a_b' });

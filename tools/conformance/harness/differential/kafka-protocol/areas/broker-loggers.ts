@@ -21,10 +21,10 @@ const changes = {
 };
 
 export async function sendRequests(broker) {
-  const resource = (name, more) => ({ Resources: [{ ResourceType: loggers, ResourceName: name, ...more }] });
-  const alter = (title, name, Configs, ValidateOnly = false) =>
+  const resource = (name: string, more) => ({ Resources: [{ ResourceType: loggers, ResourceName: name, ...more }] });
+  const alter = (title: string, name: string, Configs, ValidateOnly = false) =>
     broker.compare(title, 'IncrementalAlterConfigs', 1, { ...resource(name, { Configs }), ValidateOnly });
-  const describe = (title, name) =>
+  const describe = (title: string, name: string) =>
     broker.compare(title, 'DescribeConfigs', 4, {
       ...resource(name, { ConfigNames: ['root'] }),
       IncludeSynonyms: true,

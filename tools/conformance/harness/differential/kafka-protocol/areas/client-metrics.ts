@@ -2,7 +2,7 @@ const clientMetrics = 16;
 
 /** Client metrics subscriptions, and the errors for pushes at the wrong time (KIP-714). */
 export async function sendRequests(broker) {
-  const set = (name, configs) =>
+  const set = (name: string, configs) =>
     broker.request('IncrementalAlterConfigs', 1, {
       Resources: [
         {
@@ -12,7 +12,7 @@ export async function sendRequests(broker) {
         },
       ],
     });
-  const subscribe = async (title, ClientInstanceID) => {
+  const subscribe = async (title: string, ClientInstanceID) => {
     const response = await broker.request('GetTelemetrySubscriptions', 0, { ClientInstanceID });
     // The subscription ID differs between servers.
     broker.record(title, {
@@ -23,7 +23,7 @@ export async function sendRequests(broker) {
     return response;
   };
   const noInstanceId = Array(16).fill(0);
-  const push = (title, body) => broker.compare(title, 'PushTelemetry', 0, { Metrics: '', ...body });
+  const push = (title: string, body) => broker.compare(title, 'PushTelemetry', 0, { Metrics: '', ...body });
 
   const initial = await subscribe('nothing is wanted', noInstanceId);
   await subscribe('requested again at once', initial.ClientInstanceID);

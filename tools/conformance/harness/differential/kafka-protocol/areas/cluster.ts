@@ -5,7 +5,7 @@ const brokers = 1;
 const controllers = 2;
 
 export async function sendRequests(broker) {
-  const describe = (title, version, body) => broker.compare(title, 'DescribeCluster', version, body);
+  const describe = (title: string, version: number, body) => broker.compare(title, 'DescribeCluster', version, body);
   for (const version of [0, 1, 2]) await describe(`brokers in version ${version}`, version, { EndpointType: brokers });
   await describe('controllers', 1, { EndpointType: controllers });
   await describe('an unknown kind of endpoint', 1, { EndpointType: 9 });
@@ -16,7 +16,7 @@ export async function sendRequests(broker) {
   await broker.compareError('config resources of an unknown kind', 'ListConfigResources', 1, { ResourceTypes: [99] });
   await broker.compare('client metrics resources', 'ListConfigResources', 0, {});
 
-  const quorum = async (title, topic, ...partitions) => {
+  const quorum = async (title: string, topic: string, ...partitions: number[]) => {
     const requested = partitions.map((partition) => ({ Partition: partition }));
     const response = await broker.request('DescribeQuorum', 2, { Topics: [{ Topic: topic, Partitions: requested }] });
     // Log offsets differ between servers.
@@ -28,7 +28,7 @@ export async function sendRequests(broker) {
   await quorum('quorum of two partitions', '__cluster_metadata', 0, 1);
   await quorum('quorum of another topic', 'x', 0);
   await features(broker);
-  const unregister = (title, id) => broker.compare(title, 'UnregisterBroker', 0, { BrokerID: id });
+  const unregister = (title: string, id: number) => broker.compare(title, 'UnregisterBroker', 0, { BrokerID: id });
   await unregister('unregister an unknown broker', 77);
 }
 
@@ -36,7 +36,8 @@ async function logDirs(broker) {
   const { topic } = await newTopic(broker, 'on-disk', { partitions: 2 });
   await store(broker, topic, recordBatch(['a']));
   const none = broker.named('none');
-  const describe = (title, version, topics) => broker.compare(title, 'DescribeLogDirs', version, { Topics: topics });
+  const describe = (title: string, version: number, topics) =>
+    broker.compare(title, 'DescribeLogDirs', version, { Topics: topics });
   const some = [{ Topic: topic, Partitions: [0, 1, 7] }];
   for (const version of [1, 2, 3, 4, 5]) await describe(`log directories in version ${version}`, version, some);
   await describe('log directories: an unknown topic', 4, [{ Topic: none, Partitions: [0] }]);
@@ -49,7 +50,7 @@ async function logDirs(broker) {
     Dirs.map(({ Topics }) => Topics.filter((each) => each.Topic === topic)),
   );
   const [{ Dir: home }] = Dirs;
-  const place = (title, Dir, partitions = [0], name = topic) => {
+  const place = (title: string, Dir: string, partitions = [0], name = topic) => {
     const body = { Dirs: [{ Dir, Topics: [{ Topic: name, Partitions: partitions }] }] };
     return broker.compare(`a replica's log directory: ${title}`, 'AlterReplicaLogDirs', 2, body);
   };
@@ -62,7 +63,7 @@ async function logDirs(broker) {
 }
 
 async function features(broker) {
-  const update = (title, name, level, upgradeType = 1, more = {}) =>
+  const update = (title: string, name: string, level: number, upgradeType = 1, more = {}) =>
     broker.compare(title, 'UpdateFeatures', 1, {
       TimeoutMillis: 5_000,
       ValidateOnly: true,

@@ -14,7 +14,7 @@ const brokerKeys = [
 export async function sendRequests(broker) {
   const { topic } = await newTopic(broker, 'configured', { configs: { 'retention.ms': '5000' } });
   const none = broker.named('none');
-  const describe = (title, type, name, /** @type {string[] | null} */ keys = null, more = {}) =>
+  const describe = (title: string, type: number, name: string, keys: string[] | null = null, more = {}) =>
     broker.compare(title, 'DescribeConfigs', 4, {
       Resources: [{ ResourceType: type, ResourceName: name, ConfigNames: keys }],
       IncludeSynonyms: true,
@@ -49,8 +49,8 @@ const changes = {
   'an unknown operation': ['retention.ms', 9, '1'],
 };
 
-async function altered(broker, topic, none) {
-  const alter = (title, name, configs, type = topics) =>
+async function altered(broker, topic: string, none) {
+  const alter = (title: string, name: string, configs, type = topics) =>
     broker.compare(title, 'IncrementalAlterConfigs', 1, {
       Resources: [{ ResourceType: type, ResourceName: name, Configs: configs }],
     });

@@ -7,7 +7,7 @@ export async function sendRequests(broker) {
   const { topic, topicId } = await newTopic(broker, 'consumed', { partitions: 2 });
   const reads = { ...joins, SubscribedTopicNames: [topic] };
   const group = await newGroup(broker, 'consumers');
-  const beat = (title, more, version = 1) =>
+  const beat = (title: string, more, version = 1) =>
     broker.compare(title, 'ConsumerGroupHeartbeat', version, { Group: group, MemberID: 'a', ...more });
   await senseless(beat);
   await beat('an unknown group', { MemberEpoch: 3 });
@@ -48,7 +48,8 @@ async function senseless(beat) {
 }
 
 async function described(broker, group) {
-  const describe = (title, version, Groups) => broker.compare(title, 'ConsumerGroupDescribe', version, { Groups });
+  const describe = (title: string, version: number, Groups) =>
+    broker.compare(title, 'ConsumerGroupDescribe', version, { Groups });
   await describe('described', 1, [group]);
   await describe('described in version 0', 0, [group]);
   await describe('described: an unknown one', 1, [broker.named('none')]);
@@ -57,7 +58,7 @@ async function described(broker, group) {
 }
 
 async function offsets(broker, { group, topic }) {
-  const commit = (title, more, version = 9) =>
+  const commit = (title: string, more, version = 9) =>
     broker.compare(title, 'OffsetCommit', version, {
       Group: group,
       Generation: 2,
@@ -71,7 +72,7 @@ async function offsets(broker, { group, topic }) {
   await commit('committed in a later epoch', { Generation: 3 });
   await commit('committed by an unknown member', { MemberID: 'x' });
   await commit('committed by nobody', { Generation: -1, MemberID: '' });
-  const fetch = (title, more) =>
+  const fetch = (title: string, more) =>
     broker.compare(title, 'OffsetFetch', 9, {
       Groups: [{ Group: group, MemberID: 'a', MemberEpoch: 2, Topics: [{ Topic: topic, Partitions: [0] }], ...more }],
     });
@@ -94,7 +95,7 @@ async function classicRequests(broker, group) {
 
 async function staticMembers(broker, reads) {
   const group = await newGroup(broker, 'static-consumers');
-  const beat = (title, MemberID, more) =>
+  const beat = (title: string, MemberID: string, more) =>
     broker.compare(title, 'ConsumerGroupHeartbeat', 1, { Group: group, MemberID, InstanceID: 'i', ...more });
   await beat('static', 's1', reads);
   await beat('static: while the first is there', 's2', reads);
@@ -111,7 +112,7 @@ async function upgrade(broker, reads) {
   const { MemberID: id } = await broker.request('JoinGroup', 5, joining(group));
   await broker.request('JoinGroup', 5, joining(group, { MemberID: id }));
   const classic = { Group: group, Generation: 1, MemberID: id };
-  const beat = (title, more) => broker.compare(title, 'Heartbeat', 4, { ...classic, ...more });
+  const beat = (title: string, more) => broker.compare(title, 'Heartbeat', 4, { ...classic, ...more });
   await broker.compare('upgraded', 'ConsumerGroupHeartbeat', 1, { Group: group, MemberID: 'n', ...reads });
   await beat('upgraded: the classic member has to join again');
   await beat('upgraded: another generation', { Generation: 7 });

@@ -36,7 +36,7 @@ export async function sendRequests(broker) {
   for (const [partition, [title, bytes]] of Object.entries(corruptions).entries())
     await broker.compare(title, 'Produce', 9, recordsTo(topic, bytes, { partition }));
 
-  const produce = (title, version, body) => broker.compare(title, 'Produce', version, body);
+  const produce = (title: string, version: number, body) => broker.compare(title, 'Produce', version, body);
   const other = (await newTopic(broker, 'whole')).topic;
   await produce('good', 9, recordsTo(other, good));
   await produce('good, acknowledged by the leader', 9, recordsTo(other, good, { acks: 1 }));

@@ -15,7 +15,7 @@ export async function sendRequests(broker) {
 const isResponding = async (broker) => (await broker.request('ApiVersions', 0)).failure === undefined;
 
 /** Sends the request in every supported version and in the unsupported versions next to them. */
-async function everyVersion(broker, api, body) {
+async function everyVersion(broker, api: string, body) {
   let isServed = false;
   for (let version = 0; ; version += 1) {
     const response = await broker.request(api, version, body);

@@ -10,10 +10,10 @@ export async function sendRequests(broker) {
   let session = 0;
   /** `offsets` has the fetch offset of each topic to include in the request. */
   const fetch = async (
-    title,
-    SessionEpoch,
+    title: string,
+    SessionEpoch: number,
     offsets = {},
-    { forgotten = /** @type {string[]} */ ([]), version = 12 } = {},
+    { forgotten = [] as string[], version = 12 } = {},
   ) => {
     const response = await broker.request('Fetch', version, {
       ...fetching({}, 0, { SessionID: session, SessionEpoch }),

@@ -12,13 +12,9 @@ export async function sendRequests(broker) {
     await store(broker, topic, recordBatch(Array(perBatch).fill('x'.repeat(1_000))));
 
   const fetch = async (
-    title,
-    offset,
-    /** @type {{ version?: number, of?: object, [field: string]: unknown }} */ {
-      version = 12,
-      of = { Topic: topic },
-      ...more
-    } = {},
+    title: string,
+    offset: number,
+    { version = 12, of = { Topic: topic }, ...more }: { version?: number; of?: object; [field: string]: unknown } = {},
   ) => {
     const response = await broker.request('Fetch', version, fetching(of, offset, more));
     for (const { Partitions } of response.Topics ?? [])
@@ -63,8 +59,8 @@ async function sessions(fetch) {
   await fetch('the end of an unknown session', 0, { SessionID: 77, SessionEpoch: -1 });
 }
 
-async function deleted(broker, topic, fetch) {
-  const remove = (title, offset, partition = 0, name = topic) =>
+async function deleted(broker, topic: string, fetch) {
+  const remove = (title: string, offset: number, partition = 0, name = topic) =>
     broker.compare(title, 'DeleteRecords', 2, {
       TimeoutMillis: 5_000,
       Topics: [{ Topic: name, Partitions: [{ Partition: partition, Offset: offset }] }],

@@ -1,12 +1,12 @@
 import { exchange } from '../exchange.ts';
 
-const bytes = (hex) => Buffer.from(hex.replaceAll(' ', ''), 'hex');
-const hexOf = (number, digits) => number.toString(16).padStart(digits, '0');
+const bytes = (hex: string) => Buffer.from(hex.replaceAll(' ', ''), 'hex');
+const hexOf = (number: number, digits: number) => number.toString(16).padStart(digits, '0');
 
 /**
  * Builds a frame from API key, version, correlation ID 7 and the hex digits `rest`. `length` overrides the size prefix.
  */
-function frame(key, version, rest, length) {
+function frame(key: number, version: number, rest: string, length?: number) {
   const content = bytes(`${hexOf(key & 0xffff, 4)} ${hexOf(version & 0xffff, 4)} 00000007 ${rest}`);
   const size = Buffer.alloc(4);
   size.writeInt32BE(length ?? content.length);

@@ -4,14 +4,14 @@ export async function sendRequests(broker) {
   const member = await stableGroup(broker, 'described');
   const group = member.Group;
   const none = broker.named('none');
-  const describe = (title, version, groups, more) =>
+  const describe = (title: string, version: number, groups, more) =>
     broker.compare(title, 'DescribeGroups', version, { Groups: groups, ...more });
   for (const version of [0, 5, 6]) await describe(`described in version ${version}`, version, [group, none, '']);
   await describe('described, nobody', 5, []);
   await describe('described, one twice', 5, [none, none]);
   await describe('described with operations', 5, [group, none], { IncludeAuthorizedOperations: true });
 
-  const list = async (title, version, filters) => {
+  const list = async (title: string, version: number, filters) => {
     const response = await broker.request('ListGroups', version, filters);
     // Ignore the groups of other areas.
     response.Groups = response.Groups?.filter(({ Group }) => Group === group) ?? null;
@@ -25,7 +25,7 @@ export async function sendRequests(broker) {
   await list('listed by another type', 5, { TypesFilter: ['consumer'] });
   await list('listed by an unknown type', 5, { TypesFilter: ['Nonsense'] });
 
-  const remove = (title, groups) => broker.compare(title, 'DeleteGroups', 2, { Groups: groups });
+  const remove = (title: string, groups) => broker.compare(title, 'DeleteGroups', 2, { Groups: groups });
   await remove('deleted with members', [group, none, '']);
   await remove('deleted, nobody', []);
   await broker.request('LeaveGroup', 4, { Group: group, Members: [{ MemberID: member.MemberID }] });

@@ -3,7 +3,7 @@ import { joining, newGroup, noPartitions, subscription } from '../groups.ts';
 export async function sendRequests(broker) {
   const group = await newGroup(broker, 'g');
   await coordinators(broker, group);
-  const join = (title, more, version = 5) => broker.compare(title, 'JoinGroup', version, joining(group, more));
+  const join = (title: string, more, version = 5) => broker.compare(title, 'JoinGroup', version, joining(group, more));
   await join('a session too short', { SessionTimeoutMillis: 10 });
   await join('a session too long', { SessionTimeoutMillis: 1e8 });
   await join('an empty group', { Group: '' });
@@ -15,7 +15,7 @@ export async function sendRequests(broker) {
   const { Generation: generation } = await join('joined', { MemberID: id });
 
   const member = { Group: group, Generation: generation, MemberID: id };
-  const beat = (title, more) => broker.compare(title, 'Heartbeat', 4, { ...member, ...more });
+  const beat = (title: string, more) => broker.compare(title, 'Heartbeat', 4, { ...member, ...more });
   await beat('heartbeat: before the assignment');
   await assigned(broker, member);
   await beat('heartbeat');
@@ -27,7 +27,8 @@ export async function sendRequests(broker) {
   await join('another type', { ProtocolType: 'connect' });
   await join('another protocol', { Protocols: [{ Name: 'other', Metadata: subscription }] });
 
-  const leave = (title, version, body) => broker.compare(title, 'LeaveGroup', version, { Group: group, ...body });
+  const leave = (title: string, version: number, body) =>
+    broker.compare(title, 'LeaveGroup', version, { Group: group, ...body });
   await leave('left by unknown members', 4, { Members: [{ MemberID: 'x' }, { MemberID: '', InstanceID: 'i' }] });
   await leave('left by nobody', 4, { Members: [] });
   await leave('left', 4, { Members: [{ MemberID: id }] });
@@ -38,7 +39,7 @@ export async function sendRequests(broker) {
 }
 
 async function coordinators(broker, group) {
-  const find = (title, version, body) => broker.compare(title, 'FindCoordinator', version, body);
+  const find = (title: string, version: number, body) => broker.compare(title, 'FindCoordinator', version, body);
   await find('coordinators of two', 4, { CoordinatorType: 0, CoordinatorKeys: [group, ''] });
   await find('coordinators of nobody', 4, { CoordinatorType: 0, CoordinatorKeys: [] });
   await find('coordinator, one', 2, { CoordinatorType: 0, CoordinatorKey: group });
@@ -51,7 +52,7 @@ async function coordinators(broker, group) {
 async function assigned(broker, member) {
   const assignment = [{ MemberID: member.MemberID, MemberAssignment: noPartitions }];
   const consistent = { ProtocolType: 'consumer', Protocol: 'range', GroupAssignment: assignment };
-  const sync = (title, more) => broker.compare(title, 'SyncGroup', 5, { ...member, ...consistent, ...more });
+  const sync = (title: string, more) => broker.compare(title, 'SyncGroup', 5, { ...member, ...consistent, ...more });
   await sync('sync: a later generation', { Generation: member.Generation + 5 });
   await sync('sync: another protocol', { Protocol: 'other' });
   await sync('sync: another type', { ProtocolType: 'other' });
@@ -62,7 +63,7 @@ async function assigned(broker, member) {
 
 async function staticMembers(broker) {
   const group = await newGroup(broker, 'static');
-  const join = (title, more) => broker.compare(title, 'JoinGroup', 9, joining(group, more));
+  const join = (title: string, more) => broker.compare(title, 'JoinGroup', 9, joining(group, more));
   const instance = { InstanceID: 'one' };
   const { MemberID: id, Generation: generation } = await join('static', instance);
   const sync = { Group: group, Generation: generation, MemberID: id, ...instance, GroupAssignment: [] };

@@ -9,14 +9,8 @@ export async function sendRequests(broker) {
   const { topic } = await newTopic(broker, 'committed');
   const none = broker.named('none');
   const commit = (
-    title,
-    /** @type {{ as?: object, [field: string]: unknown }} */ {
-      as = member,
-      version = 8,
-      to = topic,
-      partition = 0,
-      ...more
-    } = {},
+    title: string,
+    { as = member, version = 8, to = topic, partition = 0, ...more }: { as?: object; [field: string]: unknown } = {},
   ) => {
     const offset = { Partition: partition, Offset: 5, LeaderEpoch: -1, Metadata: 'hi', ...more };
     const topics = [{ Topic: to, Partitions: [offset] }];
@@ -36,7 +30,8 @@ export async function sendRequests(broker) {
   for (const version of [2, 5, 7, 9]) await commit(`in version ${version}`, { version });
   await fetched(broker, member.Group, topic);
 
-  const remove = (title, group, topics) => broker.compare(title, 'OffsetDelete', 0, { Group: group, Topics: topics });
+  const remove = (title: string, group, topics) =>
+    broker.compare(title, 'OffsetDelete', 0, { Group: group, Topics: topics });
   const both = [{ Topic: topic, Partitions: [{ Partition: 0 }, { Partition: 9 }] }];
   await remove('deleted in use', member.Group, both);
   await remove('deleted from an unknown group', none, []);
@@ -48,9 +43,9 @@ export async function sendRequests(broker) {
   await afterTheirTopic(broker);
 }
 
-async function fetched(broker, group, topic) {
+async function fetched(broker, group, topic: string) {
   const none = broker.named('none');
-  const fetch = (title, version, body) => broker.compare(title, 'OffsetFetch', version, body);
+  const fetch = (title: string, version: number, body) => broker.compare(title, 'OffsetFetch', version, body);
   const some = [
     { Topic: topic, Partitions: [0, 3] },
     { Topic: none, Partitions: [0] },

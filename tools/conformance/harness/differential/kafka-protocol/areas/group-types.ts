@@ -30,7 +30,7 @@ export async function sendRequests(broker) {
   }
 }
 
-function requestsOf(broker, topic) {
+function requestsOf(broker, topic: string) {
   const subtopology = {
     SubtopologyID: '0',
     SourceTopics: [topic],
@@ -52,7 +52,7 @@ function requestsOf(broker, topic) {
       }),
     'share heartbeat': (GroupID, MemberID, MemberEpoch = 0) =>
       broker.request('ShareGroupHeartbeat', 1, { GroupID, MemberID, MemberEpoch, SubscribedTopicNames: ['x'] }),
-    'streams heartbeat': (Group, MemberID, MemberEpoch = 0) =>
+    'streams heartbeat': (Group, MemberID: string, MemberEpoch = 0) =>
       broker.request('StreamsGroupHeartbeat', 0, {
         Group,
         MemberID,
@@ -76,7 +76,7 @@ function requestsOf(broker, topic) {
 
 function groupsOf(broker, requests) {
   const joined = (Group) => broker.request('JoinGroup', 3, joining(Group));
-  const classic = (MemberAssignment) => async (Group) => {
+  const classic = (MemberAssignment: string) => async (Group) => {
     const { MemberID, Generation } = await joined(Group);
     await broker.request('SyncGroup', 4, {
       Group,

@@ -27,7 +27,7 @@ export async function sendRequests(broker) {
   await broker.compare('offset at Long.MAX', 'ListOffsets', 8, offsetOf(topic, values['Long.MAX']));
 }
 
-async function timestamps(broker, createTimeTopic) {
+async function timestamps(broker, createTimeTopic: string) {
   const configs = { 'message.timestamp.type': 'LogAppendTime' };
   const { topic } = await newTopic(broker, 'large-appended', { configs });
   const batches = {

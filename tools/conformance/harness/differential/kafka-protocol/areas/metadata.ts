@@ -6,7 +6,7 @@ const unknownId = Array.from({ length: 16 }, () => 7);
 export async function sendRequests(broker) {
   const { topic, topicId } = await newTopic(broker, 'm', { partitions: 2 });
   const named = (...names) => ({ Topics: names.map((name) => ({ Topic: name })) });
-  const metadata = (title, version, body) => broker.compare(title, 'Metadata', version, body);
+  const metadata = (title: string, version: number, body) => broker.compare(title, 'Metadata', version, body);
   await metadata('by name', 12, named(topic));
   await metadata('by id', 12, { Topics: [{ Topic: null, TopicID: topicId }] });
   await metadata('by name and id', 12, { Topics: [{ Topic: topic, TopicID: topicId }] });
@@ -34,9 +34,9 @@ export async function sendRequests(broker) {
 }
 
 /** DescribeTopicPartitions goes through topics in pages. */
-async function pages(broker, topic) {
+async function pages(broker, topic: string) {
   const other = (await newTopic(broker, 'other', { partitions: 3 })).topic;
-  const describe = (title, names, limit, /** @type {object | null} */ cursor = null) =>
+  const describe = (title: string, names, limit: number, cursor: object | null = null) =>
     broker.compare(title, 'DescribeTopicPartitions', 0, {
       Topics: names.map((name) => ({ Topic: name })),
       ResponsePartitionLimit: limit,

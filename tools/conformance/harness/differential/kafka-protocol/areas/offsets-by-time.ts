@@ -11,7 +11,8 @@ const outOfOrder = [0, 2, 1].map((timestampDelta) => ({ value: 'a', timestampDel
 export async function sendRequests(broker) {
   const { topic } = await newTopic(broker, 'times');
   for (const ms of [0, 10, 20, 30]) await store(broker, topic, recordBatch(outOfOrder, { firstTimestamp: start + ms }));
-  const list = (title, version, ...query) => broker.compare(title, 'ListOffsets', version, offsetOf(...query));
+  const list = (title: string, version: number, ...query) =>
+    broker.compare(title, 'ListOffsets', version, offsetOf(...query));
   for (const timestamp of special) await list(`${timestamp}`, 8, topic, timestamp);
   for (const ms of later) await list(`start + ${ms}`, 8, topic, start + ms);
   await list('at 0', 8, topic, 0);

@@ -2,11 +2,8 @@ import { newProducer, producerIds } from '../producer-ids.ts';
 import { recordBatch } from '../record-batch.ts';
 import { newTopic, recordsTo } from '../topics.ts';
 
-/**
- * Batches of one producer in the order they are sent: `[question, base sequence, records, epoch]`.
- * @type {[question: string, baseSequence: number, count?: number, producerEpoch?: number][]}
- */
-const batches = [
+/** Batches of one producer in the order they are sent: `[question, base sequence, records, epoch]`. */
+const batches: [question: string, baseSequence: number, count?: number, producerEpoch?: number][] = [
   ['the first', 0],
   ['the first again', 0],
   ['with a gap', 5],
@@ -30,14 +27,14 @@ const batches = [
 export async function sendRequests(broker) {
   const { topic } = await newTopic(broker, 'idempotent', { partitions: 2 });
   await producerIds(broker);
-  const init = (title, more) => broker.compare(title, 'InitProducerID', 4, { ...newProducer, ...more });
+  const init = (title: string, more) => broker.compare(title, 'InitProducerID', 4, { ...newProducer, ...more });
   const { ProducerID: producerId } = await init('a producer id');
-  const produce = (title, header, values = ['x']) =>
+  const produce = (title: string, header, values = ['x']) =>
     broker.compare(title, 'Produce', 9, recordsTo(topic, recordBatch(values, { producerId, ...header })));
   for (const [title, baseSequence, count = 1, producerEpoch = 0] of batches)
     await produce(title, { baseSequence, producerEpoch }, Array(count).fill('x'));
 
-  const describe = (title, name, partitions) =>
+  const describe = (title: string, name: string, partitions) =>
     broker.compare(title, 'DescribeProducers', 0, { Topics: [{ Topic: name, Partitions: partitions }] });
   await describe('described', topic, [0, 1, 3]);
   await describe('described: an unknown topic', broker.named('none'), [0]);

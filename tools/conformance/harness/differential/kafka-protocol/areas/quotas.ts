@@ -6,8 +6,8 @@ export async function sendRequests(broker) {
   const alice = broker.named('alice');
   const app = broker.named('app');
   const entity = (components) => Object.entries(components).map(([Type, Name]) => ({ Type, Name }));
-  const limit = (Key, Value) => ({ Key, Value });
-  const alter = (title, components, Ops, more = {}) =>
+  const limit = (Key: string, Value: number) => ({ Key, Value });
+  const alter = (title: string, components, Ops, more = {}) =>
     broker.compare(title, 'AlterClientQuotas', 1, { Entries: [{ Entity: entity(components), Ops }], ...more });
   const user = { user: alice };
   await alter('a user', user, [limit('producer_byte_rate', 1000), limit('request_percentage', 12.5)]);
@@ -44,7 +44,7 @@ async function invalidRequests(alter, user, limit) {
 }
 
 async function described(broker, { alice, app }) {
-  const describe = async (whom, Components, Strict = false) => {
+  const describe = async (whom: string, Components, Strict = false) => {
     const response = await broker.request('DescribeClientQuotas', 1, { Components, Strict });
     const entries = response.Entries?.map(({ Entity, Values }) => {
       const names = Entity.map(({ Type, Name }) => `${Type}=${Name}`);
@@ -52,7 +52,7 @@ async function described(broker, { alice, app }) {
     });
     broker.record(`described: ${whom}`, { ...response, Entries: entries ?? null });
   };
-  const component = (EntityType, MatchType, Match = null) => ({ EntityType, MatchType, Match });
+  const component = (EntityType: string, MatchType: number, Match = null) => ({ EntityType, MatchType, Match });
   await describe('everything of a user', [component('user', exact, alice)]);
   await describe('a user alone', [component('user', exact, alice)], true);
   await describe('a user at a client', [component('user', exact, alice), component('client-id', exact, app)], true);

@@ -1,15 +1,15 @@
 const sha256 = 1;
 const sha512 = 2;
-const bytes = (text) => Buffer.from(text).toString('base64');
+const bytes = (text: string) => Buffer.from(text).toString('base64');
 
 /** Security APIs without an authorizer, SASL or tokens. SCRAM credentials can still be managed. */
 export async function sendRequests(broker) {
   const alice = broker.named('alice');
   const bob = broker.named('bob');
-  const alter = (title, body) => broker.compare(title, 'AlterUserSCRAMCredentials', 0, body);
-  const describe = (title, names) =>
+  const alter = (title: string, body) => broker.compare(title, 'AlterUserSCRAMCredentials', 0, body);
+  const describe = (title: string, names) =>
     broker.compare(title, 'DescribeUserSCRAMCredentials', 0, { Users: names.map((Name) => ({ Name })) });
-  const credential = (Name, more = {}) => {
+  const credential = (Name: string, more = {}) => {
     const secrets = { Salt: bytes('salt'), SaltedPassword: bytes('salted') };
     return { Name, Mechanism: sha256, Iterations: 4096, ...secrets, ...more };
   };

@@ -33,7 +33,7 @@ async function earliest(broker, group) {
 
 async function coordinators({ broker, group, topicId }) {
   const uuid = textOf(topicId);
-  const find = async (title, version, key) => {
+  const find = async (title: string, version: number, key: string) => {
     const body = { CoordinatorType: shared, CoordinatorKeys: [key] };
     broker.record(title, (await broker.request('FindCoordinator', version, body)).Coordinators[0].ErrorCode);
   };
@@ -48,7 +48,7 @@ async function coordinators({ broker, group, topicId }) {
 }
 
 async function members({ broker, group, topic }) {
-  const beat = (title, more) =>
+  const beat = (title: string, more) =>
     broker.compare(title, 'ShareGroupHeartbeat', 1, { GroupID: group, MemberID: first, ...more });
   await beat('an empty group', { ...joins, GroupID: '' });
   await beat('an empty member', { ...joins, MemberID: '' });
@@ -99,7 +99,7 @@ async function records({ broker, group, topicId }) {
     MaxRecords: 4,
     BatchSize: 4,
   };
-  const fetch = async (title, more) => {
+  const fetch = async (title: string, more) => {
     const body = { ...requested, MemberID: first, ShareAcquireMode: 1, ...more };
     const response = await broker.request('ShareFetch', 2, body);
     const partition = response.Topics?.[0]?.Partitions[0];
@@ -107,8 +107,10 @@ async function records({ broker, group, topicId }) {
     if (partition !== undefined) partition.Records = partition.Records.length;
     broker.record(title, response);
   };
-  const acknowledging = (from, to, ...AcknowledgeTypes) => [{ FirstOffset: from, LastOffset: to, AcknowledgeTypes }];
-  const acknowledge = (title, epoch, batches, more) =>
+  const acknowledging = (from: number, to: number, ...AcknowledgeTypes: number[]) => [
+    { FirstOffset: from, LastOffset: to, AcknowledgeTypes },
+  ];
+  const acknowledge = (title: string, epoch: number, batches, more) =>
     broker.compare(title, 'ShareAcknowledge', 2, {
       GroupID: group,
       MemberID: first,
@@ -163,19 +165,19 @@ async function records({ broker, group, topicId }) {
 }
 
 async function offsets({ broker, group, topic }) {
-  const describe = (title, GroupID, Topics) =>
+  const describe = (title: string, GroupID, Topics) =>
     broker.compare(title, 'DescribeShareGroupOffsets', 1, { Groups: [{ GroupID, Topics }] });
   await describe('offsets', group, [{ Topic: topic, Partitions: [0] }]);
   await describe('all offsets', group, null);
   await describe('offsets of an unknown topic', group, [{ Topic: broker.named('none'), Partitions: [0] }]);
   await describe('offsets of an unknown group', broker.named('none'), null);
-  const alter = (title, partition, StartOffset, more) =>
+  const alter = (title: string, partition: number, StartOffset: number, more) =>
     broker.compare(title, 'AlterShareGroupOffsets', 0, {
       GroupID: group,
       Topics: [{ Topic: topic, Partitions: [{ Partition: partition, StartOffset }] }],
       ...more,
     });
-  const forget = (title, Topic, more) =>
+  const forget = (title: string, Topic, more) =>
     broker.compare(title, 'DeleteShareGroupOffsets', 0, { GroupID: group, Topics: [{ Topic }], ...more });
   await alter('altered with members', 0, 2);
   await forget('forgotten with members', topic);
@@ -202,12 +204,12 @@ async function states({ broker, topicId }) {
     const { Topics } = await broker.request('ReadShareGroupStateSummary', 0, ofPartition({ LeaderEpoch: 0 }));
     return ![14, 15, 16].includes(Topics[0].Partitions[0].ErrorCode);
   });
-  const initialize = (title, more) => broker.compare(title, 'InitializeShareGroupState', 0, ofPartition(more));
-  const read = async (title, LeaderEpoch) => {
+  const initialize = (title: string, more) => broker.compare(title, 'InitializeShareGroupState', 0, ofPartition(more));
+  const read = async (title: string, LeaderEpoch: number) => {
     await broker.compare(`${title}: state`, 'ReadShareGroupState', 0, ofPartition({ LeaderEpoch }));
     await broker.compare(`${title}: summary`, 'ReadShareGroupStateSummary', 1, ofPartition({ LeaderEpoch }));
   };
-  const write = (title, batches, more) =>
+  const write = (title: string, batches, more) =>
     broker.compare(title, 'WriteShareGroupState', 1, {
       ...ofPartition({
         StateEpoch: 3,

@@ -62,7 +62,7 @@ async function shareConsumer(broker, { GroupID, topic, topicId }) {
     });
 }
 
-async function abortTransaction(broker, topic) {
+async function abortTransaction(broker, topic: string) {
   const TransactionalID = broker.named('share-lag');
   await broker.request('FindCoordinator', 4, { CoordinatorType: 1, CoordinatorKeys: [TransactionalID] });
   const { ProducerID, ProducerEpoch } = await until('a producer', 30_000, async () => {

@@ -4,9 +4,9 @@ import { newTopic } from '../topics.ts';
 
 const nothing = { ActiveTasks: [], StandbyTasks: [], WarmupTasks: [] };
 
-const internal = (Topic, more) => ({ Topic, NumPartitions: 0, ReplicationFactor: 0, Configs: [], ...more });
+const internal = (Topic: string, more) => ({ Topic, NumPartitions: 0, ReplicationFactor: 0, Configs: [], ...more });
 
-const subtopology = (SubtopologyID, more) => ({
+const subtopology = (SubtopologyID: string, more) => ({
   SubtopologyID,
   SourceTopics: [],
   SourceTopicRegex: [],
@@ -41,7 +41,7 @@ export async function sendRequests(broker) {
     ],
   });
   const plain = joins([subtopology('0', { SourceTopics: [topic] })]);
-  const beat = (title, more, version = 1) =>
+  const beat = (title: string, more, version = 1) =>
     broker.compare(title, 'StreamsGroupHeartbeat', version, { Group: group, MemberID: 'a', ...more });
   await senseless(beat, plain);
   await beat('an unknown group', { MemberEpoch: 3 });
@@ -97,7 +97,8 @@ async function senseless(beat, plain) {
 }
 
 async function described(broker, group) {
-  const describe = (title, version, Groups) => broker.compare(title, 'StreamsGroupDescribe', version, { Groups });
+  const describe = (title: string, version: number, Groups) =>
+    broker.compare(title, 'StreamsGroupDescribe', version, { Groups });
   await describe('streams described', 1, [group]);
   await describe('streams described in version 0', 0, [group]);
   await describe('streams described: an unknown one', 1, [broker.named('none')]);
@@ -108,7 +109,7 @@ async function described(broker, group) {
 }
 
 async function offsets(broker, { group, topic }) {
-  const commit = (title, more, version = 9) =>
+  const commit = (title: string, more, version = 9) =>
     broker.compare(title, 'OffsetCommit', version, {
       Group: group,
       Generation: 2,
@@ -121,7 +122,7 @@ async function offsets(broker, { group, topic }) {
   await commit('streams committed in an old epoch', { Generation: 1 });
   await commit('streams committed by an unknown member', { MemberID: 'x' });
   await commit('streams committed by nobody', { Generation: -1, MemberID: '' });
-  const fetch = (title, more) =>
+  const fetch = (title: string, more) =>
     broker.compare(title, 'OffsetFetch', 9, {
       Groups: [{ Group: group, MemberID: 'a', MemberEpoch: 2, Topics: [{ Topic: topic, Partitions: [0] }], ...more }],
     });
@@ -135,7 +136,7 @@ async function offsets(broker, { group, topic }) {
 }
 
 /** Heartbeat responses for topologies whose topics are missing, misconfigured or invalid. */
-async function topologies(broker, topic) {
+async function topologies(broker, topic: string) {
   const { topic: wide } = await newTopic(broker, 'wide', { partitions: 3 });
   const [words, kept, gone] = ['words', 'kept', 'gone'].map((name) => broker.named(name));
   const together = [{ SourceTopics: [0, 1], SourceTopicRegex: [], RepartitionSourceTopics: [] }];

@@ -11,13 +11,9 @@ export async function sendRequests(broker) {
 async function partitionsAdded(broker) {
   const { topic } = await newTopic(broker, 'grown', { partitions: 2 });
   const add = (
-    title,
-    count,
-    /** @type {{ assignment?: number[][] | null, [field: string]: unknown }} */ {
-      to = topic,
-      assignment = null,
-      ...more
-    } = {},
+    title: string,
+    count: number,
+    { to = topic, assignment = null, ...more }: { assignment?: number[][] | null; [field: string]: unknown } = {},
   ) =>
     broker.compare(title, 'CreatePartitions', 3, {
       TimeoutMillis: 5_000,
@@ -40,7 +36,7 @@ async function partitionsAdded(broker) {
 
 async function deleted(broker) {
   const { topic, topicId } = await newTopic(broker, 'deleted');
-  const remove = (title, version, body) =>
+  const remove = (title: string, version: number, body) =>
     broker.compare(title, 'DeleteTopics', version, { TimeoutMillis: 5_000, ...body });
   await remove('an unknown id', 6, { Topics: [{ Topic: null, TopicID: unknownId }] });
   await remove('a name and an id', 6, { Topics: [{ Topic: topic, TopicID: topicId }] });
@@ -54,7 +50,7 @@ async function deleted(broker) {
 
 async function ledElsewhere(broker) {
   const { topic } = await newTopic(broker, 'led');
-  const elect = (title, type, topics) =>
+  const elect = (title: string, type: number, topics) =>
     broker.compare(title, 'ElectLeaders', 2, { ElectionType: type, Topics: topics, TimeoutMillis: 5_000 });
   const missing = broker.named('none');
   await elect('preferred leaders of what is not there', 0, [{ Topic: missing, Partitions: [0] }]);
@@ -63,7 +59,7 @@ async function ledElsewhere(broker) {
   await elect('an unknown kind of election', 5, [{ Topic: topic, Partitions: [0] }]);
   await elect('an election of nobody', 0, []);
 
-  const reassign = (title, partition, replicas, to = topic) =>
+  const reassign = (title: string, partition: number, replicas, to = topic) =>
     broker.compare(title, 'AlterPartitionAssignments', 0, {
       TimeoutMillis: 5_000,
       Topics: [{ Topic: to, Partitions: [{ Partition: partition, Replicas: replicas }] }],
@@ -75,7 +71,7 @@ async function ledElsewhere(broker) {
   await reassign('nothing to cancel', 0, null);
   await reassign('an unknown partition', 5, [1]);
   await reassign('an unknown topic', 0, [1], missing);
-  const list = (title, topics) =>
+  const list = (title: string, topics) =>
     broker.compare(title, 'ListPartitionReassignments', 0, { TimeoutMillis: 5_000, Topics: topics });
   await list('all reassignments', null);
   await list('reassignments of some', [{ Topic: topic, Partitions: [0, 9] }]);

@@ -6,7 +6,7 @@ const placedOn = (...replicas) => ({
   ReplicationFactor: -1,
   ReplicaAssignment: replicas.map(([partition, ...ids]) => ({ Partition: partition, Replicas: ids })),
 });
-const withConfig = (name, value) => ({ ...defaults, Configs: [{ Name: name, Value: value }] });
+const withConfig = (name: string, value) => ({ ...defaults, Configs: [{ Name: name, Value: value }] });
 
 /** Invalid topic definitions by name. The topic name is valid unless it is what the entry tests. */
 const rejections = {
@@ -30,18 +30,14 @@ const rejections = {
 const names = ['bad name!', '', '.', '..', 'x'.repeat(250), 'x/y', '\u00e9'];
 
 export async function sendRequests(broker) {
-  const create = async (
-    title,
-    topics,
-    /** @type {Record<string, unknown>} */ { withConfigs = false, ...more } = {},
-  ) => {
+  const create = async (title: string, topics, { withConfigs = false, ...more }: Record<string, unknown> = {}) => {
     const response = await broker.request('CreateTopics', 7, { TimeoutMillis: 8_000, Topics: topics, ...more });
     if (!withConfigs) for (const topic of response.Topics ?? []) delete topic.Configs;
     broker.record(title, response);
     return response;
   };
   /** Also compares the first words of the error message, which applications match. */
-  const reject = async (title, topic) => {
+  const reject = async (title: string, topic) => {
     const [{ ErrorMessage }] = (await create(title, [topic])).Topics;
     broker.record(`${title}: start of the message`, ErrorMessage.split(' ').slice(0, 5).join(' '));
   };

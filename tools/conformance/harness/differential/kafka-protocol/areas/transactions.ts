@@ -14,7 +14,7 @@ const transactional = 0x10;
 
 /** A transactional producer. Its requests carry its transactional ID, producer ID and epoch. */
 class Transactional {
-  constructor(broker, name) {
+  constructor(broker, name: string) {
     this.broker = broker;
     this.id = broker.named(name);
   }
@@ -33,12 +33,12 @@ class Transactional {
   }
 
   /** Sends a request with the producer's IDs and epoch. */
-  compare(title, api, version, more) {
+  compare(title: string, api: string, version: number, more) {
     return this.#compareWithRetries(title, api, version, { TransactionalID: this.id, ...this.producer, ...more });
   }
 
   /** Sends a request, retrying on CONCURRENT_TRANSACTIONS. */
-  async #compareWithRetries(title, api, version, body) {
+  async #compareWithRetries(title: string, api: string, version: number, body) {
     const response = await until(title, 30_000, async () => {
       const given = await this.broker.request(api, version, body);
       return JSON.stringify(given).includes(`"ErrorCode":${concurrent}`) ? false : given;
@@ -48,14 +48,14 @@ class Transactional {
   }
 
   /** Ends the transaction and adopts the producer ID and epoch of the response. */
-  async end(title, version, Commit) {
+  async end(title: string, version: number, Commit: boolean) {
     const response = await this.compare(title, 'EndTxn', version, { Commit });
     if (version >= 5 && response.ErrorCode === 0)
       this.producer = { ProducerID: response.ProducerID, ProducerEpoch: response.ProducerEpoch };
     return response;
   }
 
-  produce(title, version, topic, baseSequence, value = 'x') {
+  produce(title: string, version: number, topic: string, baseSequence: number, value = 'x') {
     const { ProducerID: producerId, ProducerEpoch: producerEpoch } = this.producer;
     const batch = recordBatch([value], { attributes: transactional, producerId, producerEpoch, baseSequence });
     return this.#compareWithRetries(title, 'Produce', version, { ...recordsTo(topic, batch), TransactionID: this.id });
@@ -88,10 +88,10 @@ async function producers(broker) {
   await first.init('no timeout', { TransactionTimeoutMillis: 0 });
 }
 
-const place = (topic, ...Partitions) => ({ Topics: [{ Topic: topic, Partitions }] });
+const place = (topic: string, ...Partitions: number[]) => ({ Topics: [{ Topic: topic, Partitions }] });
 
 /** Transactions V2 (KIP-890): every transaction has its own epoch, and Produce adds partitions implicitly. */
-async function today(broker, topic) {
+async function today(broker, topic: string) {
   const now = new Transactional(broker, 'today');
   await now.init();
   await now.end('nothing committed', 5, true);
@@ -116,7 +116,7 @@ async function today(broker, topic) {
 }
 
 /** Transactions V1: clients add partitions and groups before they write. */
-async function before(broker, topic) {
+async function before(broker, topic: string) {
   const old = new Transactional(broker, 'before');
   await old.init();
   await old.produce('written without being added', 9, topic, 0);
@@ -147,16 +147,16 @@ async function before(broker, topic) {
 }
 
 /** Offsets of a group that are committed in a transaction. */
-async function offsets(broker, topic) {
+async function offsets(broker, topic: string) {
   const Group = await newGroup(broker, 'transacted');
   const moving = new Transactional(broker, 'offsets');
   await moving.init();
-  const at = (Offset) => ({
+  const at = (Offset: number) => ({
     Group,
     Generation: -1,
     Topics: [{ Topic: topic, Partitions: [{ Partition: 0, Offset, LeaderEpoch: -1, Metadata: 'm' }] }],
   });
-  const fetched = (title, RequireStable) =>
+  const fetched = (title: string, RequireStable: boolean) =>
     broker.compare(title, 'OffsetFetch', 7, { Group, RequireStable, Topics: [{ Topic: topic, Partitions: [0] }] });
   await moving.compare('offsets without the group', 'TxnOffsetCommit', 3, at(1));
   await moving.compare('the group', 'AddOffsetsToTxn', 3, { Group });
@@ -186,16 +186,16 @@ async function offsets(broker, topic) {
 }
 
 /** The admin requests for a hanging transaction. */
-async function hanging(broker, topic) {
+async function hanging(broker, topic: string) {
   const open = new Transactional(broker, 'hanging');
   await open.init();
   await open.init();
   await open.produce('written and left open', 12, topic, 0);
-  const described = (title) =>
+  const described = (title: string) =>
     broker.compare(title, 'DescribeProducers', 0, { Topics: [{ Topic: topic, Partitions: [0] }] });
   await described('producers with an open transaction');
   const marker = { ...open.producer, Committed: false, CoordinatorEpoch: 0, ...place(topic, 0) };
-  const write = (title, version, more) =>
+  const write = (title: string, version: number, more) =>
     broker.compare(title, 'WriteTxnMarkers', version, { Markers: [{ ...marker, ...more }] });
   await write('ended: an unknown topic', 1, place(broker.named('none'), 0));
   await write('ended in the epoch before', 1, { ProducerEpoch: 0 });

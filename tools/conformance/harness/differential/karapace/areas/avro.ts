@@ -1,6 +1,6 @@
 import { avro, record } from '../schemas.ts';
 
-const suits = (symbols, fallback) => ({ type: 'enum', name: 'Suit', symbols, default: fallback });
+const suits = (symbols: string[], fallback?: string) => ({ type: 'enum', name: 'Suit', symbols, default: fallback });
 const PAIRS = {
   'int to long': ['int', 'long'],
   'long to float': ['long', 'float'],

@@ -1,6 +1,6 @@
 import { avro, record } from '../schemas.ts';
 
-const version = (number) => avro(record('D', [`f${number}`, 'int', 0]));
+const version = (number: number) => avro(record('D', [`f${number}`, 'int', 0]));
 
 export async function sendRequests(registry) {
   const path = '/subjects/deletion';

@@ -2,7 +2,7 @@ import { json } from '../schemas.ts';
 
 const string = { type: 'string' };
 const open = (properties, required) => ({ type: 'object', properties, required });
-const closed = (properties, required) => ({ ...open(properties, required), additionalProperties: false });
+const closed = (properties, required?: string[]) => ({ ...open(properties, required), additionalProperties: false });
 const PAIRS = {
   'integer to number': [{ type: 'integer' }, { type: 'number' }],
   'string to integer': [string, { type: 'integer' }],

@@ -1,6 +1,6 @@
 import { protobuf } from '../schemas.ts';
 
-const message = (fields) => `message M { ${fields} }`;
+const message = (fields: string) => `message M { ${fields} }`;
 const plain = message('int32 a = 1;');
 const PAIRS = {
   'add a field': [plain, message('int32 a = 1; string b = 2;')],

@@ -22,7 +22,7 @@ export async function sendRequests(registry) {
   for (const [format, { name, base, user }] of Object.entries(FORMATS)) {
     const subject = `money-${format}`;
     const orders = `/subjects/orders-${format}`;
-    const send = (title, request, body) => registry.send(`${format}, ${title}`, request, body);
+    const send = (title: string, request: string, body) => registry.send(`${format}, ${title}`, request, body);
     await send('register the base', `POST /subjects/${subject}/versions`, base);
     await send('register without the reference', `POST ${orders}-alone/versions`, user(undefined));
     await send('reference an unknown version', `POST ${orders}/versions`, user([{ name, subject, version: 2 }]));

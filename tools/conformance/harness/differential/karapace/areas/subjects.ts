@@ -9,7 +9,7 @@ const FORMATS = {
 export async function sendRequests(registry) {
   for (const [format, [first, second]] of Object.entries(FORMATS)) {
     const subject = `subjects-${format}`;
-    const send = (title, request, body) => registry.send(`${format}, ${title}`, request, body);
+    const send = (title: string, request: string, body) => registry.send(`${format}, ${title}`, request, body);
     const { id } = await send('register', `POST /subjects/${subject}/versions`, first);
     await send('register with spaces', `POST /subjects/${subject}/versions`, {
       ...first,

@@ -3,7 +3,7 @@ import { newTopic } from '../../kafka-protocol/topics.ts';
 import { alter, outcomeOf, TIERED } from '../tiered-topic.ts';
 
 const BROKER = 4;
-const configsOf = (text) => Object.fromEntries(text.split(' ').map((entry) => entry.split('=')));
+const configsOf = (text: string) => Object.fromEntries(text.split(' ').map((entry) => entry.split('=')));
 
 const RULES = [
   'cleanup.policy=compact',

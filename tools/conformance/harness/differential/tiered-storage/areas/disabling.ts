@@ -1,8 +1,9 @@
 // KIP-950: a topic whose uploads stop, and whose tiering is then disabled.
+import type { ReadAfterWriteBroker } from '../../kafka-protocol/read-after-write-broker.ts';
 import { alter, awaitOffset, compareFetch, compareOffsets, topicWithSegments } from '../tiered-topic.ts';
 
 /** Returns the topic, which has the offsets from 4 to 7 afterwards. */
-export async function sendRequests(broker) {
+export async function sendRequests(broker: ReadAfterWriteBroker) {
   // The local log retains one uploaded segment and the active one.
   const topic = await topicWithSegments(broker, 'disabling', { 'local.retention.bytes': '1000000' });
   await awaitOffset(broker, topic, 'tiered', 5);

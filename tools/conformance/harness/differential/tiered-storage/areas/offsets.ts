@@ -11,12 +11,12 @@ import {
   topicWithSegments,
 } from '../tiered-topic.ts';
 
-async function compareTimes(broker, title, topic) {
+async function compareTimes(broker, title: string, topic: string) {
   for (const seconds of [-5, 0, 0.5, 5, 11, 35, 40.5, 50])
     broker.record(`${title}, at ${seconds} s`, await listOffset(broker, topic, timeAt(broker, seconds)));
 }
 
-function deleteBefore(broker, topic, Offset) {
+function deleteBefore(broker, topic: string, Offset: number) {
   const Topics = [{ Topic: topic, Partitions: [{ Partition: 0, Offset }] }];
   return broker.compare(`delete before ${Offset}`, 'DeleteRecords', 2, { TimeoutMillis: 5000, Topics });
 }

@@ -4,7 +4,7 @@ import { appendSegment, awaitOffset } from '../tiered-topic.ts';
 
 export async function sendRequests(broker) {
   const topic = broker.named('tools');
-  const compare = async (title, tool, ...args) =>
+  const compare = async (title: string, tool: string, ...args: string[]) =>
     broker.record(title, await kafkaTool(tool, broker.address, '--topic', topic, ...args));
   const configs = ['remote.storage.enable=true', 'segment.bytes=1048576'].flatMap((entry) => ['--config', entry]);
   await compare('create', 'kafka-topics', '--create', ...configs);

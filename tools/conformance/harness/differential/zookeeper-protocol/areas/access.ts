@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 
-const digestOf = (credentials) =>
+const digestOf = (credentials: string) =>
   `${credentials.split(':')[0]}:${createHash('sha1').update(credentials).digest('base64')}`;
-const entry = (permissions, scheme, id) => ({ permissions, scheme, id });
-const anyone = (permissions) => [entry(permissions, 'world', 'anyone')];
+const entry = (permissions: number, scheme: string, id: string) => ({ permissions, scheme, id });
+const anyone = (permissions: number) => [entry(permissions, 'world', 'anyone')];
 const ann = 'ann:secret';
 
 /** The ACLs to try, by description. */

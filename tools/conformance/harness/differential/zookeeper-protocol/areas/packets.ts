@@ -1,6 +1,6 @@
 import { int } from '../../../clients/zookeeper/fields.ts';
 
-const bytes = (hex) => Buffer.from(hex.replaceAll(' ', ''), 'hex');
+const bytes = (hex: string) => Buffer.from(hex.replaceAll(' ', ''), 'hex');
 const header = '00000001';
 
 /** Malformed packets after the handshake, each sent in its own session. */

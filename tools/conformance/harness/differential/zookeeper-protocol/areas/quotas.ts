@@ -28,7 +28,7 @@ export async function sendRequests(server) {
   await odd(a);
 }
 
-async function limit(a, path, text) {
+async function limit(a, path: string, text: string) {
   await a.request('create', `${above}${path}`);
   await a.request('create', `${above}${path}/zookeeper_limits`, { data: text });
   await a.request('create', `${above}${path}/zookeeper_stats`, { data: 'count=0,bytes=0' });
